@@ -82,6 +82,13 @@ export function computesText({ properties }: HeapObject): boolean {
   );
 }
 
+/** Tests whether printing an object may convert an object that its class has as its `name`. */
+export function hasComputedName(object: Local | HeapObject): boolean {
+  return (prototypesOf(object, () => true) ?? [])
+    .flatMap(({ properties }) => properties.get("constructor")?.objects ?? [])
+    .some(({ properties }) => (properties.get("name")?.objects.length ?? 0) > 0);
+}
+
 export function hasAccessor(object: Local | HeapObject): boolean {
   const types = prototypesOf(object)?.flatMap(({ properties }) => [...properties.values()]) ?? [];
   return types.some(({ objects }) => objects.some(({ kind }) => kind === "accessor"));

@@ -102,7 +102,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
       case "trusted":
         // A term of the arguments describes neither a promise nor a function of the receiver.
         if (closuresOf(run, callee.inner).some(({ code }) => code().isAsync === true || usesReceiver(code())))
-          return call(run, inline, callee.inner, self, args);
+          return withoutTrust(run, () => call(run, inline, callee.inner, self, args));
         return callTrusted(
           run,
           (given) => call(run, inline, callee.inner, run.undefined, given),
@@ -121,6 +121,21 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
     }
   });
 }
+
+/** Runs a function to which `pure` does not apply. The usual help for its opaque code would ask for `pure` again. */
+function withoutTrust(run: Activation, execute: () => Value): Value {
+  const { events } = run.mark();
+  const result = execute();
+  for (const event of run.events.slice(events)) {
+    if (event.kind !== "opaque") continue;
+    const why = event.construct.why.replace(/(?:; instead, .*)?$/, `; instead, ${WRAP_INSIDE}`);
+    Object.assign(event, { construct: { ...event.construct, why } });
+  }
+  return result;
+}
+
+const WRAP_INSIDE =
+  "apply `pure` only to a function that is not `async` and does not use `this`, because it has no effect on others";
 
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
   [run.discards, run.awaits] = [false, false];

@@ -3,6 +3,7 @@
  * asks what an execution of the statement can change, not where its values flow.
  */
 import type { Span } from "../../model/span.ts";
+import { termsWithin, type Term } from "../../model/term.ts";
 import type { Value } from "../domain/values.ts";
 import type { Region } from "../ir/ir.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
@@ -29,7 +30,7 @@ export function noteZones(run: Activation): void {
     ),
   );
   for (const event of run.events.filter((one) => one.kind === "zone"))
-    if (!logged.has(event)) run.inexact(event.why, event.span);
+    if (event.why !== undefined && !logged.has(event)) run.inexact(event.why, event.span);
 }
 
 /** Tests for a function such as `() => log.info(this.hits)`. It has no statement, but its result reveals nothing. */
@@ -49,7 +50,15 @@ const PASSIVE: ReadonlySet<Event["kind"]> = new Set([
   ...(["enter", "leave", "value", "inert"] as const),
 ]);
 
-function isContained(event: Event, { born }: Mark): boolean {
+const STATELESS: ReadonlySet<Term["kind"]> = new Set(["literal", "payload", "configuration", "pure"]);
+
+function isContained(event: Event, { born, guard }: Mark): boolean {
+  // In `log[this.level](this.hits)`, the method may be missing, but no logged value decides that.
+  if (event.kind === "throw") {
+    const { unless } = event.site;
+    const isUnconditional = event.guard.conjuncts.every((one) => guard.conjuncts.includes(one));
+    return isUnconditional && unless !== undefined && termsWithin(unless).every(({ kind }) => STATELESS.has(kind));
+  }
   if (event.kind === "effect") return event.action.kind === "write";
   // A draw that depended on a logged value would shift the later draws of a replay.
   if (event.kind === "input") return event.input.source === "clock";

@@ -133,3 +133,16 @@ function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | un
 export function usesReceiver({ self, region }: Code): boolean {
   return self !== undefined && instructionsOf(region).some((one) => slotsOf(one).includes(self));
 }
+
+/** Tests for a getter that only returns a constant or `this.constructor.name`. */
+export function onlyNamesClass({ self, region }: Code): boolean {
+  const all = instructionsOf(region);
+  const keys = all.flatMap((one) => (one.op === "load" ? [definitionOf(all, one.key)] : []));
+  return (
+    all.every((one) =>
+      one.op === "get" ? one.slot === self : ["const", "load", "br", "statement"].includes(one.op),
+    ) &&
+    keys.map((key) => key?.op === "const" && key.value).join() ===
+      (all.some(({ op }) => op === "get") ? "constructor,name" : "")
+  );
+}

@@ -143,9 +143,9 @@ const number = is("number");
 const bigint = is("bigint");
 const radix = either(absent, between(2, 36));
 const NUMBERS: Entries = [
-  ...rows("", "Number parseFloat Number.parseFloat", pure("number", takes(anything, primitive))),
+  ...rows("", "Number parseFloat Number.parseFloat", pure("number", takes(anything, primitive), { isUniversal: true })),
   ...rows("", "parseInt Number.parseInt", pure("number", takes(anything, primitive, numeric))),
-  ...rows("", "isNaN isFinite", pure("boolean", takes(anything, numeric))),
+  ...rows("", "isNaN isFinite", pure("boolean", takes(anything, numeric), { isUniversal: true })),
   ...rows("Number.", "isNaN isFinite isInteger isSafeInteger", pure("boolean", always, { compares: true })),
   ...rows("Number.prototype.", "valueOf", pure("number", takes(number))),
   ...rows("Number.prototype.", "toString", pure("string", takes(number, radix))),
@@ -155,10 +155,10 @@ const NUMBERS: Entries = [
     "Math.",
     `abs acos acosh asin asinh atan atanh cbrt ceil clz32 cos cosh exp expm1 floor fround log log10 log1p log2 round sign
      sin sinh sqrt tan tanh trunc`,
-    pure("number", takes(anything, numeric)),
+    pure("number", takes(anything, numeric), { isUniversal: true }),
   ),
   ...rows("Math.", "atan2 imul pow", pure("number", takes(anything, numeric, numeric))),
-  ...rows("Math.", "hypot max min", pure("number", takesAll(anything, numeric))),
+  ...rows("Math.", "hypot max min", pure("number", takesAll(anything, numeric), { isUniversal: true })),
   ...rows("", "BigInt", pure("bigint", takes(anything, either(is("bigint", "boolean"), between(-Infinity, Infinity))))),
   ...rows("BigInt.", "asIntN asUintN", pure("bigint", takes(anything, smallLength, bigint))),
   ...rows("BigInt.prototype.", "valueOf", pure("bigint", takes(bigint))),
@@ -197,6 +197,7 @@ const DATA: Entries = [
       takes(anything, holding(JSON_TYPES, JSON_TYPES), is("undefined", "null"), primitive),
       {
         enumerates: true,
+        isUniversal: true,
         // A list of names also selects the properties that are not enumerable.
         applies: (receiver, args, each) =>
           takes(anything, anything, primitive)(receiver, args, each) || hasNoError(receiver, args),
@@ -214,6 +215,7 @@ const DATA: Entries = [
         args?.length === 1 &&
         takes(anything, holding(CLONED_TYPES, [...CLONED_TYPES, "cycle", "stack"]))(receiver, args),
       {
+        isUniversal: true,
         // The second argument transfers buffers. The result describes only plain data.
         applies: (receiver, args) =>
           takes(anything, anything, absent)(receiver, args) &&
@@ -328,6 +330,7 @@ const isUniversal = ({ constant }: Operand): boolean =>
 const takesCalendarFields: Test = (_, args = []) => args.length > 1 && args.every(primitive);
 export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_TYPES, "Date"), {
   applies: (...call) => takesOne(...PRIMITIVE_TYPES, ...CONTAINERS)(...call) || takesCalendarFields(...call),
+  isUniversal: true,
   local: takesCalendarFields,
   zoned: (_, [first] = []) => first !== undefined && !isInstant(first) && !isUniversal(first),
 });

@@ -105,6 +105,8 @@ export interface PureRow {
   readonly zoned?: Test;
   /** Holds if the call consults the time zone or the locale whatever its values are, which contradicts `pure`. @defaultValue never */
   readonly local?: Test;
+  /** No result shows the local text of a date among the arguments. The methods of a date never convert their receiver. */
+  readonly isUniversal?: true;
   /** The model that applies instead if an argument is a function, as for `replace`. */
   readonly withCallback?: string;
   /** What to write in place of a callback that has no model. */

@@ -68,8 +68,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
-  /** A result depends on the time zone or the locale of the node. The handler is inexact unless it only logs that result. */
-  | { readonly kind: "zone"; readonly why: string }
+  /** A result depends on the time zone or the locale of the node. With a `why`, the handler is inexact unless it only logs that result. */
+  | { readonly kind: "zone"; readonly why?: string }
   /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
   | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */

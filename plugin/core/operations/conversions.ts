@@ -1,5 +1,6 @@
 /** The methods of the author's classes that the library calls while it converts, serialises or prints an object. */
-import { computesText, prototypesOf } from "../domain/classes.ts";
+import type { Term } from "../../model/term.ts";
+import { computesText, hasComputedName, prototypesOf } from "../domain/classes.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { pointerTo, primitive, STRING, type Type } from "../domain/types.ts";
 import { isPrimitive, valuesOf, type Local, type Value } from "../domain/values.ts";
@@ -40,6 +41,7 @@ export function runConversions(
   // An unknown value may be a function, which then receives its holder as `this`.
   if (all.some(({ kind }) => kind === "foreign") && all.some((one) => mayOwnMethod(one, names)))
     return { converts: false, code: "an object that may have an unknown method" };
+  if (all.some(hasComputedName)) return { converts: false, code: "an instance of a class whose `name` is an object" };
   const code = codeWithin(contents);
   if (code === undefined) return { converts: false };
   const isHarmless = (object: Local | HeapObject): boolean =>
@@ -123,4 +125,20 @@ function changes(event: Event, born: number): boolean {
   if (event.kind === "assign") return event.binding.born <= born;
   if (event.kind === "mutate" || event.kind === "change") return event.object.born <= born;
   return event.kind === "touch" ? event.writes : ["effect", "input", "continues"].includes(event.kind);
+}
+
+const DATE_TEXT = "the text of a date, which depends on the time zone";
+
+/**
+ * Describes the result of an operation that may convert some objects to text. No sender may evaluate it if one is a date. A `pure`
+ * function has the author's word that a value of the type `any` is none.
+ */
+export function withDateText(run: Activation, objects: Iterable<HeapObject>, term: Term): Term {
+  const isDate = ({ prototype, flags }: HeapObject): boolean =>
+    prototype === "Date" && !(run.speculates && flags.has("untyped"));
+  if (![...objects].some(isDate)) return term;
+  run.record({ kind: "zone" });
+  return run.phase === "module"
+    ? run.meetUnknown(`${DATE_TEXT}; instead, use \`toISOString\``).term
+    : run.terms.opaque(DATE_TEXT, [term]);
 }

@@ -134,9 +134,7 @@ export function decorate(run: Activation, args: Given): Value {
     unanalysed(run, "a use of `this`, on which compilers disagree", [evaluate, decorator, ...operands]);
 
   const returnsNothing =
-    is(kind, "parameter") ||
-    isNothing(run, result) ||
-    (is(kind, "class") && result.kind === "data" && result.term === target.term);
+    isNothing(run, result) || (is(kind, "class") && result.kind === "data" && result.term === target.term);
   const described = descriptor && (returnsNothing ? descriptor : result);
   const final = !completes ? run.never : described ? valueOf(run, described) : returnsNothing ? method : result;
   const isSame =

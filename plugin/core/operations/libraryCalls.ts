@@ -1,5 +1,6 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
+import { hasComputedName } from "../domain/classes.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
 import { ABSENT, NULL, NUMBER, primitive, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
@@ -215,7 +216,11 @@ function callPrimitive(
     case "error": {
       // The own `stack` is not described, and neither is the way in which the library reads the other two.
       if (prototype !== undefined && shadowsErrorProperty(run, prototype))
-        return unanalysed(run, "an error class that defines `message`, `cause` or `stack`", allArguments(args));
+        return unanalysed(
+          run,
+          "an error class that defines `message`, `cause` or `stack`, or computes its `name`; instead, assign that property in the constructor",
+          allArguments(args),
+        );
       const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
       // A property that is not given must stay absent, because a prototype may gain it later.
       const defineIf = (isGiven: Value, key: Value, value: () => Value): Value => {
@@ -241,13 +246,13 @@ function callPrimitive(
   }
 }
 
-/** Node runs the getters of an assertion's operands, and prints the stacks of errors, the ids of timers and the internals of the runtime's objects. */
+/** Node runs the getters of an assertion's operands, and prints the stacks of errors. A timer and a promise have only private fields. */
 function printOperand(run: Activation, value: Value): Value {
   if (isPrimitive(value)) return run.undefined;
   const { locals, objects } = contentsOf(run, value);
-  if ([...locals, ...objects].some((one) => !PRINTABLE.has(one.kind) || mayHaveStack(one))) {
+  if ([...locals, ...objects].some((one) => !PRINTABLE.has(one.kind) || mayHaveStack(one) || hasComputedName(one))) {
     const why =
-      "an assertion that would print a getter, an error, a timer or a promise; instead, assert a condition, as in `assert(a === b)`";
+      "an assertion that would print a getter, an error, an iterator or a `Ref`; instead, assert a condition, as in `assert(a === b)`";
     return unanalysed(run, why, [value]);
   }
   observe(run, value);
@@ -263,6 +268,8 @@ const PRINTABLE: ReadonlySet<ObjectKind> = new Set([
   "instance",
   "regexp",
   "function",
+  "timeout",
+  "promise",
 ]);
 
 /** Rejects a method that was taken from one class and is applied to another, such as a `Map` method to a lattice. */

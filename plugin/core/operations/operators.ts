@@ -26,7 +26,7 @@ import { chainOf } from "../memory/exposedClasses.ts";
 import { escape } from "../memory/publish.ts";
 import { escapeOf, inspect } from "../memory/state.ts";
 import { mayCoincide, type HeapObject } from "../domain/heap.ts";
-import { runConversions, TO_PRIMITIVE } from "./conversions.ts";
+import { runConversions, TO_PRIMITIVE, withDateText } from "./conversions.ts";
 
 /** Makes a handler opaque if a value may come from unanalysed code. */
 export function checkKnown(run: Activation, value: Value): void {
@@ -77,14 +77,21 @@ export function boolean(run: Activation, term: Term): Data {
   return term.kind === "literal" ? run.constant(constantOf(term)) : run.data(term, primitive(BOOLEAN));
 }
 
-/** Returns a value as an operand: an object is read as a whole, and counts as the string that it converts to. */
-export function operand(run: Activation, given: Value): Data {
+/**
+ * Returns a value as an operand: an object is read as a whole, and counts as the string that it converts to.
+ *
+ * @param isNumeric The operation takes the time of a date, and not its text. An array still joins the texts of its dates.
+ */
+export function operand(run: Activation, given: Value, isNumeric = false): Data {
   const value = run.refine(given);
   if (value.kind !== "local" && isPrimitive(value)) return flatten(run.terms, value);
   const contents = contentsOf(run, value);
   const { code, converts } = runConversions(run, contents, TO_PRIMITIVE);
+  const printed = isNumeric && (bitsOf(value) & types.ARRAY) === 0 ? [] : contents.objects;
   const term =
-    code === undefined ? operandTerm(run, value, true) : unanalysed(run, `a conversion of ${code}`, [value]).term;
+    code === undefined
+      ? withDateText(run, printed, operandTerm(run, value, true))
+      : unanalysed(run, `a conversion of ${code}`, [value]).term;
   // A record may have its own `toString` property, or no prototype.
   const others = [...contents.objects].filter(({ prototype, flags }) => prototype !== "Date" || flags.has("exotic"));
   if ([...contents.locals, ...others].some(({ kind }) => kind !== "array" && kind !== "bytes")) {
@@ -116,7 +123,7 @@ export function unary(run: Activation, operator: UnaryOperator, value: Value): D
     if (names.length === 1) return run.constant(names[0]);
     return { ...run.data(terms.pure("typeof", [peek(run, value)]), primitive(STRING & TRUTHY)), typeOf: value };
   }
-  const data = operand(run, value);
+  const data = operand(run, value, true);
   const { term } = data;
   const bits = (data.bits & BIGINT ? BIGINT : 0) | (data.bits & ~BIGINT ? NUMBER : 0);
   switch (operator) {
@@ -168,7 +175,7 @@ export function binary(run: Activation, operator: BinaryOperator, left: Value, r
       return boolean(run, instanceTest(run, left, right));
     default:
   }
-  const [a, b] = [operand(run, left), operand(run, right)];
+  const [a, b] = [operand(run, left, operator !== "+"), operand(run, right, operator !== "+")];
   const term = terms.pure(operator, [a.term, b.term]);
   if (operator === "<" || operator === ">" || operator === "<=" || operator === ">=") {
     const [x, y] = [a.term, b.term].map((one) =>

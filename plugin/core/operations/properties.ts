@@ -35,6 +35,7 @@ import { closuresOf } from "../memory/escape.ts";
 import { changeReflected, noteForwarded, writeUnknown } from "../memory/exposedClasses.ts";
 import { hidesNoClass, unknownMember } from "../memory/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
+import { mayOwnObject } from "./conversions.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
 import {
   boolean,
@@ -62,6 +63,11 @@ export function mayHaveStack({ kind, prototype }: Local | HeapObject): boolean {
   return kind === "instance"
     ? typeof prototype === "string" && prototype.endsWith("Error")
     : kind === "record" && prototype !== undefined && prototypesOf({ prototype }) === undefined;
+}
+
+/** Tests for an error whose name, message or stack may be an object. Printing it converts that object, and so does the first read of its stack. */
+export function mayLackText(object: Local | HeapObject): boolean {
+  return mayHaveStack(object) && mayOwnObject(object, ["name", "message", "stack"], ({ kind }) => kind !== "foreign");
 }
 
 function isIndexed(one: Case): boolean {
@@ -152,7 +158,8 @@ function sinkMember(run: Activation, key: Data): Value {
       : term.kind !== "literal" || term.value === "then";
   if (nameOf(key) === "then") return run.undefined;
   const member = libraryValue(run, SINK);
-  return key.bits & STRING && mayBeThen(key.term) ? run.anyOf([member, run.undefined], [key.term]) : member;
+  const isThen = run.terms.pure("===", [key.term, run.terms.literal("then")]);
+  return key.bits & STRING && mayBeThen(key.term) ? run.choose(isThen, run.undefined, member) : member;
 }
 
 function isRoot(run: Activation, one: Case): boolean {
@@ -280,6 +287,7 @@ function withInherited(run: Activation, found: Value, key: Data): Value {
 function withStack(run: Activation, found: Value, owner: Case, key: Data): Value {
   const name = nameOf(key);
   if (!(name === undefined ? key.bits & STRING : name === "stack") || !isError(owner)) return found;
+  if ((owner.kind === "local" ? [owner.object] : owner.objects).some(mayLackText)) operand(run, owner);
   return run.anyOf([found, libraryValue(run, "Error.prototype.stack")], [key.term]);
 }
 

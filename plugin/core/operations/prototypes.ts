@@ -4,7 +4,8 @@ import { prototypesOf as chainOf } from "../domain/classes.ts";
 import { beyond } from "../domain/guard.ts";
 import { isClassPrototype, reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
-import { bitsOf, type Local, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
+import { onlyNamesClass } from "../ir/uses.ts";
 import { RECAST, STRUCTURE } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { writeUnknown } from "../memory/exposedClasses.ts";
@@ -96,11 +97,22 @@ export function shadowsErrorProperty(run: Activation, prototype: Value): boolean
   for (const { prototype: base } of chain) if (typeof base === "object") for (const one of base.objects) chain.add(one);
   return (
     [...chain].some(({ properties, escape }) => escape !== undefined || names.some((name) => properties.has(name))) ||
+    [...chain].flatMap(({ properties }) => properties.get("name")?.objects ?? []).some(computesName) ||
     leaves.some((leaf) => {
       if (leaf.kind !== "local") return false;
       const { log, prototype: base } = leaf.object;
-      const isOwn = log.some((entry) => entry.kind === "put" && names.includes(nameOf(entry.key) ?? ""));
+      const isOwn = log.some(
+        (entry) =>
+          entry.kind === "put" &&
+          (names.includes(nameOf(entry.key) ?? "") || (nameOf(entry.key) === "name" && !isPrimitive(entry.value))),
+      );
       return isOwn || (typeof base === "object" && shadowsErrorProperty(run, base));
     })
   );
+}
+
+/** V8 reads the name of an error whenever any code first looks at its stack, so a getter for it must not depend on anything. */
+function computesName({ kind, properties }: HeapObject): boolean {
+  const getters = kind === "accessor" ? properties.get("get")?.objects : undefined;
+  return getters?.every(({ callee }) => callee?.kind === "closure" && onlyNamesClass(callee.closure.code())) !== true;
 }

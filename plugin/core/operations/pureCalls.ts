@@ -30,7 +30,7 @@ import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { clone } from "./clones.ts";
-import { CONVERSIONS, runConversions } from "./conversions.ts";
+import { CONVERSIONS, runConversions, withDateText } from "./conversions.ts";
 import { iterator } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { noteComparison, objectsOf, unanalysed } from "./operators.ts";
@@ -152,7 +152,12 @@ export function callPure(
     : terms.pure(isText ? "String" : (row.term ?? (isMethod ? method : name.replace("#", "."))), observed);
   const converts = conversions.some((one) => one.converts);
   const results = (converts ? undefined : row.narrow?.(self, listed)) ?? row.result;
-  const own = zoned !== undefined || converts ? terms.opaque(zoned ?? "a conversion", [term]) : term;
+  const converted = (row.compares ?? row.isUniversal) ? [] : contents.slice(name.startsWith("Date.prototype.") ? 1 : 0);
+  const own = withDateText(
+    run,
+    converted.flatMap((one) => [...one.objects]),
+    zoned !== undefined || converts ? terms.opaque(zoned ?? "a conversion", [term]) : term,
+  );
   const [original] = name === "structuredClone" && run.phase === "handler" && !("spread" in args) ? objects : [];
   // A write to one part of a clone shows in the parts that were identical to it.
   const hasAliases = original !== undefined && mayHoldAliases(run, [original]);

@@ -9,10 +9,10 @@ import { nameOf } from "../memory/locals.ts";
 import { contentsOf, observe, peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { allArguments, type Given } from "./arguments.ts";
-import { CONVERSIONS, mayOwnObject, runConversions } from "./conversions.ts";
+import { CONVERSIONS, runConversions } from "./conversions.ts";
 import { libraryValue } from "./objects.ts";
 import { objectsOf, unanalysed } from "./operators.ts";
-import { mayHaveStack } from "./properties.ts";
+import { mayLackText } from "./properties.ts";
 
 /** Wraps an object. Its code runs unobserved, so whatever it can reach must not be used in any other way. */
 export function createSink(run: Activation, name: string, args: Given): Value {
@@ -38,9 +38,10 @@ export function callSink(run: Activation, name: string, args: Given): Value {
     .map(inside)
     .filter((one) => !isPrimitive(one))) {
     const contents = contentsOf(run, value);
-    // The wrapper copies data properties, and runs no code of the objects that it copies.
-    const code = name === SINK ? undefined : runConversions(run, contents, CONVERSIONS, true).code;
-    if (name !== SINK && [...contents.locals, ...contents.objects].some(mayLackText))
+    const lacksText = [...contents.locals, ...contents.objects].some(mayLackText);
+    // The wrapper copies data properties, which runs no code unless V8 formats a stack.
+    const code = name === SINK && !lacksText ? undefined : runConversions(run, contents, CONVERSIONS, true).code;
+    if (name !== SINK && lacksText)
       run.mayThrow("printing an error throws if its name, its message or its stack has no text");
     if (code === undefined) observe(run, value);
     else unanalysed(run, `a log of ${code}`, [value]);
@@ -48,10 +49,6 @@ export function callSink(run: Activation, name: string, args: Given): Value {
   if (name === SINK) return libraryValue(run, SINK);
   if (mayFailToFormat(run, name, args)) run.mayThrow("formatting throws for some values");
   return run.undefined;
-}
-
-function mayLackText(object: Local | HeapObject): boolean {
-  return mayHaveStack(object) && mayOwnObject(object, ["name", "message", "stack"], ({ kind }) => kind !== "foreign");
 }
 
 /** `%j` throws for a bigint, and the other specifiers for an object that has no conversion to a primitive. */

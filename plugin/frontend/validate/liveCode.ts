@@ -1,6 +1,7 @@
 /** Finds the code of roles that may run in a node. Existing classes often have further methods, which only an application calls. */
 import { Node, type MethodDeclaration } from "ts-morph";
 import { contains, overlap, type Span } from "../../model/span.ts";
+import { rivenName } from "../syntax/riven/rivenName.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { isNotEvaluated } from "../syntax/walk.ts";
 import type { Check } from "./check.ts";
@@ -12,15 +13,36 @@ import { moduleDeclaration } from "./roleCode.ts";
  */
 export function findLiveCode({ roles, analysis, open }: Check): (span: Span) => boolean {
   const servers = roles.filter(({ role }) => !role.external);
-  const names = new Set(servers.flatMap(({ entries }) => entries.map(({ method }) => method.getName())));
-  const units = new Set<Node>(servers.flatMap(({ classes }) => classes));
+  const handlers = servers.flatMap(({ entries }) => entries.map(({ method }) => method.getName()));
+  return reachedFrom(
+    servers.flatMap(({ classes }) => classes),
+    handlers,
+    analysis.executed,
+    open.root,
+  );
+}
+
+/** Returns a test for the code that the functions in `pure` and `injective` may run, or whose constants they use. */
+export function findPureCode({ find, open }: Check): (span: Span) => boolean {
+  const isWrapper = (node: Node): boolean =>
+    Node.isCallExpression(node) && ["pure", "injective"].includes(rivenName(node.getExpression()) ?? "");
+  return reachedFrom(find("declares a pure function", isWrapper), ["toString", "toJSON", "valueOf"], [], open.root);
+}
+
+function reachedFrom(
+  roots: readonly Node[],
+  methods: readonly string[],
+  executed: readonly Span[],
+  root: string,
+): (span: Span) => boolean {
+  const [units, names] = [new Set(roots), new Set(methods)];
   const unused = new Set<MethodDeclaration>();
-  const place = (node: Node): Span => spanOf(node, open.root);
+  const place = (node: Node): Span => spanOf(node, root);
   const mayRun = (method: MethodDeclaration): boolean =>
     names.has(method.getName()) ||
     !Node.isIdentifier(method.getNameNode()) ||
     method.getDecorators().length > 0 ||
-    analysis.executed.some((span) => contains(place(method), span));
+    executed.some((span) => contains(place(method), span));
 
   function visit(node: Node): void {
     if (isNotEvaluated(node)) return;

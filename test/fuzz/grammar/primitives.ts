@@ -37,6 +37,16 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
     ],
     ...["String(Date.parse(@s))", 'String(new Date(@b ? @s : "2001-02-03").getTime())', "typeof randomInt(@i)"],
     ...['@n.toLocaleString("en-US")', '@g.toLocaleString("en")', 'new Intl.NumberFormat("en-US").format(@n)'],
+    ...each(
+      "getHours() getDay() setHours(@n) toString() toLocaleDateString()",
+      (member) => `String(new Date(@n).${member})`,
+    ),
+    ...[
+      "String(new Date(@n, @i).getTime())",
+      "@n.toLocaleString()",
+      "String(@s.localeCompare(@s))",
+      "@s.toLocaleUpperCase()",
+    ],
     ...each("get(@s) getAll(@s) has(@s) toString()", (member) => `String(new URLSearchParams(@s).${member})`),
     ...each(
       "searchParams.set(@s,@s) searchParams.append(@s,@s) searchParams.delete(@s) search=@s",

@@ -459,17 +459,12 @@ it.each<[idiom: string, accepted: Service, twin: Service, code: string]>([
     { top: 'const START = Date.parse("2024-01-01T00:00");', body: `${COUNT} return START;` },
     "RVN315",
   ],
-  [
-    "a number in English",
-    returning('m.n.toLocaleString("en-US")'),
-    returning("new Intl.NumberFormat().format(m.n)"),
-    "RVN102",
-  ],
+  ["a number in English", returning('m.n.toLocaleString("en-US")'), returning("[m.n].toLocaleString()"), "RVN315"],
   [
     "a format",
     returning('new Intl.NumberFormat("en").format(m.n)'),
     returning("new Intl.NumberFormat().format(m.n)"),
-    "RVN105",
+    "RVN102",
   ],
   [
     "a random integer",

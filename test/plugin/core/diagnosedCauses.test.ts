@@ -525,6 +525,11 @@ it.each([
     'import { randomUUID } from "node:crypto";',
     "use the random id alone",
   ],
+  [
+    "@Ask() put(m: { id: string }): Promise<string> { return hex(m.id); }",
+    "declare const encode: (text: string) => string; export const hex = pure(async (text: string) => encode(text));",
+    "not `async`",
+  ],
   ["@Ask() has = (m: { id: string }) => this.rooms.has(m.id);", "", "a handler must be a method"],
   [
     "@Ask() put(m: { id: string }): void { this.rooms.set(m.id, first([1]) > 0 ? 1 : 0); }",

@@ -1,14 +1,28 @@
 import { Node, SyntaxKind, type CallExpression, type NewExpression } from "ts-morph";
 import { ENGLISH } from "../../../core/library/pureRows.ts";
+import type { Span } from "../../../model/span.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { externalName, printExternal } from "../../syntax/externalName.ts";
-import { spanBetween } from "../../syntax/source/spanOf.ts";
+import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
+import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 
 /** Reports clocks, randomness, I/O, locale dependence and dynamic code (RVN102 to RVN105, RVN128). */
 export const validateOutsideWorld: Validator = (check) => {
-  checkEach(check, "leaves the node", checkNode);
+  let isInPure: ((span: Span) => boolean) | undefined;
+  // Senders may evaluate a `pure` function, in their own time zones, and the analysis may not see all of its code.
+  const report: Check["report"] = (code, message, place, details) => {
+    const span = Node.isNode(place) ? spanOf(place, check.open.root) : place;
+    if (code !== "RVN105" || !(isInPure ??= findPureCode(check))(span))
+      return check.report(code, message, span, details);
+    check.report("RVN102", message, span, {
+      help: "use a UTC method, or remove `pure`.",
+      ...details,
+      label: "a `pure` function uses this",
+    });
+  };
+  checkEach({ ...check, report }, "leaves the node", checkNode);
 };
 
 function checkNode(node: Node, check: Check): void {

@@ -18,6 +18,10 @@ const LOCAL = [
   "new Date(n).toString()",
   "new Date(2020, n).getTime()",
   "((date) => (date.setHours(0), date.getTime()))(new Date(n))",
+  "`${new Date(n)}`.slice(0, 15)",
+  'new Date(n) + ""',
+  "String(new Date(n))",
+  "[new Date(n)].join()",
   "n.toLocaleString()",
   "String(n).toLocaleLowerCase()",
   'String(n).localeCompare("a")',
@@ -43,8 +47,17 @@ describe.each([
   });
 
   it.each(LOCAL)("cannot be `%s`", (code) => {
-    expect(codes(code).join()).toMatch(/^RVN3/);
+    expect(codes(code).join()).toMatch(/^RVN(?:3|102)/);
   });
+});
+
+it.each([
+  "export const of = pure((n: number) => new Date(String(n)).get«UTC»Day());",
+  "const FIRST = new Date(0).get«UTC»Day(); export const of = pure((n: number): number => n + FIRST);",
+  "function* days(n: number) { yield new Date(n).get«UTC»Day(); } export const of = pure((n: number) => [...days(n)].join());",
+])("finds the local time in a `pure` function that it cannot analyse: %s", (top) => {
+  expect(codesOf(swapping("of(n)", "1"), ANY_KEY, top.replace(/[«»]/g, ""))).toEqual([]);
+  expect(codesOf(swapping("of(n)", "1"), ANY_KEY, top.replace("«UTC»", ""))).toContain("RVN102");
 });
 
 it("keeps a sweep exact that logs the local time, but not one that depends on it", () => {

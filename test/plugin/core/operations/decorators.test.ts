@@ -26,6 +26,7 @@ const STANDARD = [
     class Keys { «@wrap» #of(id: string): string { return id; } static key(id: string): string { return new Keys().#of(id); } }`,
 ];
 const LEGACY = [
+  `${legacy("mark", '«return { value: () => "all" };»')} class Keys { static key(@mark id: string): string { return id; } }`,
   `${legacy("fix", "d.value = (id: string) => id;")} class Keys { @fix static of(id: string): string { return id «&& "all"»; } static key = Keys.of; }`,
   ...["d.enumerable", "d.tag"].map(
     (flag) =>

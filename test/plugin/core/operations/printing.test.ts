@@ -6,12 +6,20 @@ afterAll(removeScratchFolder);
 
 const BY_ID = '{ main: { by: "id", into: 3 } }';
 const TOP = `import { sink } from "riven"; import module from "node:assert"; const assert: any = module;
+  export class Named { static readonly name = "A"; } export class Nameless { static readonly name = Object.create(null); }
   export const log: any = sink({ info(_: unknown) {} });`;
 const running = (body: string): string => `readonly rooms = new Map<string, number>(); private hits = 0;
   @On() run(m: { id: string; level: "then" | "info" }, from: Ref<Client>): void {
     const { rooms } = this; rooms.set(m.id, 1); from.got({ text: m.id }); ${body} }`;
 
 it.each([
+  ["log[m.level](rooms.size);", "log[rooms.size > 1 ? m.level : 'info'](1);"],
+  ["assert.strictEqual(setTimeout(() => {}, 1), undefined);", "assert.strictEqual(new Error(), undefined);"],
+  [
+    'console.log(Object.assign(new Error(), { name: "A" }).stack);',
+    "console.log(Object.assign(new Error(), { name: { toString: () => rooms.size } }).stack);",
+  ],
+  ["console.log(new Named());", "console.log(new Nameless());"],
   [
     "assert.strictEqual({ size: 1 }, undefined);",
     "assert.strictEqual({ get size() { return rooms.size; } }, undefined);",
@@ -43,10 +51,19 @@ it("refuses to print an instance whose class computes its name", () => {
 
 it.each([
   ["override toString()", "throw new Full(this);"],
-  ["override get name()", "throw new Full(this);"],
-  ["override get name()", "setTimeout(() => { throw new Full(this); }, 1);"],
+  ["get code()", "throw new Full(this);"],
+  ["override toString()", "setTimeout(() => { throw new Full(this); }, 1);"],
   ["get then()", "return new Full(this) as never;"],
 ])("does not run `%s` after `%s`", async (member, statement) => {
   const top = `export class Full extends Error { constructor(readonly of: Server) { super("full"); } ${member} { return String(this.of.rooms.size); } }`;
   await expectVerified(running(statement), BY_ID, top);
+});
+
+it.each([
+  ['"Full"', /^$/],
+  ["this.constructor.name", /^$/],
+  ["String(this.of.rooms.size)", /^RVN3/],
+])("decides whether an error may have a getter that names it `%s`", (name, codes) => {
+  const top = `${TOP} export class Full extends Error { constructor(readonly of: { rooms: Map<string, number> }) { super(); } override get name() { return ${name}; } }`;
+  expect(codesOf(running("console.log(new Full({ rooms }).stack);"), BY_ID, top).join()).toMatch(codes);
 });

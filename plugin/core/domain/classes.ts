@@ -82,11 +82,12 @@ export function computesText({ properties }: HeapObject): boolean {
   );
 }
 
-/** Tests whether printing an object may convert an object that its class has as its `name`. */
+/** Tests whether printing an object may convert an object that its class has as its `name`. A plain method runs no code then. */
 export function hasComputedName(object: Local | HeapObject): boolean {
   return (prototypesOf(object, () => true) ?? [])
     .flatMap(({ properties }) => properties.get("constructor")?.objects ?? [])
-    .some(({ properties }) => (properties.get("name")?.objects.length ?? 0) > 0);
+    .flatMap(({ properties }) => properties.get("name")?.objects ?? [])
+    .some(({ kind, properties }) => kind !== "function" || properties.size > 0);
 }
 
 export function hasAccessor(object: Local | HeapObject): boolean {

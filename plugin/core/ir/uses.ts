@@ -134,15 +134,19 @@ export function usesReceiver({ self, region }: Code): boolean {
   return self !== undefined && instructionsOf(region).some((one) => slotsOf(one).includes(self));
 }
 
-/** Tests for a getter that only returns a constant or `this.constructor.name`. */
-export function onlyNamesClass({ self, region }: Code): boolean {
-  const all = instructionsOf(region);
-  const keys = all.flatMap((one) => (one.op === "load" ? [definitionOf(all, one.key)] : []));
-  return (
-    all.every((one) =>
-      one.op === "get" ? one.slot === self : ["const", "load", "br", "statement"].includes(one.op),
-    ) &&
-    keys.map((key) => key?.op === "const" && key.value).join() ===
-      (all.some(({ op }) => op === "get") ? "constructor,name" : "")
-  );
+/** Describes a function whose one statement returns a literal, a variable or a chain of named properties. */
+export function returnedPath({
+  region,
+}: Code): { readonly slot?: Slot; readonly keys: readonly unknown[] } | undefined {
+  const all = instructionsOf(region).filter(({ op }) => op !== "statement");
+  const keys: unknown[] = [];
+  const last = all.at(-1);
+  let source = last?.op === "br" && last.value !== undefined ? definitionOf(all, last.value) : undefined;
+  for (; source?.op === "load"; source = definitionOf(all, source.object)) {
+    const key = definitionOf(all, source.key);
+    keys.unshift(key?.op === "const" ? key.value : undefined);
+  }
+  // The function consists of the root, a key and a load for each property, and the return.
+  if (all.length !== 2 * keys.length + 2) return undefined;
+  return source?.op === "get" ? { slot: source.slot, keys } : source?.op === "const" ? { keys } : undefined;
 }

@@ -331,7 +331,7 @@ const takesCalendarFields: Test = (_, args = []) => args.length > 1 && args.ever
 export const NEW_DATE: PureRow = pure({ instance: "Date" }, takesOne(...NUMERIC_TYPES, "Date"), {
   applies: (...call) => takesOne(...PRIMITIVE_TYPES, ...CONTAINERS)(...call) || takesCalendarFields(...call),
   isUniversal: true,
-  local: takesCalendarFields,
+  local: (_, args) => args?.length !== 1,
   zoned: (_, [first] = []) => first !== undefined && !isInstant(first) && !isUniversal(first),
 });
 const FIELDS = "FullYear Month Date Hours Minutes Seconds Milliseconds";

@@ -1,7 +1,7 @@
 /** Finds, loads and tests properties. */
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { describeBuiltInMethod, prototypesOf } from "../domain/classes.ts";
+import { describeBuiltInMethod, hasComputedName, prototypesOf } from "../domain/classes.ts";
 import { INDEX, isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
@@ -67,7 +67,11 @@ export function mayHaveStack({ kind, prototype }: Local | HeapObject): boolean {
 
 /** Tests for an error whose name, message or stack may be an object. Printing it converts that object, and so does the first read of its stack. */
 export function mayLackText(object: Local | HeapObject): boolean {
-  return mayHaveStack(object) && mayOwnObject(object, ["name", "message", "stack"], ({ kind }) => kind !== "foreign");
+  return (
+    mayHaveStack(object) &&
+    (hasComputedName(object) ||
+      mayOwnObject(object, ["name", "message", "stack", "constructor"], ({ kind }) => kind !== "foreign"))
+  );
 }
 
 function isIndexed(one: Case): boolean {

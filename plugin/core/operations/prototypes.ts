@@ -5,14 +5,15 @@ import { beyond } from "../domain/guard.ts";
 import { isClassPrototype, reachable, type HeapObject } from "../domain/heap.ts";
 import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
-import { onlyNamesClass } from "../ir/uses.ts";
+import type { Code } from "../ir/ir.ts";
+import { isAssignable, returnedPath } from "../ir/uses.ts";
 import { RECAST, STRUCTURE } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { writeUnknown } from "../memory/exposedClasses.ts";
 import { nameOf } from "../memory/locals.ts";
 import { escape, addPrototype } from "../memory/publish.ts";
 import { hidesNoClass } from "../memory/reflection.ts";
-import { touch } from "../memory/state.ts";
+import { escapeOf, touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
 import { checkWritable } from "./properties.ts";
@@ -97,7 +98,9 @@ export function shadowsErrorProperty(run: Activation, prototype: Value): boolean
   for (const { prototype: base } of chain) if (typeof base === "object") for (const one of base.objects) chain.add(one);
   return (
     [...chain].some(({ properties, escape }) => escape !== undefined || names.some((name) => properties.has(name))) ||
-    [...chain].flatMap(({ properties }) => properties.get("name")?.objects ?? []).some(computesName) ||
+    [...chain]
+      .flatMap(({ properties }) => properties.get("name")?.objects ?? [])
+      .some((one) => computesName(run, one)) ||
     leaves.some((leaf) => {
       if (leaf.kind !== "local") return false;
       const { log, prototype: base } = leaf.object;
@@ -112,7 +115,23 @@ export function shadowsErrorProperty(run: Activation, prototype: Value): boolean
 }
 
 /** V8 reads the name of an error whenever any code first looks at its stack, so a getter for it must not depend on anything. */
-function computesName({ kind, properties }: HeapObject): boolean {
+function computesName(run: Activation, { kind, properties }: HeapObject): boolean {
   const getters = kind === "accessor" ? properties.get("get")?.objects : undefined;
-  return getters?.every(({ callee }) => callee?.kind === "closure" && onlyNamesClass(callee.closure.code())) !== true;
+  return (
+    getters?.every(({ callee }) => callee?.kind === "closure" && returnsFixedName(run, callee.closure.code())) !== true
+  );
+}
+
+/** Tests for a getter that returns a literal, a primitive constant, `Class.name` or `this.constructor.name`. */
+function returnsFixedName(run: Activation, code: Code): boolean {
+  const { slot, keys } = returnedPath(code) ?? {};
+  const is = (...path: readonly string[]): boolean =>
+    keys?.length === path.length && path.every((key, i) => key === keys[i]);
+  if (slot === undefined) return is();
+  if (slot === code.self) return is("constructor", "name");
+  const value = isAssignable(slot) ? undefined : run.world.globals.get(slot)?.value;
+  if (value === undefined) return false;
+  const hasOwnName = (one: HeapObject): boolean =>
+    one.kind === "function" && !one.properties.has("name") && escapeOf(one, "name") === undefined;
+  return isPrimitive(value) ? is() : is("name") && objectsOf(run, value).every(hasOwnName);
 }

@@ -86,6 +86,9 @@ export function callPure(
         prototype.flags.add("nameRead");
       }
   }
+  const local =
+    row.local?.(self, listed, each) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
+  if (local !== undefined) run.record({ kind: "zone", why: local });
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
   const stateful = patterns.filter(
     ({ regexp }) =>
@@ -101,20 +104,23 @@ export function callPure(
   }
   // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
   for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
-  const isLocal = row.local?.(self, listed, each) === true;
-  const zoned = isLocal
-    ? `\`${short}\`, which depends on the time zone or the locale`
-    : row.zoned?.(self, listed, each) === true
-      ? PARSED_DATE
-      : undefined;
+  const isParsed = row.zoned?.(self, listed, each) === true;
+  const zoned = local ?? (isParsed ? PARSED_DATE : undefined);
   // The constants of a module, and a `pure` function, must be the same for the senders.
-  const isShared = run.phase !== "handler" || run.speculates;
-  if (zoned !== undefined && (isLocal || !isShared)) run.record({ kind: "zone", why: zoned });
-  if (zoned !== undefined && isShared) {
-    const fix = isLocal
-      ? 'use a UTC method or the locale "en", or call it in a handler and outside `pure`'
-      : "write it with the suffix `Z`, or as a number";
-    return unanalysed(run, `${zoned}; instead, ${fix}`, operands);
+  if (local !== undefined && (run.phase !== "handler" || run.speculates))
+    return unanalysed(
+      run,
+      `${local}; instead, use a UTC method or the locale "en", or call it in a handler and outside \`pure\``,
+      operands,
+    );
+  if (isParsed) {
+    // The author's word covers the text. The date stays known, so that a use of its local time still contradicts that word.
+    if (run.speculates)
+      run.meetUnknown(
+        `${PARSED_DATE}; instead, let the \`pure\` function use only its arguments and the UTC methods of that date`,
+      );
+    else if (run.phase === "handler") run.record({ kind: "zone", why: PARSED_DATE });
+    else return unanalysed(run, `${PARSED_DATE}; instead, write it with the suffix \`Z\`, or as a number`, operands);
   }
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   if ((row.rewinds ?? row.stateful) && patterns.some(({ flags }) => flags.has("frozen")))

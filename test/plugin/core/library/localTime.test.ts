@@ -60,6 +60,16 @@ it.each([
   expect(codesOf(swapping("of(n)", "1"), ANY_KEY, top.replace("«UTC»", ""))).toContain("RVN102");
 });
 
+it.each(["String(new Date(String(n))«.getTime()»)", 'new Date(String(n))["get«UTC»Day"]()'])(
+  "follows a date that a `pure` function parses: %s",
+  (code) => {
+    const codes = (body: string): readonly string[] =>
+      codesOf(swapping("of(n)", "1"), ANY_KEY, `export const of = pure((n: number) => ${body});`);
+    expect(codes(code.replace(/[«»]/g, ""))).toEqual([]);
+    expect(codes(code.replace(/«.*»/, ""))).toContain("RVN315");
+  },
+);
+
 it("keeps a sweep exact that logs the local time, but not one that depends on it", () => {
   const sweep = (body: string): string =>
     `${swapping("id", "1")} @Every(9) sweep(): void { ${body} this.rooms.clear(); }`;

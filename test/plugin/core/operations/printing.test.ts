@@ -19,6 +19,10 @@ it.each([
     'console.log(Object.assign(new Error(), { name: "A" }).stack);',
     "console.log(Object.assign(new Error(), { name: { toString: () => rooms.size } }).stack);",
   ],
+  [
+    "console.log(Object.assign(new Error(), { constructor: 1 }).stack);",
+    "console.log(Object.assign(new Error(), { constructor: { get name() { return rooms.size; } } }).stack);",
+  ],
   ["console.log(new Named());", "console.log(new Nameless());"],
   [
     "assert.strictEqual({ size: 1 }, undefined);",
@@ -62,8 +66,10 @@ it.each([
 it.each([
   ['"Full"', /^$/],
   ["this.constructor.name", /^$/],
+  ["Full.name", /^$/],
+  ["NAME", /^$/],
   ["String(this.of.rooms.size)", /^RVN3/],
 ])("decides whether an error may have a getter that names it `%s`", (name, codes) => {
-  const top = `${TOP} export class Full extends Error { constructor(readonly of: { rooms: Map<string, number> }) { super(); } override get name() { return ${name}; } }`;
+  const top = `${TOP} const NAME = "Full"; export class Full extends Error { constructor(readonly of: { rooms: Map<string, number> }) { super(); } override get name() { return ${name}; } }`;
   expect(codesOf(running("console.log(new Full({ rooms }).stack);"), BY_ID, top).join()).toMatch(codes);
 });

@@ -7,6 +7,7 @@ import {
   type Identifier,
   type MethodDeclaration,
   type PropertyDeclaration,
+  type Symbol as MorphSymbol,
 } from "ts-morph";
 import { isEvaluated, symbolOf } from "../syntax/declarationOf.ts";
 import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
@@ -70,7 +71,9 @@ export function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[
 /** Lists the code of the project that the given decorators may run on behalf of a role. */
 export function decoratorCode(decorators: readonly Decorator[], code: SearchedCode): readonly Node[] {
   const names = decorators.flatMap((decorator) => decorator.getDescendantsOfKind(SyntaxKind.Identifier));
-  const used = names.filter((name) => rivenName(name) === undefined).flatMap((name) => declarationAtTop(name) ?? []);
+  const used = names
+    .filter((name) => rivenName(name) === undefined)
+    .flatMap((name) => declarationAtTop(symbolOf(name)) ?? []);
   return reachable([...decorators.map((decorator) => decorator.getExpression()), ...used], code);
 }
 
@@ -88,16 +91,29 @@ function reachable(roots: readonly Node[], code: SearchedCode): readonly Node[] 
 
 /** Resolves an identifier to a top-level declaration of the project, unless that declaration is a role. */
 export function moduleDeclaration(identifier: Node): Node | undefined {
-  if (!Node.isIdentifier(identifier) || !isEvaluated(identifier)) return undefined;
-  const declaration = declarationAtTop(identifier);
+  if (!Node.isIdentifier(identifier)) return undefined;
+  const declaration = declarationAtTop(isEvaluated(identifier) ? symbolOf(identifier) : exportNamedBy(identifier));
   // Inside this repository, riven itself is a project source.
   return declaration === undefined || rivenName(identifier) !== undefined ? undefined : declaration;
 }
 
-function declarationAtTop(identifier: Identifier): Node | undefined {
-  for (const declaration of symbolOf(identifier)?.getDeclarations() ?? []) {
+/** Resolves the `name` in `module.name` and in `const { name } = module`. */
+function exportNamedBy(name: Identifier): MorphSymbol | undefined {
+  const parent = name.getParent();
+  const isTaken = Node.isBindingElement(parent) && (parent.getPropertyNameNode() ?? parent.getNameNode()) === name;
+  const owner = isTaken
+    ? parent.getParent().getParentIfKind(SyntaxKind.VariableDeclaration)?.getInitializer()
+    : parent.asKind(SyntaxKind.PropertyAccessExpression)?.getExpression();
+  if (!Node.isIdentifier(owner) || !Node.isSourceFile(symbolOf(owner)?.getValueDeclaration())) return undefined;
+  const member = owner.getType().getProperty(name.getText());
+  return member?.getAliasedSymbol() ?? member;
+}
+
+function declarationAtTop(symbol: MorphSymbol | undefined): Node | undefined {
+  for (const declaration of symbol?.getDeclarations() ?? []) {
     const file = declaration.getSourceFile();
     if (file.isDeclarationFile() || file.isInNodeModules()) continue;
+    if (Node.isExportAssignment(declaration)) return declaration;
     if (Node.isFunctionDeclaration(declaration) && Node.isSourceFile(declaration.getParent())) return declaration;
     if (Node.isClassDeclaration(declaration) && roleDeclaration(declaration) === undefined) return declaration;
     const variable = Node.isBindingElement(declaration)

@@ -1,5 +1,5 @@
-import { removeScratchFolder } from "../../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -34,4 +34,16 @@ it.each([
 
 it("reports a method that only the constructor calls", () => {
   expect(codesOf(`${storing("1")} constructor() { this.tools.owner(); }`, BY_ID, TOP)).toContain("RVN102");
+});
+
+it.each([
+  ['import * as host from "./host.ts";', "host.pid()", true],
+  ['import * as host from "./host.ts"; const { pid: own } = host;', "own()", true],
+  ['import own from "./host.ts";', "own()", true],
+  ['import * as host from "./host.ts";', "host.one()", false],
+])("follows `%s` to `%s`", (top, call, isReported) => {
+  const { files } = serverFixture(`@Ask() get(m: { id: string }): string { return m.id + ${call}; }`, BY_ID, top);
+  const host = "export const one = () => 1, pid = () => process.pid; export default () => process.pid;";
+  const { errors } = checkFixture({ files: { ...files, "host.ts": host } });
+  expect(errors.some(({ code }) => code === "RVN102")).toBe(isReported);
 });

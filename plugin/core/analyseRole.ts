@@ -423,7 +423,11 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
     const { opaque, inexact, effects, throws, inputs = [] } = resultsOf(run);
     const problems = [
       ...opaque,
-      ...inexact,
+      ...inexact.map((one) =>
+        run.events.some((event) => event.kind === "zone" && event.why === one.why)
+          ? { ...one, why: `${one.why}; instead, use a UTC method, or one that ignores the locale` }
+          : one,
+      ),
       ...inputs.map(({ name, span }) => ({ why: `\`${name}()\` differs between two messages with one key`, span })),
       ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
       ...throws.map(({ why, span }) => ({ why: `${why}, and a sender must not fail`, span })),

@@ -62,7 +62,8 @@ declare function $changeTimeout(this: unknown): unknown;
 declare function $later(f: Function, thisArg: unknown, args: unknown[]): void;
 
 const continuationModels = {${["", "timers#"].map(timers).join("")}
-  async "timers/promises#setTimeout"(delay: unknown, value: unknown) {
+  async "timers/promises#setTimeout"(delay: unknown, value: unknown, options: { signal?: unknown } | undefined) {
+    if (options?.signal !== undefined) throw new TypeError("A timer of a node cannot take an AbortSignal.");
     $timeout(delay);
     return await Promise.resolve(value);
   },

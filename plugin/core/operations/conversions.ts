@@ -53,12 +53,36 @@ export function runConversions(
   for (const object of all.filter(({ kind, prototype }) => kind !== "function" && typeof prototype === "object")) {
     const chain = prototypesOf(object) ?? errorPrototypesOf(object);
     const methods = chain?.flatMap(({ properties }) => names.flatMap((name) => properties.get(name)?.objects ?? []));
-    const receiver: Value =
-      "log" in object ? { kind: "local", object } : run.data(run.terms.opaque("some instance", []), pointerTo(object));
+    const receiver = receiverFor(run, object);
     if (methods?.every((method) => onlyReads(run, method, receiver, contents)) !== true) return { converts, code };
     converts ||= methods.length > 0;
   }
   return { converts };
+}
+
+function receiverFor(run: Activation, object: Local | HeapObject): Value {
+  return "log" in object
+    ? { kind: "local", object }
+    : run.data(run.terms.opaque("some instance", []), pointerTo(object));
+}
+
+/** The inherited members that Node reads to print an instance, besides its conversions. The first four tell a URL. A test compares the list with Node. */
+export const PRINTED_MEMBERS: readonly string[] = ["href", "protocol", "auth", "path", "constructor"];
+
+/**
+ * Runs the getters of classes that printing a value may run, and returns false unless they all only read.
+ *
+ * @param isAll The options of the call may ask for every getter.
+ */
+export function runPrintedGetters(run: Activation, contents: Contents, isAll = false): boolean {
+  return [...contents.locals, ...contents.objects].every((object) =>
+    (prototypesOf(object) ?? [])
+      .flatMap(({ properties }) =>
+        [...properties].flatMap(([name, { objects }]) => (isAll || PRINTED_MEMBERS.includes(name) ? objects : [])),
+      )
+      .flatMap(({ kind, properties }) => (kind === "accessor" ? (properties.get("get")?.objects ?? []) : []))
+      .every((getter) => run.phase === "handler" && onlyReads(run, getter, receiverFor(run, object), contents)),
+  );
 }
 
 function errorPrototypesOf(object: Local | HeapObject): readonly HeapObject[] | undefined {

@@ -16,6 +16,7 @@ import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
+import { runPrintedGetters } from "./conversions.ts";
 import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator, lacksIterator, mayHaveOwnIterator } from "./iteration.ts";
 import { assignAll, assignProperty } from "./copies.ts";
@@ -249,8 +250,13 @@ function callPrimitive(
 /** Node runs the getters of an assertion's operands, and prints the stacks of errors. A timer and a promise have only private fields. */
 function printOperand(run: Activation, value: Value): Value {
   if (isPrimitive(value)) return run.undefined;
-  const { locals, objects } = contentsOf(run, value);
-  if ([...locals, ...objects].some((one) => !PRINTABLE.has(one.kind) || mayHaveStack(one) || hasComputedName(one))) {
+  const contents = contentsOf(run, value);
+  if (
+    !runPrintedGetters(run, contents) ||
+    [...contents.locals, ...contents.objects].some(
+      (one) => !PRINTABLE.has(one.kind) || mayHaveStack(one) || hasComputedName(one),
+    )
+  ) {
     const why =
       "an assertion that would print a getter, an error, an iterator or a `Ref`; instead, assert a condition, as in `assert(a === b)`";
     return unanalysed(run, why, [value]);

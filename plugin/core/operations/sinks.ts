@@ -6,10 +6,10 @@ import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts
 import { SINK } from "../library/riven.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
-import { contentsOf, observe, peek } from "../memory/observe.ts";
+import { contentsOf, observe, peek, type Contents } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { allArguments, type Given } from "./arguments.ts";
-import { CONVERSIONS, runConversions } from "./conversions.ts";
+import { CONVERSIONS, runConversions, runPrintedGetters } from "./conversions.ts";
 import { libraryValue } from "./objects.ts";
 import { objectsOf, unanalysed } from "./operators.ts";
 import { mayLackText } from "./properties.ts";
@@ -34,13 +34,14 @@ export function callSink(run: Activation, name: string, args: Given): Value {
           leaf.kind === "local" ? leaf : { ...leaf, objects: leaf.objects.filter(({ kind }) => kind !== "foreign") },
         )
       : value;
+  const hasOptions = name === "console.dir" && ("spread" in args || args.length > 1);
   for (const value of allArguments(args)
     .map(inside)
     .filter((one) => !isPrimitive(one))) {
     const contents = contentsOf(run, value);
     const lacksText = [...contents.locals, ...contents.objects].some(mayLackText);
     // The wrapper copies data properties, which runs no code unless V8 formats a stack.
-    const code = name === SINK && !lacksText ? undefined : runConversions(run, contents, CONVERSIONS, true).code;
+    const code = name === SINK && !lacksText ? undefined : print(run, contents, hasOptions);
     if (name !== SINK && lacksText)
       run.mayThrow("printing an error throws if its name, its message or its stack has no text");
     if (code === undefined) observe(run, value);
@@ -49,6 +50,12 @@ export function callSink(run: Activation, name: string, args: Given): Value {
   if (name === SINK) return libraryValue(run, SINK);
   if (mayFailToFormat(run, name, args)) run.mayThrow("formatting throws for some values");
   return run.undefined;
+}
+
+/** Runs the code that printing may run, and names any that the analysis cannot follow. Options may hold callbacks, and ask for all getters. */
+function print(run: Activation, contents: Contents, hasOptions: boolean): string | undefined {
+  if (!runPrintedGetters(run, contents, hasOptions)) return "an instance whose getter the console may run";
+  return runConversions(run, contents, CONVERSIONS, !hasOptions).code;
 }
 
 /** `%j` throws for a bigint, and the other specifiers for an object that has no conversion to a primitive. */

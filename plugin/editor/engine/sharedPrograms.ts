@@ -49,7 +49,7 @@ export class SharedPrograms {
     const files = [...new Set([...located.files, ...onlyOpen])].sort();
     const plan =
       findModule(folder, PLAN_FILE, (path) => this.#unsaved.has(path) || existsSync(path)) ?? join(folder, PLAN_FILE);
-    const program = workspace.programOf([...files, plan]);
+    const program = workspace.programOf([...files, plan, ...located.ambient]);
     const place = { root, folder, files, plan: program.getSourceFile(plan) === undefined ? undefined : plan };
     const cache = this.#readings.get(folder) ?? new CachedReadings();
     this.#readings.set(folder, cache);

@@ -15,12 +15,12 @@ export type InputFiles = ReadonlyMap<string, string | undefined>;
 export function readInputFiles(folder: string): InputFiles {
   const located = locateProtocol(folder);
   if ("diagnostics" in located) return new Map();
-  const { root, configFile, options, files } = located;
+  const { root, configFile, options, files, ambient } = located;
   const plan = findModule(folder, PLAN_FILE) ?? join(folder, PLAN_FILE);
   const configs = [join(root, "tsconfig.json"), ...(configFile === undefined ? [] : [configFile])];
   return new Map([
     ...configs.map((file) => [file, ts.sys.readFile(file)] as const),
-    ...followImports([plan, ...files], options),
+    ...followImports([plan, ...files, ...ambient], options),
   ]);
 }
 

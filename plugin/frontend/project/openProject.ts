@@ -29,6 +29,8 @@ export interface LocatedProtocol {
   readonly options: CompilerOptions;
   /** Absolute paths of the files that are part of the protocol, sorted. */
   readonly files: readonly string[];
+  /** Absolute paths of the configuration's declaration files that apply without an import. */
+  readonly ambient: readonly string[];
 }
 
 /**
@@ -41,9 +43,8 @@ export function openProject(folder: string): OpenResult {
   const absolute = resolve(folder);
   const located = locateProtocol(absolute, folder);
   if ("diagnostics" in located) return located;
-  const { root, files, options } = located;
-  const lean = load(absolute, root, files, { ...options, types: [] });
-  const project = isSelfContained(lean) ? lean : load(absolute, root, files, options);
+  const lean = load(absolute, { ...located, options: { ...located.options, types: [] } });
+  const project = isSelfContained(lean) ? lean : load(absolute, located);
   return refuseWithoutRole(project, folder);
 }
 
@@ -93,14 +94,10 @@ export function refuseWithoutRole<Opened extends OpenProject>(project: Opened, f
   return refuse("RVN403", files[0] ?? resolve(folder), noRole(folder, files), root);
 }
 
-function load(
-  folder: string,
-  root: string,
-  files: readonly string[],
-  compilerOptions: CompilerOptions,
-): EditableProject {
+function load(folder: string, { root, files, ambient, options: compilerOptions }: LocatedProtocol): EditableProject {
   const project = new Project({ compilerOptions, skipAddingFilesFromTsConfig: true });
   const sources = files.map((file) => project.addSourceFileAtPath(file));
+  for (const file of ambient) project.addSourceFileAtPath(file);
   const planFile = findModule(folder, PLAN_FILE);
   const plan = planFile === undefined ? undefined : project.addSourceFileAtPath(planFile);
   return { root: slashes(root), folder: slashes(folder), project, sources, plan };
@@ -142,8 +139,8 @@ function protocolFiles(folder: string): readonly string[] {
 function readConfig(
   configFile: string | undefined,
   root: string,
-): { readonly options: CompilerOptions } | { readonly diagnostics: readonly Diagnostic[] } {
-  if (configFile === undefined) return { options: optionsForAnalysis(WITHOUT_CONFIG, root) };
+): Pick<LocatedProtocol, "options" | "ambient"> | { readonly diagnostics: readonly Diagnostic[] } {
+  if (configFile === undefined) return { options: optionsForAnalysis(WITHOUT_CONFIG, root), ambient: [] };
   const read = ts.readConfigFile(configFile, (file) => ts.sys.readFile(file));
   const parsed =
     read.error === undefined
@@ -169,7 +166,15 @@ function readConfig(
   // Riven reads referenced projects from their sources, which lie outside the `rootDir` of this one.
   const { rootDir: _rootDir, ...withoutRootDir } = parsed.options;
   const declared = parsed.projectReferences === undefined ? parsed.options : withoutRootDir;
-  return { options: optionsForAnalysis(declared, dirname(configFile)) };
+  return { options: optionsForAnalysis(declared, dirname(configFile)), ambient: parsed.fileNames.filter(isAmbient) };
+}
+
+/** Tests for a declaration file that is a script, or that augments the globals or a module. The others apply only where they are imported. */
+function isAmbient(path: string): boolean {
+  const text = /\.d\.[cm]?ts$/.test(path) ? ts.sys.readFile(path) : undefined;
+  if (text === undefined) return false;
+  const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest);
+  return !ts.isExternalModule(file) || file.statements.some(ts.isModuleDeclaration);
 }
 
 /** TypeScript's codes for a configuration without input files. */

@@ -2,6 +2,8 @@ import { mkdtempSync, mkdirSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { SharedPrograms } from "../../../../plugin/editor/engine/sharedPrograms.ts";
+import { readInputFiles } from "../../../../plugin/frontend/project/inputFiles.ts";
 import { openInMemory, openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../../../../plugin/frontend/syntax/source/spanOf.ts";
@@ -184,4 +186,25 @@ describe("roleDeclarations", () => {
     });
     expect(roleDeclarations(open.sources)).toEqual([]);
   });
+});
+
+it.each([
+  ["declare type Id = string;", []],
+  ["export {}; declare global { type Id = string; }", []],
+  ["export type Id = string;", ["RVN100"]],
+])("applies `%s` from a declaration file as tsc does, in the editor too", (text, codes) => {
+  write({
+    "tsconfig.json": JSON.stringify({
+      extends: join(repository, "tsconfig.json"),
+      compilerOptions: { types: [] },
+      include: ["."],
+    }),
+    "package.json": '{ "type": "module" }',
+    "types/ids.d.ts": text,
+    "store/protocol.ts": `${role("Store")} export const FIRST: Id = "a";`,
+  });
+  const folder = join(scratch, "store");
+  for (const result of [openProject(folder), new SharedPrograms(new Map()).open(folder)])
+    expect((result.diagnostics ?? validateLanguage(result.project)).map(({ code }) => code)).toEqual(codes);
+  expect(readInputFiles(folder).has(join(scratch, "types/ids.d.ts"))).toBe(codes.length === 0);
 });

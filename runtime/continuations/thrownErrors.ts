@@ -4,6 +4,8 @@ import { isBound } from "../../decorators/binding.ts";
 import { descriptorOf } from "../../decorators/metadata.ts";
 import { rawOf } from "../state/membraneViews.ts";
 
+export const LANGUAGE_ERRORS: readonly ErrorConstructor[] = [TypeError, RangeError, ReferenceError, SyntaxError];
+
 /** Returns a thrown value if printing it neither runs the author's code nor reads the state, and otherwise an error with its data. */
 export function printableError(error: unknown): unknown {
   if (Object(error) !== error) return error;
@@ -20,7 +22,9 @@ export function printableError(error: unknown): unknown {
   const toText = descriptorOf(raw, "toString")?.value;
   const isOrdinary = toText === Error.prototype.toString || toText === Object.prototype.toString;
   if (raw === error && isOrdinary && !(Symbol.toPrimitive in raw) && names.every(isPrimitive)) return error;
-  const copy = Object.assign(new Error(), { stack: undefined });
+  const copy = Object.assign(new (LANGUAGE_ERRORS.find((kind) => raw instanceof kind) ?? Error)(), {
+    stack: undefined,
+  });
   for (const name of names) if (name in raw && isPrimitive(name)) Reflect.set(copy, name, Reflect.get(raw, name));
   return copy;
 }

@@ -1,5 +1,6 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
 import { describeError } from "../continuations/asks.ts";
+import { LANGUAGE_ERRORS } from "../continuations/thrownErrors.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
@@ -61,7 +62,8 @@ export class NodeRuntime implements Backlog {
   onAsk: ((message: Incoming) => void) | undefined;
   #incarnation = 0;
   #recovers: boolean | undefined;
-  #problems = 0;
+  /** The number of lines of each kind in the current minute. */
+  readonly #problems = new Map<string, number>();
   #problemsSince = 0;
 
   /**
@@ -215,7 +217,7 @@ export class NodeRuntime implements Backlog {
       },
       onFailure: (failure) => {
         this.#countsOf(failure.handler).failures++;
-        this.#logProblem(describeFailure(failure));
+        this.#logProblem(describeFailure(failure), isRefusal(failure) ? "rejected requests" : undefined);
       },
       onViolation: this.#options.onStorageFailure ?? throwLater,
       onCrash: this.#options.onStorageFailure ?? throwLater,
@@ -312,13 +314,16 @@ export class NodeRuntime implements Backlog {
     this.#clocks.get(host)?.catchUp();
   }
 
-  /** Logs only the first problems of each minute, to avoid flooding the log. The counters record all of them. */
-  #logProblem(line: string): void {
-    if (Date.now() - this.#problemsSince > 60_000) [this.#problems, this.#problemsSince] = [0, Date.now()];
-    this.#problems++;
-    if (this.#problems <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
-    if (this.#problems === MAX_LOGGED_PROBLEMS)
-      this.#options.log("Further failures, dead letters and dropped messages are counted, not logged.");
+  /** Logs only the first problems of each kind and minute, to avoid flooding the log. The counters record all of them. */
+  #logProblem(line: string, kind = "failures, dead letters and dropped messages"): void {
+    if (Date.now() - this.#problemsSince > 60_000) {
+      this.#problems.clear();
+      this.#problemsSince = Date.now();
+    }
+    const count = (this.#problems.get(kind) ?? 0) + 1;
+    this.#problems.set(kind, count);
+    if (count <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
+    if (count === MAX_LOGGED_PROBLEMS) this.#options.log(`Further ${kind} are counted, not logged.`);
   }
 }
 
@@ -337,16 +342,19 @@ function throwLater(error: Error): void {
   });
 }
 
-export function describeFailure({ instance, handler, error, isRolledBack, isAnswered }: ActivationFailure): string {
+/** Tests for an error by which a handler says no to a request. The language's own errors are bugs, whose stacks matter. */
+function isRefusal({ error, isAnswered }: ActivationFailure): boolean {
+  return isAnswered === true && !LANGUAGE_ERRORS.some((kind) => error instanceof kind);
+}
+
+export function describeFailure(failure: ActivationFailure): string {
+  const { instance, handler, error, isRolledBack, isAnswered } = failure;
   const subject = `${printInstance(instance)}: ${describeHandler(handler)}`;
-  // The language's own errors are bugs, whose stacks matter. Any other is the handler's way of saying no.
-  const isBug = [TypeError, RangeError, ReferenceError, SyntaxError].some((kind) => error instanceof kind);
   const { name, message } = describeError(error);
   // An object that only implements `Error` converts to `[object Object]`.
   const text =
     error instanceof Error || message === "" || Object(error) !== error ? String(error) : `${name}: ${message}`;
-  if (isAnswered === true && !isBug)
-    return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
+  if (isRefusal(failure)) return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
   const detail = error instanceof Error ? (error.stack ?? error.message) : text;
   const outcome = isRolledBack
     ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`

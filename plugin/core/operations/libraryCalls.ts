@@ -8,6 +8,7 @@ import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
+import { chainOf } from "../memory/exposedClasses.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { contentsOf, observe } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
@@ -21,7 +22,18 @@ import { decorate, inertDecorator } from "./decorators.ts";
 import { cursorOf, iterator, lacksIterator, mayHaveOwnIterator } from "./iteration.ts";
 import { assignAll, assignProperty } from "./copies.ts";
 import { allocate } from "./objects.ts";
-import { binary, boolean, checkKnown, isArray, operand, prototypesOf, toText, truth, unanalysed } from "./operators.ts";
+import {
+  binary,
+  boolean,
+  checkKnown,
+  isArray,
+  objectsOf,
+  operand,
+  prototypesOf,
+  toText,
+  truth,
+  unanalysed,
+} from "./operators.ts";
 import { has, holes, isError, kindOf, load, mayHaveStack, moveElements } from "./properties.ts";
 import { define } from "./assignments.ts";
 import { isPrototype, setPrototype, shadowsErrorProperty } from "./prototypes.ts";
@@ -215,6 +227,10 @@ function callPrimitive(
         ),
       );
     case "error": {
+      const escaped = objectsOf(run, prototype ?? run.never)
+        .flatMap(chainOf)
+        .find((one) => one.escape)?.escape;
+      if (escaped !== undefined) return unanalysed(run, escaped.why, allArguments(args), escaped.span);
       // The own `stack` is not described, and neither is the way in which the library reads the other two.
       if (prototype !== undefined && shadowsErrorProperty(run, prototype))
         return unanalysed(

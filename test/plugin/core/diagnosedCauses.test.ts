@@ -542,3 +542,11 @@ it.each([
   const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }", top));
   expect(errors[0]?.help).toContain(help);
 });
+
+it("blames the code through which an error class has escaped, and not that class", () => {
+  const members = `@Ask() async get(m: { id: string }): Promise<void> { throw new Missing(m.id); }
+    @Ask() put(m: { id: string }): void { Object.assign(this.get(m), m); }`;
+  const top = "class Missing extends Error {}";
+  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }", top));
+  expect(errors.map(({ label }) => label)).toEqual([expect.stringContaining("not a record")]);
+});

@@ -84,8 +84,10 @@ export function computesText({ properties }: HeapObject): boolean {
 
 /** Tests whether printing an object may convert an object that its class has as its `name`. A plain method runs no code then. */
 export function hasComputedName(object: Local | HeapObject): boolean {
-  return (prototypesOf(object, () => true) ?? [])
-    .flatMap(({ properties }) => properties.get("constructor")?.objects ?? [])
+  const classes = (prototypesOf(object, () => true) ?? []).flatMap(
+    ({ properties }) => properties.get("constructor")?.objects ?? [],
+  );
+  return (object.kind === "function" && !("log" in object) ? [object] : classes)
     .flatMap(({ properties }) => properties.get("name")?.objects ?? [])
     .some(({ kind, properties }) => kind !== "function" || properties.size > 0);
 }

@@ -139,6 +139,8 @@ export interface HeapObject {
   escape?: Escape;
   /** Set for a function that unanalysed code can reach. That code may store data in it. */
   exposure?: Escape;
+  /** Set for a class with an opaque decorator that has not escaped yet; see `escapeDecorated`. */
+  decorated?: Escape;
   /** The methods of an exposed function that such code may replace. The function itself can still be called. */
   replaced?: Map<string, Escape>;
   /** The top-level code of a module that has created the object. */
@@ -197,6 +199,8 @@ export interface Escape extends OpaqueConstruct {
   readonly ofRole?: "class" | "name";
   /** The code is Riven's own, or only reads metadata, so it leaves the static data of a role alone too. */
   readonly keepsRoles?: true;
+  /** The code may create an instance of any role that it can reach. */
+  readonly createsRoles?: true;
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
   readonly isCaller?: true;
   /** The value stems from an argument of an exported function, or from a class whose changes the analysis notes elsewhere. */

@@ -13,7 +13,7 @@ import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { ROLE_CLASS } from "../memory/escape.ts";
 import { escape, publish } from "../memory/publish.ts";
-import { finishDecorators } from "../operations/decorators.ts";
+import { escapeDecorated, finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { startedBy } from "../interpreter/asynchronous.ts";
@@ -62,11 +62,12 @@ export function initializeModules(world: World, imports: Imports, span: Span): L
     }
     world.heap.loading = undefined;
     distrustUnorderedChanges(own, imports);
+    escapeDecorated(own);
     spreadEscapes(own);
     return own;
   });
   const loading = describeLoading(run, completed);
-  world.decorators = finishDecorators(run);
+  world.decorators = [...world.decorators, ...finishDecorators(run)];
   for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
   finish(run);
   return loading;

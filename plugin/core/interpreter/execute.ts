@@ -32,6 +32,7 @@ import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
+import { useDecorated } from "../operations/decorators.ts";
 import { append, forEach, knownElements, mayGrow } from "../operations/iteration.ts";
 import { allocate, libraryValue } from "../operations/objects.ts";
 import { binary, objectsOf, truth, unanalysed, unary } from "../operations/operators.ts";
@@ -250,7 +251,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const { operands } = run.terms;
   const execute = (): Value | undefined => {
     const outer = takeAbandoned(run, undefined);
-    const result = evaluate(run, frame, instruction);
+    const result = useDecorated(run, instruction, (temp) => use(run, frame, temp)) ?? evaluate(run, frame, instruction);
     const cause = takeAbandoned(run, outer);
     if (cause !== undefined) abandon(run, frame, instruction, cause);
     return result ?? undefined;
@@ -312,7 +313,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
       const isStale = site.flags.has("copied") && isWritten(site);
       if (!isStale) return reference;
-      const why = "a function whose properties change while other code may use it";
+      const why = site.escape?.why ?? "a function whose properties change while other code may use it";
       escape(run, [reference], [], { why, span: run.span, reported: run.phase === "handler" });
       return run.giveUp(why, run.span, { hidesNoClass: true });
     }
@@ -399,6 +400,14 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
       const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);
       escape(run, instruction.values.map(value), bindings, cause);
+      // In a handler, `this` leads to the role, whose methods have just escaped with it.
+      const variables = instruction.mentions.filter(({ global }) => global !== undefined || run.phase === "module");
+      escape(
+        run,
+        [],
+        variables.flatMap((slot) => bindingOf(run, frame, slot) ?? []),
+        { ...cause, createsRoles: true },
+      );
       const valuesOf = (slot: Slot): readonly Value[] => [bindingOf(run, frame, slot)?.value ?? run.never];
       noteUses(run, instruction.classUses(), valuesOf, cause);
       settleClasses(run);

@@ -11,7 +11,7 @@ import {
 import { NOTHING, type Type } from "../domain/types.ts";
 import { type Binding, type Closure, type Data, type Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
-import { constructedBy, isAssignable, onlyLoadsFrom } from "../ir/uses.ts";
+import { constructedBy, isAssignable, loadsOwnPrototype, onlyLoadsFrom } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { changeReflected, noteExposed, noteReceived, noteUses, settleClasses } from "./exposedClasses.ts";
 import { isClassOrPrototype } from "./reflection.ts";
@@ -44,7 +44,7 @@ export function markReachable(
   typeOf: (value: Value) => Type,
   values: readonly Value[],
   bindings: readonly Binding[],
-  cause: Escape,
+  { createsRoles, ...cause }: Escape,
 ): void {
   const { heap, world } = run;
   const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
@@ -80,9 +80,10 @@ export function markReachable(
     noteUses(run, code().classUses(), (slot) => [bindingOf(slot)?.value ?? run.never], cause);
   }
 
-  /** Tests whether a function has a `new` whose class may be a role. */
+  /** Tests whether a function has a `new` whose class may be a role, or loads a prototype that may be that of one. */
   function mayCreateRole({ callee }: HeapObject): boolean {
     if (callee?.kind !== "closure" || roles.has(callee.closure)) return false;
+    if (loadsOwnPrototype(callee.closure.code())) return true;
     return constructedBy(callee.closure.code()).some((slot) => {
       const value = slot === undefined || isAssignable(slot) ? undefined : world.globals.get(slot)?.value;
       return value === undefined || closuresOf(run, value).some((one) => roles.has(one));
@@ -111,7 +112,7 @@ export function markReachable(
     [...called].filter((object) => !isRole(object)),
   );
   // An instance of a role leads to all that its constructor and its methods mention.
-  const createsRole = [...called].some(isRole) && [...called].some(mayCreateRole);
+  const createsRole = [...called].some(isRole) && (createsRoles ?? [...called].some(mayCreateRole));
   for (const { callee, properties } of createsRole ? called : []) {
     if (callee?.kind !== "closure" || !roles.has(callee.closure)) continue;
     exposeCode(callee.closure);

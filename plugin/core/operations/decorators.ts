@@ -5,10 +5,11 @@
  */
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
-import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Reference, type Value } from "../domain/values.ts";
+import { LIBRARY_FILE, type Instruction, type Temp } from "../ir/ir.ts";
 import { usesReceiver } from "../ir/uses.ts";
+import { operandsOf } from "../ir/verify.ts";
 import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Mark, World } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
@@ -19,7 +20,7 @@ import { contentsOf } from "../memory/observe.ts";
 import { escape, partsOf } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { allocate, libraryValue, storeMetadata } from "./objects.ts";
-import { unanalysed } from "./operators.ts";
+import { ancestryOf, unanalysed } from "./operators.ts";
 import { load } from "./properties.ts";
 import { define } from "./assignments.ts";
 
@@ -27,6 +28,7 @@ interface Application {
   readonly span: Span;
   readonly owners: readonly Local[];
   readonly wraps: boolean;
+  readonly isOfPackage: boolean;
   readonly problem: string | undefined;
   /** The older objects and variables that it has read, each with its version before the application. */
   readonly read: ReadonlyMap<Local | Binding, unknown>;
@@ -60,12 +62,12 @@ function isNothing(run: Activation, value: Value): boolean {
   );
 }
 
-/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver)`. */
+/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver, ofPackage)`. */
 export function decorate(run: Activation, args: Given): Value {
   const { span, world } = run;
-  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver] = [0, 1, 2, 3, 4, 5, 6, 7].map(
-    (i) => argumentAt(run, args, i),
-  );
+  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver, ofPackage] = [
+    0, 1, 2, 3, 4, 5, 6, 7, 8,
+  ].map((i) => argumentAt(run, args, i));
   const is = (value: Value | undefined, constant: string | true): boolean =>
     value?.kind === "data" && value.term === run.terms.literal(constant);
   if (
@@ -161,8 +163,14 @@ export function decorate(run: Activation, args: Given): Value {
     wrapper.closure = { ...wrapper.closure, wraps: span };
     define(run, owner, key, final, true);
   }
+  const isOfPackage = is(ofPackage, true);
   if (problem !== undefined) {
-    const cause = { why: `a decorator that contains ${problem}`, span, reported: false, isAfterLoading: true } as const;
+    const cause = {
+      why: `a decorator that contains ${problem}`,
+      span,
+      reported: false,
+      ...(isOfPackage && { isAfterLoading: true as const }),
+    };
     // Unanalysed code may hold the context. The summary of the decorator says what its `access` can do.
     for (const { code } of is(isLegacy, true) ? [] : closuresOf(run, evaluate))
       noteUses(run, code().classUses(), () => [], cause);
@@ -176,7 +184,7 @@ export function decorate(run: Activation, args: Given): Value {
   const passes = next && { owner: owner.object, key: name, descriptor: next };
   applications.set(run, [
     ...(applications.get(run) ?? []),
-    { span, owners, wraps: !isSame, problem, read, changed, passes },
+    { span, owners, wraps: !isSame, problem, read, changed, passes, isOfPackage },
   ]);
   return run.undefined;
 }
@@ -235,23 +243,87 @@ function findProblem(
   return undefined;
 }
 
-/** Classifies the decorators once the modules have loaded, and makes what the opaque ones may have changed unusable. */
-export function finishDecorators(run: Activation): World["decorators"] {
-  const { heap, world } = run;
-  const roles = world.roles.map((slot) => world.globals.get(slot)?.value);
+/** Lists the applications of a pass over the modules, each with the reason why it is opaque. */
+function classify(run: Activation): readonly (Application & { readonly why: string | undefined })[] {
   const all = applications.get(run) ?? [];
   const registries = new Set<Local | Binding>(all.flatMap(({ changed }) => changed));
-  return all.flatMap(({ span, owners, wraps, problem, read, changed }) => {
-    const cause = (why: string): Escape => ({ why, span, reported: false, isAfterLoading: true });
+  return all.map((one) => {
+    const isStale = [...one.read].some(
+      ([subject, version]) => registries.has(subject) || versionOf(subject) !== version,
+    );
+    const reason = one.problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
+    return { ...one, why: reason && `a decorator that contains ${reason}` };
+  });
+}
+
+/**
+ * Treats each opaque decorator as an unknown call that has received its class, so that the next pass over the modules knows nothing
+ * about that class. Two kinds of classes escape only once code uses them; see {@link useDecorated}. A package is assumed not to
+ * change what a class leads to, and the handlers of a role are still worth describing.
+ */
+export function escapeDecorated(run: Activation): void {
+  const { heap, world } = run;
+  for (const { span, owners, why, isOfPackage } of classify(run)) {
+    if (why === undefined) continue;
+    const cause = { why, span, reported: false };
+    if (!world.decorators.some((one) => one.span === span)) {
+      world.decorators = [...world.decorators, { span, why }];
+      heap.version += 1;
+    }
+    for (const { site } of owners.slice(0, 1)) site.decorated ??= cause;
+    if (isOfPackage) continue;
+    const values = owners.map((object): Value => ({ kind: "local", object }));
+    if (isRole(run, owners)) escape(run, values, [], { ...cause, keepsClasses: true, createsRoles: true });
+    else {
+      for (const { site } of owners) heap.abandon(site, cause);
+      escape(run, values, [], cause);
+    }
+  }
+}
+
+function isRole({ world }: Activation, [constructs]: readonly Local[]): boolean {
+  return world.roles
+    .map((slot) => world.globals.get(slot)?.value)
+    .some((role) => role?.kind === "local" && role.object === constructs);
+}
+
+/** Gives up on an instruction that looks into a class with an opaque decorator, or into an heir. Returns undefined for any other. */
+export function useDecorated(
+  run: Activation,
+  instruction: Instruction,
+  valueOf: (temp: Temp) => Value,
+): Value | undefined {
+  if (run.world.decorators.length === 0) return undefined;
+  const { op, span } = instruction;
+  const looksInside = op === "call" ? span.file === LIBRARY_FILE : ["load", "has", "spread", "construct"].includes(op);
+  const operands = looksInside
+    ? operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)))
+    : [];
+  // A role that inherits the decorator is reported as a whole.
+  if (
+    op === "construct" &&
+    operands.some((one) => one.kind === "data" && one.objects.some((object) => object === run.role?.target))
+  )
+    return undefined;
+  const cause = operands
+    .flatMap((one) => ancestryOf(run, one))
+    .find((one) => one.escape === undefined && one.decorated)?.decorated;
+  if (cause === undefined) return undefined;
+  return run.phase === "module"
+    ? unanalysed(run, cause.why, operands, cause.span)
+    : run.giveUp(cause.why, run.span, { cause: cause.span });
+}
+
+/** Lists the wrappers once the modules have loaded, and makes unusable what the decorators may have changed. */
+export function finishDecorators(run: Activation): World["decorators"] {
+  return classify(run).flatMap(({ span, owners, wraps, why, changed }) => {
+    const mark = (objects: readonly Local[], reason: string): void => {
+      for (const { site } of objects)
+        run.heap.markEscaped(site, { why: reason, span, reported: false, isAfterLoading: true });
+    };
     // Each component applies the decorator again.
-    for (const { site } of changed) heap.markEscaped(site, cause("a module object that a decorator changes"));
-    const isStale = [...read].some(([subject, version]) => registries.has(subject) || versionOf(subject) !== version);
-    const reason = problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
-    if (reason === undefined) return wraps ? [{ span }] : [];
-    const why = `a decorator that contains ${reason}`;
-    // The handlers of a role are still worth describing, and the role as a whole is reported.
-    if (!roles.some((role) => role?.kind === "local" && role.object === owners[0]))
-      for (const { site } of owners) heap.markEscaped(site, cause(why));
-    return [{ span, why }];
+    mark(changed, "a module object that a decorator changes");
+    if (why !== undefined && !isRole(run, owners)) mark(owners, why);
+    return why === undefined && wraps ? [{ span }] : [];
   });
 }

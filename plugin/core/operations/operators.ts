@@ -296,7 +296,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
 }
 
 /** Lists the objects that a value may be, and those from which they inherit. The heap may not know the base of a local object yet. */
-function ancestryOf(run: Activation, value: Value): readonly HeapObject[] {
+export function ancestryOf(run: Activation, value: Value): readonly HeapObject[] {
   const bases = leavesOf(run.terms, value).flatMap((leaf) =>
     leaf.kind === "local" && typeof leaf.object.prototype === "object" ? ancestryOf(run, leaf.object.prototype) : [],
   );

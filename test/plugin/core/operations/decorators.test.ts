@@ -14,7 +14,21 @@ const legacy = (name: string, body: string): string => `function ${name}(_: any,
 const WRAP = "const f = d.value; d.value = (id: string) => f(id);";
 
 // The part between `«` and `»` makes the key wrong under some compiler, and the control omits it.
+const OPAQUE = `function on(_: any, __: any): any { «return () => true;» }
+  function all(_: any, context: any): any { «context.addInitializer(() => {}); return () => "all";» }`;
+const using = (key: string): string => `class Keys { static key(id: string): string { return ${key}; } }`;
 const STANDARD = [
+  ...["", "@Role()"].flatMap((role) => [
+    `${OPAQUE} ${role} class Own { @on readonly isOn: boolean = false; } const own = new Own(); ${using('own.isOn ? "all" : id')}`,
+    `${OPAQUE} ${role} class Own { @on static readonly isOn: boolean = false; } const { isOn } = Own; ${using('isOn ? "all" : id')}`,
+    `${OPAQUE} ${role} class Own { @all static of(id: string) { return id; } } const { of } = Own; ${using("of(id)")}`,
+    `${OPAQUE} ${role} class Own { @all static of(id: string) { return id; } } ${using("Own.of(id)")}`,
+    `${OPAQUE} ${role} class Own { @all of(id: string) { return id; } } ${using("new Own().of(id)")}`,
+    `const flags = { isOn: false }; function set(own: any, _: any): void { «own.flags().isOn = true;» }
+      ${role} @set class Own { static flags() { return flags; } } ${using('flags.isOn ? "all" : id')}`,
+    `const flags = { isOn: false }; ${role} class Own { flags() { return flags; } }
+      «function* set() { new Own().flags().isOn = true; } set().next();» ${using('flags.isOn ? "all" : id')}`,
+  ]),
   `const own = { on: true, wrap(f: any, _: any): any { «if (this?.on) return () => "all";» return (id: string) => f(id); } }; ${keys("@own.wrap")}`,
   `const own = { on: false, mark(_: any, __: any): void { «if (this) this.on = true;» } }; class Other { @own.mark m() {} }
     class Keys { static key(id: string): string { return own.on ? "all" : id; } }`,
@@ -47,7 +61,10 @@ describe.each([
   afterAll(() => openInMemory({}).project.compilerOptions.set({ experimentalDecorators: false }));
 
   function keepsId(top: string): boolean {
-    const [text, compilerOptions] = [`"use strict"; ${top}; Keys.key("a")`, { experimentalDecorators }];
+    const [text, compilerOptions] = [
+      `"use strict"; const Role = () => () => {}; ${top}; Keys.key("a")`,
+      { experimentalDecorators },
+    ];
     return [
       ts.transpile(text, { ...compilerOptions, target: ts.ScriptTarget.ES2022 }),
       transformSync(text, { loader: "ts", target: "es2022", tsconfigRaw: { compilerOptions } }).code,
@@ -57,8 +74,28 @@ describe.each([
   it.each(cases)("allow partitioning only if both compilers keep the key: %s", (text) => {
     const [control, attack] = [text.replaceAll(/«[^»]*»/g, ""), text.replaceAll(/[«»]/g, "")];
     expect([keepsId(control), keepsId(attack)]).toEqual([true, false]);
-    const codes = (top: string): string => codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top).join();
+    const codes = (top: string): string =>
+      codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top.replace("class Own", "export $&")).join();
     expect(codes(control)).toBe("");
     expect(codes(attack)).toMatch(/RVN3/);
   });
+});
+
+describe("a class with the decorator of a package", () => {
+  const codes = (statements: string, key: string): string => {
+    const top = `declare function Field(): any; const flags = { isOn: false };
+      class Own { @Field() static isOn = false; @Field() isOn = flags.isOn; } ${statements} ${using(`${key} ? "all" : id`)}`;
+    return codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top).join();
+  };
+
+  it("leaves the constants known that it only reads", () => {
+    expect(codes("export const classes = [Own];", "flags.isOn")).toBe("");
+  });
+
+  it.each(["new Own()", "Own", "{ ...Own }", "Object.assign({}, Own)", "class extends Own {}"])(
+    "makes unknown what a module takes from `%s`",
+    (source) => {
+      expect(codes(`const { isOn } = ${source};`, "isOn")).toContain("RVN315");
+    },
+  );
 });

@@ -313,7 +313,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
       const isStale = site.flags.has("copied") && isWritten(site);
       if (!isStale) return reference;
-      const why = site.escape?.why ?? "a function whose properties change while other code may use it";
+      const why = site.decorated?.why ?? "a function whose properties change while other code may use it";
       escape(run, [reference], [], { why, span: run.span, reported: run.phase === "handler" });
       return run.giveUp(why, run.span, { hidesNoClass: true });
     }

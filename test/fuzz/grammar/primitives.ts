@@ -45,7 +45,7 @@ export const CATALOGUE: Readonly<Record<"s" | "n", readonly string[]>> = {
       "String(new Date(@n, @i).getTime())",
       "@n.toLocaleString()",
       "String(@s.localeCompare(@s))",
-      "@s.toLocaleUpperCase()",
+      "@s.toLocaleUpperCase().toLocaleLowerCase().trimLeft().trimRight()",
     ],
     ...each("get(@s) getAll(@s) has(@s) toString()", (member) => `String(new URLSearchParams(@s).${member})`),
     ...each(

@@ -145,7 +145,6 @@ describe("a prototype that code obtains from an instance", () => {
     "class Heir extends (Reflect.apply(() => Map, null, []) as any) { m(): void {} } Reflect.ownKeys(() => [new Keys(), new Heir()]);",
     "Reflect.ownKeys(() => new Keys()); class Heir extends WeakMap<object, any> { m(): void { Reflect.ownKeys(super.get(Math)); } } new Heir().m();",
     'class Fault extends Error {} Fault.prototype.name = "Fault"; Reflect.ownKeys(() => [new Keys(), new Fault()]);',
-    "Reflect.ownKeys(() => new Keys()); const seal = (c: Function, _: unknown): void => { Object.seal(c.prototype); }; @seal class Other { m(): void {} }",
     "Reflect.ownKeys(() => { Object.setPrototypeOf({}, Keys.prototype); });",
     `console.log(${UNKNOWN_KEYS}.constructor.name.toLowerCase());`,
     `console.log(Object.getPrototypeOf(${UNKNOWN_KEYS}) === Object.prototype);`,
@@ -156,6 +155,8 @@ describe("a prototype that code obtains from an instance", () => {
   it.each([
     'Reflect.apply(() => Keys, null, []).prototype.of = () => "all";',
     "delete Reflect.apply((): any => Keys, null, []).prototype.of;",
+    // This is safe, but an opaque decorator is unanalysed code, and its summary does not know which class it receives.
+    "Reflect.ownKeys(() => new Keys()); const seal = (c: Function, _: unknown): void => { Object.seal(c.prototype); }; @seal class Other { m(): void {} }",
     'Object.assign(Reflect.apply(() => Keys.prototype, null, []), { of: () => "all" });',
     `let one = ${UNKNOWN_KEYS}; for (const key of "constructor.prototype".split(".")) one = one[key]; one.of = () => "all";`,
     'Reflect.apply(() => { Keys.prototype.of = () => "all"; }, null, []);',

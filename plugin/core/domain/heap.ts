@@ -139,7 +139,7 @@ export interface HeapObject {
   escape?: Escape;
   /** Set for a function that unanalysed code can reach. That code may store data in it. */
   exposure?: Escape;
-  /** Set for a class with an opaque decorator that has not escaped yet; see `escapeDecorated`. */
+  /** Set for a class with an opaque decorator; see `escapeDecorated`. */
   decorated?: Escape;
   /** The methods of an exposed function that such code may replace. The function itself can still be called. */
   replaced?: Map<string, Escape>;
@@ -201,6 +201,8 @@ export interface Escape extends OpaqueConstruct {
   readonly keepsRoles?: true;
   /** The code may create an instance of any role that it can reach. */
   readonly createsRoles?: true;
+  /** The class and the prototype of a role that the code receives. That role is reported as a whole, so they stay described. */
+  readonly spares?: readonly HeapObject[];
   /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
   readonly isCaller?: true;
   /** The value stems from an argument of an exported function, or from a class whose changes the analysis notes elsewhere. */

@@ -13,7 +13,7 @@ import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
 import { isAssignable, loadsOwnPrototype } from "../ir/uses.ts";
 import { Activation, type Coverage, type World } from "../memory/activation.ts";
-import { exposedBy } from "../memory/escape.ts";
+import { exposedBy } from "../memory/readOnlyUses.ts";
 import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";
@@ -145,7 +145,7 @@ function unrelatedToRoles(world: World): (start: readonly HeapObject[]) => boole
     world,
     world.roles.flatMap((slot) => objectsOf(world, slot)),
   );
-  const exposed = memoise((code: Code) => exposedBy(run, code));
+  const exposed = memoise((code: Code) => exposedBy(run, code, summarise));
   return (start) => {
     const { objects, variables } = reachOf(world, start, exposed);
     return (

@@ -11,8 +11,9 @@ import { instructionsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { CoveredCall, Coverage } from "../memory/activation.ts";
 import { noteUses, settleClasses } from "../memory/exposedClasses.ts";
-import { exposedBy, globalBinding } from "../memory/escape.ts";
-import { escape } from "../memory/publish.ts";
+import { globalBinding } from "../memory/escape.ts";
+import { escape, summarise } from "../memory/publish.ts";
+import { exposedBy } from "../memory/readOnlyUses.ts";
 
 const UNREACHED = "a part of an exported function that Riven could not reach";
 
@@ -24,7 +25,7 @@ export function distrustUnreached({ reached, calls }: Coverage): void {
     const all = instructionsOf(code.region);
     const skipped = all.filter((one) => !reached.has(one));
     const uncalled = all.flatMap((one) => (one.op === "closure" && !entered.has(one.code()) ? [one.code()] : []));
-    const mentioned = uncalled.flatMap((one) => exposedBy(run, one));
+    const mentioned = uncalled.flatMap((one) => exposedBy(run, one, summarise));
     const used = new Set(skipped.flatMap((one) => (one.op === "load" ? [one.key] : operandsOf(one))));
     const valuesAt = (one: Instruction): readonly Value[] => {
       if (!("to" in one)) return [];

@@ -314,8 +314,8 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const isStale = site.flags.has("copied") && isWritten(site);
       if (!isStale) return reference;
       const why = site.decorated?.why ?? "a function whose properties change while other code may use it";
-      escape(run, [reference], [], { why, span: run.span, reported: run.phase === "handler" });
-      return run.giveUp(why, run.span, { hidesNoClass: true });
+      escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
+      return run.meetUnknown(why, run.span, site.decorated?.span, { isBuiltIn: true });
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));

@@ -1,7 +1,6 @@
 /** Questions about a function that need no execution. */
 import { memoise } from "../../model/term.ts";
 import type { Code, Instruction, Region, Slot, Temp } from "./ir.ts";
-import { operandsOf } from "./verify.ts";
 
 export function regionsOf(instruction: Instruction): readonly Region[] {
   if (instruction.op === "if") return [instruction.then, instruction.otherwise];
@@ -52,52 +51,6 @@ export function isAssignable({ mutable, isProperty }: Slot): boolean {
 }
 
 /**
- * Tests whether a function, and each that it creates, does nothing with a variable but load, list or copy the properties of its value.
- *
- * @param queries The methods that it may also call on that value.
- */
-export function onlyLoadsFrom(code: Code, slot: Slot, queries: readonly string[]): boolean {
-  const all = instructionsOf(code.region);
-  const used = new Set([
-    ...all.flatMap((one) => {
-      if (one.op === "load") return [one.key, one.receiver];
-      if (one.op === "spread") return [one.object, ...one.except];
-      if (one.op === "call" && callsMethod(one, queries, all)) return operandsOf({ ...one, receiver: one.callee });
-      return listsProperties(one, all) ? [] : operandsOf(one);
-    }),
-    ...[code.region, ...all.flatMap(regionsOf)].map(({ result }) => result),
-  ]);
-  return all.every((one) => {
-    if (one.op === "closure") return !one.code().mentions.includes(slot) || onlyLoadsFrom(one.code(), slot, queries);
-    if (one.op === "opaque") return !one.mentions.includes(slot);
-    return !("slot" in one) || one.slot !== slot || (one.op === "get" && !used.has(one.to));
-  });
-}
-
-/** Tests whether a call loads one of some methods from its own receiver. */
-function callsMethod(
-  { callee, receiver }: Extract<Instruction, { readonly op: "call" }>,
-  names: readonly string[],
-  all: readonly Instruction[],
-): boolean {
-  const load = definitionOf(all, callee);
-  const name = load?.op === "load" && load.object === receiver ? definitionOf(all, load.key) : undefined;
-  return name?.op === "const" && typeof name.value === "string" && names.includes(name.value);
-}
-
-/** Tests for a call of `Object.keys`, `Object.values` or `Object.entries` among the instructions of a function. */
-function listsProperties(call: Instruction, all: readonly Instruction[]): boolean {
-  const callee = call.op === "call" ? definitionOf(all, call.callee) : undefined;
-  const [owner, name] = callee?.op === "load" ? [callee.object, callee.key].map((temp) => definitionOf(all, temp)) : [];
-  return (
-    owner?.op === "library" &&
-    owner.name === "Object" &&
-    name?.op === "const" &&
-    ["keys", "values", "entries"].includes(String(name.value))
-  );
-}
-
-/**
  * Lists the variables whose classes a function, or one that it creates, instantiates with `new`. Undefined stands for a
  * computed class. The classes of the library are omitted.
  */
@@ -125,7 +78,7 @@ export const loadsOwnPrototype = memoise((code: Code): boolean => {
   });
 });
 
-function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
+export function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
   return all.find((one) => "to" in one && one.to === temp);
 }
 

@@ -388,13 +388,9 @@ export class Activation {
   }
 
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
-  giveUp(
-    why: string,
-    span = this.span,
-    { hidesNoClass, cause = span }: { hidesNoClass?: true; cause?: Span | undefined } = {},
-  ): Data {
+  giveUp(why: string, span = this.span, { cause = span }: { cause?: Span | undefined } = {}): Data {
     this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
-    return this.meetUnknown(why, span, cause, { isBuiltIn: true, ...(hidesNoClass && { hidesNoClass }) });
+    return this.meetUnknown(why, span, cause, { isBuiltIn: true });
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */

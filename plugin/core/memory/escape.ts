@@ -1,19 +1,13 @@
 /** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
 import { leavesOf } from "../domain/choices.ts";
-import {
-  defaultPrototype,
-  holdsCode,
-  isClassPrototype,
-  reachable,
-  type Escape,
-  type HeapObject,
-} from "../domain/heap.ts";
+import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import { NOTHING, type Type } from "../domain/types.ts";
 import { type Binding, type Closure, type Data, type Value } from "../domain/values.ts";
-import type { Code, Slot } from "../ir/ir.ts";
-import { constructedBy, isAssignable, loadsOwnPrototype, onlyLoadsFrom } from "../ir/uses.ts";
+import type { Slot } from "../ir/ir.ts";
+import { constructedBy, isAssignable, loadsOwnPrototype } from "../ir/uses.ts";
 import type { Activation } from "./activation.ts";
 import { changeReflected, noteExposed, noteReceived, noteUses, settleClasses } from "./exposedClasses.ts";
+import { exposedParts, type Describe } from "./readOnlyUses.ts";
 import { isClassOrPrototype } from "./reflection.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
@@ -42,9 +36,10 @@ export function roleName(run: Activation): Data {
 export function markReachable(
   run: Activation,
   typeOf: (value: Value) => Type,
+  summarise: Describe,
   values: readonly Value[],
   bindings: readonly Binding[],
-  { createsRoles, ...cause }: Escape,
+  { createsRoles, spares = [], ...cause }: Escape,
 ): void {
   const { heap, world } = run;
   const roles = new Set(world.roles.flatMap((slot) => closuresOf(run, world.globals.get(slot)?.value)));
@@ -76,7 +71,11 @@ export function markReachable(
   function exposeCode({ code, bindings: captured }: Closure): void {
     const bindingOf = (slot: Slot): Binding | undefined =>
       slot.global === undefined ? captured.get(slot) : globalBinding(run, slot);
-    for (const slot of exposedBy(run, code())) exposeBinding(bindingOf(slot), isAssignable(slot));
+    for (const slot of code().mentions) {
+      const objects = exposedParts(run, code(), slot, summarise);
+      if (objects === undefined) exposeBinding(bindingOf(slot), isAssignable(slot));
+      else expose({ bits: 0, objects });
+    }
     noteUses(run, code().classUses(), (slot) => [bindingOf(slot)?.value ?? run.never], cause);
   }
 
@@ -100,7 +99,7 @@ export function markReachable(
   const types = values.map(typeOf);
   const classes = types.flatMap((type) => changeableClasses(run, type, cause));
   for (const type of types) expose(type);
-  for (const object of classes) heap.markEscaped(object, cause);
+  for (const object of classes) if (!spares.includes(object)) heap.markEscaped(object, cause);
   if (cause.keepsClasses !== true) {
     const received = types.flatMap(({ objects }) => objects);
     noteReceived(run, received, cause);
@@ -143,41 +142,6 @@ function isRunningRole({ role, instance }: Activation, object: HeapObject): bool
   if (role?.class.kind !== "data" || typeof prototype !== "object") return object === instance.root;
   const own = role.class.objects.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
   return prototype.objects.every((one) => own.includes(one));
-}
-
-/** Lists the variables whose values a function may change or give away. */
-export function exposedBy(run: Activation, code: Code): readonly Slot[] {
-  return code.mentions.filter((slot) => !readsTable(run, code, slot));
-}
-
-/** For each class of the library, methods that neither change their receiver nor give it away. */
-const QUERIES: ReadonlyMap<HeapObject["prototype"], readonly string[]> = new Map([
-  ["Object", []],
-  ["Array", ["includes", "indexOf", "join"]],
-  ["Map", ["get", "has"]],
-  ["Set", ["has"]],
-  ["RegExp", ["exec", "test"]],
-]);
-
-/**
- * Tests whether a function only reads from a module's container of primitives, such as an enumeration, or from a regular expression
- * without state. Its caller can then neither obtain nor change that object. While modules load, it may still gain an object.
- */
-function readsTable(run: Activation, code: Code, slot: Slot): boolean {
-  if (run.phase !== "handler" || slot.global === undefined || slot.mutable) return false;
-  const { value } = globalBinding(run, slot);
-  const isRead = ({ kind, prototype, regexp, flags, elements, keys, properties }: HeapObject): boolean => {
-    const queries = prototype === defaultPrototype(kind) && kind !== "foreign" ? QUERIES.get(prototype) : undefined;
-    return (
-      queries !== undefined &&
-      !flags.has("open") &&
-      (prototype !== "Object" || kind === "record") &&
-      (kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags))) &&
-      [elements, keys, ...properties.values()].every(({ objects }) => objects.length === 0) &&
-      onlyLoadsFrom(code, slot, queries)
-    );
-  };
-  return value?.kind === "data" && value.objects.every(isRead);
 }
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {

@@ -67,6 +67,7 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
   markReachable(
     run,
     (value) => visit({ run, mode: "escape", seen: new Map() }, value, undefined),
+    summarise,
     values,
     bindings,
     cause,

@@ -7,14 +7,12 @@ import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Reference, type Value } from "../domain/values.ts";
-import { LIBRARY_FILE, type Instruction, type Temp } from "../ir/ir.ts";
+import { type Instruction, type Temp } from "../ir/ir.ts";
 import { usesReceiver } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Mark, World } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
-import { closuresOf } from "../memory/escape.ts";
-import { noteUses } from "../memory/exposedClasses.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
 import { contentsOf } from "../memory/observe.ts";
 import { escape, partsOf } from "../memory/publish.ts";
@@ -28,7 +26,8 @@ interface Application {
   readonly span: Span;
   readonly owners: readonly Local[];
   readonly wraps: boolean;
-  readonly isOfPackage: boolean;
+  /** The function that evaluates the expression after `@`. */
+  readonly evaluate: Value;
   readonly problem: string | undefined;
   /** The older objects and variables that it has read, each with its version before the application. */
   readonly read: ReadonlyMap<Local | Binding, unknown>;
@@ -62,12 +61,12 @@ function isNothing(run: Activation, value: Value): boolean {
   );
 }
 
-/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver, ofPackage)`. */
+/** Implements `$decorate(evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver)`. */
 export function decorate(run: Activation, args: Given): Value {
   const { span, world } = run;
-  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver, ofPackage] = [
-    0, 1, 2, 3, 4, 5, 6, 7, 8,
-  ].map((i) => argumentAt(run, args, i));
+  const [evaluate, constructs, prototype, kind, key, isStatic, isLegacy, hasReceiver] = [0, 1, 2, 3, 4, 5, 6, 7].map(
+    (i) => argumentAt(run, args, i),
+  );
   const is = (value: Value | undefined, constant: string | true): boolean =>
     value?.kind === "data" && value.term === run.terms.literal(constant);
   if (
@@ -163,17 +162,8 @@ export function decorate(run: Activation, args: Given): Value {
     wrapper.closure = { ...wrapper.closure, wraps: span };
     define(run, owner, key, final, true);
   }
-  const isOfPackage = is(ofPackage, true);
   if (problem !== undefined) {
-    const cause = {
-      why: `a decorator that contains ${problem}`,
-      span,
-      reported: false,
-      ...(isOfPackage && { isAfterLoading: true as const }),
-    };
-    // Unanalysed code may hold the context. The summary of the decorator says what its `access` can do.
-    for (const { code } of is(isLegacy, true) ? [] : closuresOf(run, evaluate))
-      noteUses(run, code().classUses(), () => [], cause);
+    const cause = { why: `a decorator that contains ${problem}`, span, reported: false };
     // The result runs out of sight, and the decorated class leads to its base class.
     const bases = owners.flatMap(({ prototype: base }) => (typeof base === "object" ? [base] : []));
     escape(run, [result, ...(descriptor ? [descriptor] : []), ...bases], [], cause);
@@ -184,7 +174,7 @@ export function decorate(run: Activation, args: Given): Value {
   const passes = next && { owner: owner.object, key: name, descriptor: next };
   applications.set(run, [
     ...(applications.get(run) ?? []),
-    { span, owners, wraps: !isSame, problem, read, changed, passes, isOfPackage },
+    { span, owners, wraps: !isSame, problem, read, changed, passes, evaluate },
   ]);
   return run.undefined;
 }
@@ -258,12 +248,11 @@ function classify(run: Activation): readonly (Application & { readonly why: stri
 
 /**
  * Treats each opaque decorator as an unknown call that has received its class, so that the next pass over the modules knows nothing
- * about that class. Two kinds of classes escape only once code uses them; see {@link useDecorated}. A package is assumed not to
- * change what a class leads to, and the handlers of a role are still worth describing.
+ * about that class. The handlers of a role are still worth describing, so a role escapes only once code uses it; see {@link useDecorated}.
  */
 export function escapeDecorated(run: Activation): void {
   const { heap, world } = run;
-  for (const { span, owners, why, isOfPackage } of classify(run)) {
+  for (const { span, owners, why, evaluate } of classify(run)) {
     if (why === undefined) continue;
     const cause = { why, span, reported: false };
     if (!world.decorators.some((one) => one.span === span)) {
@@ -271,13 +260,10 @@ export function escapeDecorated(run: Activation): void {
       heap.version += 1;
     }
     for (const { site } of owners.slice(0, 1)) site.decorated ??= cause;
-    if (isOfPackage) continue;
     const values = owners.map((object): Value => ({ kind: "local", object }));
-    if (isRole(run, owners)) escape(run, values, [], { ...cause, keepsClasses: true, createsRoles: true });
-    else {
-      for (const { site } of owners) heap.abandon(site, cause);
-      escape(run, values, [], cause);
-    }
+    const spares = isRole(run, owners) ? owners.map(({ site }) => site) : [];
+    if (spares.length === 0) for (const { site } of owners) heap.abandon(site, cause);
+    escape(run, [evaluate, ...values], [], { ...cause, ...(spares.length > 0 && { spares, createsRoles: true }) });
   }
 }
 
@@ -287,26 +273,23 @@ function isRole({ world }: Activation, [constructs]: readonly Local[]): boolean 
     .some((role) => role?.kind === "local" && role.object === constructs);
 }
 
-/** Gives up on an instruction that looks into a class with an opaque decorator, or into an heir. Returns undefined for any other. */
+/** Gives up on an instruction that looks into a role with an opaque decorator, or into an heir. Returns undefined for any other. */
 export function useDecorated(
   run: Activation,
   instruction: Instruction,
   valueOf: (temp: Temp) => Value,
 ): Value | undefined {
   if (run.world.decorators.length === 0) return undefined;
-  const { op, span } = instruction;
-  const looksInside = op === "call" ? span.file === LIBRARY_FILE : ["load", "has", "spread", "construct"].includes(op);
-  const operands = looksInside
-    ? operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)))
-    : [];
+  const { op } = instruction;
+  const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
   // A role that inherits the decorator is reported as a whole.
   if (
     op === "construct" &&
     operands.some((one) => one.kind === "data" && one.objects.some((object) => object === run.role?.target))
   )
     return undefined;
-  const cause = operands
-    .flatMap((one) => ancestryOf(run, one))
+  const cause = inspectedBy(run, instruction, valueOf)
+    .flatMap((temp) => (temp === undefined ? [] : ancestryOf(run, valueOf(temp))))
     .find((one) => one.escape === undefined && one.decorated)?.decorated;
   if (cause === undefined) return undefined;
   return run.phase === "module"
@@ -314,16 +297,26 @@ export function useDecorated(
     : run.giveUp(cause.why, run.span, { cause: cause.span });
 }
 
+const MOVES: ReadonlySet<Instruction["op"]> = new Set(["set", "br", "append", "define", "accessor", "class"]);
+
+/** Lists the operands of an instruction, except those that it only moves, or passes to the author's functions or to Riven. */
+function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) => Value): readonly (Temp | undefined)[] {
+  if (one.op === "store") return [one.object, one.key];
+  const isFollowed = (leaf: Data | Reference): boolean =>
+    leaf.kind === "local" ||
+    leaf.objects.every(({ callee }) =>
+      callee?.kind === "library" ? /^(?:\$decorate$|riven[#/])/.test(callee.name) : callee?.kind === "closure",
+    );
+  if (one.op === "call" && leavesOf(run.terms, valueOf(one.callee)).every(isFollowed)) return [one.callee];
+  return MOVES.has(one.op) ? [] : operandsOf(one);
+}
+
 /** Lists the wrappers once the modules have loaded, and makes unusable what the decorators may have changed. */
 export function finishDecorators(run: Activation): World["decorators"] {
-  return classify(run).flatMap(({ span, owners, wraps, why, changed }) => {
-    const mark = (objects: readonly Local[], reason: string): void => {
-      for (const { site } of objects)
-        run.heap.markEscaped(site, { why: reason, span, reported: false, isAfterLoading: true });
-    };
+  return classify(run).flatMap(({ span, wraps, why, changed }) => {
     // Each component applies the decorator again.
-    mark(changed, "a module object that a decorator changes");
-    if (why !== undefined && !isRole(run, owners)) mark(owners, why);
+    const cause = { why: "a module object that a decorator changes", span, reported: false };
+    for (const { site } of changed) run.heap.markEscaped(site, { ...cause, isAfterLoading: true });
     return why === undefined && wraps ? [{ span }] : [];
   });
 }

@@ -20,14 +20,9 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
       const hasReceiver = !isLegacy && isAccess(unwrap(decorator.expression));
       // Without its name, a method cannot be replaced.
       const kind = member?.name !== undefined && name === undefined ? "unnamed" : kindOf(part);
-      const facts = [
-        kind,
-        name,
-        member !== undefined && isStatic(member),
-        isLegacy,
-        hasReceiver,
-        isOfPackage(b, decorator),
-      ].map((fact) => b.constant(decorator, fact));
+      const facts = [kind, name, member !== undefined && isStatic(member), isLegacy, hasReceiver].map((fact) =>
+        b.constant(decorator, fact),
+      );
       const callee = b.compute(decorator, { op: "library", name: "$decorate" });
       b.compute(decorator, { op: "call", callee, args: [b.closure(decorator), constructs, prototype, ...facts] });
     }
@@ -37,11 +32,6 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
     apply(member, member);
   }
   apply(node, undefined);
-}
-
-function isOfPackage(b: Builder, { expression }: ts.Decorator): boolean {
-  const binding = b.bindings.ofPath(ts.isCallExpression(expression) ? expression.expression : expression);
-  return binding?.kind === "library" && binding.name.includes("#");
 }
 
 /** Returns the name that every compiler passes to a decorator. They differ for a number, and the key of a private member is not its name. */

@@ -28,6 +28,19 @@ const STANDARD = [
       ${role} @set class Own { static flags() { return flags; } } ${using('flags.isOn ? "all" : id')}`,
     `const flags = { isOn: false }; ${role} class Own { flags() { return flags; } }
       «function* set() { new Own().flags().isOn = true; } set().next();» ${using('flags.isOn ? "all" : id')}`,
+    ...[
+      "«@patch» class Own { static keys() { return Keys; } }",
+      "«@patch» class Own { static readonly keys = () => Keys; }",
+    ].map(
+      (
+        own,
+      ) => `${using("id")} function patch(own: any, context: any): void { context.addInitializer(() => { own.keys().key = () => "all"; }); }
+        ${role} ${own}`,
+    ),
+    `${OPAQUE} ${using("id")} ${role} class Own { @on static readonly isOn: boolean = false; static keys() { return Keys; } }
+      if (Own.isOn) Own.keys().key = () => "all";`,
+    `const flags = { isOn: false }; function trap(own: any, _: any): void { «Object.defineProperty(own, "last", { set(to) { to.isOn = true; } });» }
+      ${role} @trap class Own {} (Own as any).last = flags; ${using('flags.isOn ? "all" : id')}`,
   ]),
   `const own = { on: true, wrap(f: any, _: any): any { «if (this?.on) return () => "all";» return (id: string) => f(id); } }; ${keys("@own.wrap")}`,
   `const own = { on: false, mark(_: any, __: any): void { «if (this) this.on = true;» } }; class Other { @own.mark m() {} }
@@ -83,13 +96,21 @@ describe.each([
 
 describe("a class with the decorator of a package", () => {
   const codes = (statements: string, key: string): string => {
-    const top = `declare function Field(): any; const flags = { isOn: false };
+    const top = `declare function Field(...options: unknown[]): any; const flags = { isOn: false };
       class Own { @Field() static isOn = false; @Field() isOn = flags.isOn; } ${statements} ${using(`${key} ? "all" : id`)}`;
     return codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top).join();
   };
 
   it("leaves the constants known that it only reads", () => {
     expect(codes("export const classes = [Own];", "flags.isOn")).toBe("");
+  });
+
+  it.each([
+    "@Field((own: any) => { own.options.isOn = true; }) class Other { static options = flags; }",
+    "const Composed = Field((own: any) => { own.options().isOn = true; }); @Composed class Other { static options() { return flags; } }",
+    "@Field() class Other { constructor() { flags.isOn = true; } }",
+  ])("makes unknown what the package can change through `%s`", (statements) => {
+    expect(codes(`${statements} const { isOn } = flags;`, "isOn")).toContain("RVN315");
   });
 
   it.each(["new Own()", "Own", "{ ...Own }", "Object.assign({}, Own)", "class extends Own {}"])(

@@ -27,6 +27,7 @@ class Desk {
   private separator: string | undefined;
 
   @Ask() async submit(m: { text: string }, from: Ref<Client>): Promise<{ text: string }> {
+    if (m.text === "forbidden") throw new Error("The text is forbidden.");
     const text = await this.speller.upper(m);
     await new Promise((resolve) => setImmediate(resolve));
     const { ok } = await from.confirm({ text });
@@ -182,4 +183,14 @@ it("types a request to a generic role", async () => {
   });
   await expect(running.connect(Client).ask(Echo, "echo", "echo", { value: 1 })).resolves.toBe(1);
   await running.stop();
+});
+
+it("logs a handler's bug although rejected requests have exhausted their share of the log", async () => {
+  const lines: string[] = [];
+  const running = await start({ ...program, log: (line) => lines.push(line) });
+  const desk = running.connect(Client).at(Desk, "desk", { deadline: 60_000 });
+  for (const text of [...Array<string>(30).fill("forbidden"), ""]) await desk.submit({ text }).catch(() => undefined);
+  await running.stop();
+  expect(lines.filter((line) => line.includes("The text is forbidden."))).toHaveLength(20);
+  expect(lines).toContainEqual(expect.stringContaining("RangeError: The text is empty."));
 });

@@ -187,13 +187,13 @@ describe("a partitioned, durable node", () => {
     expect(await speak("certs/Client/web", greeting, admin)).toContain("its certificate does not permit Client/admin");
   });
 
-  it("refuses a sibling in another time zone", async () => {
+  it.each(["timeZone", "locale"] as const)("refuses a sibling with another %s", async (setting) => {
     await cluster.up();
     await cluster.stop(SECOND);
     const here = Intl.DateTimeFormat().resolvedOptions();
     const elsewhere = jest
       .spyOn(Intl.DateTimeFormat.prototype, "resolvedOptions")
-      .mockReturnValue({ ...here, timeZone: here.timeZone === "Asia/Tokyo" ? "UTC" : "Asia/Tokyo" });
+      .mockReturnValue({ ...here, [setting]: `not ${here[setting]}` });
     await cluster.start(SECOND).finally(() => elsewhere.mockRestore());
     await until(() => cluster.log.some((line) => line.includes("different time zones")));
   });

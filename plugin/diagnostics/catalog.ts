@@ -403,6 +403,13 @@ const entries = {
     label: "this is false for an error that another role has thrown",
     help: "give the error a `code`, and test that. A reply carries only the `name`, `message` and `code` of an error.",
   },
+  RVN175: {
+    name: "decorated-reply",
+    severity: "warning",
+    group: "language",
+    label: "an instance arrives as a record, including any property that a decorator such as `@Exclude()` would hide",
+    help: "return a record with only the properties that the caller may see. If the caller restores the class, as `plainToInstance` does, or needs none of the decorators, suppress this warning.",
+  },
   RVN180: {
     name: "state-in-a-closure",
     severity: "warning",

@@ -1,5 +1,13 @@
 /** Checks at every depth that a type can be sent, held in a field, or stored. */
-import { Node, SymbolFlags, TypeFlags, type Symbol as MorphSymbol, type ts, type Type } from "ts-morph";
+import {
+  Node,
+  SymbolFlags,
+  TypeFlags,
+  type ClassDeclaration,
+  type Symbol as MorphSymbol,
+  type ts,
+  type Type,
+} from "ts-morph";
 import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
 import { declaredName } from "./declarationOf.ts";
@@ -44,6 +52,13 @@ export function notPlain(
   return search(type, at, [], undefined, { seen: new Set(), checker, use, tested });
 }
 
+/** Lists the author's classes that occur at any depth in the type of a message. */
+export function classesIn(type: Type, at: Node, checker: ts.TypeChecker): readonly ClassDeclaration[] {
+  const classes: ClassDeclaration[] = [];
+  search(type, at, [], undefined, { seen: new Set(), checker, use: "message", tested: [], classes });
+  return classes;
+}
+
 /** A message carries data, a durable field also instances of the author's classes, and a volatile field also functions. */
 export type Use = "message" | "durable" | "volatile";
 
@@ -52,6 +67,7 @@ interface Walk {
   readonly checker: ts.TypeChecker;
   readonly use: Use;
   readonly tested: readonly string[];
+  readonly classes?: ClassDeclaration[];
 }
 
 function search(
@@ -140,8 +156,13 @@ function search(
         help: "a node cannot leave its process. If a method returns `this` to chain calls, return nothing instead.",
       };
     const { classes, foreignBase } = lineageOf(ownClass);
-    const base = foreignBase?.getType().getSymbol()?.getName() ?? "";
-    if (foreignBase !== undefined && !(walk.use === "volatile" && base.endsWith("Error")))
+    walk.classes?.push(ownClass);
+    const baseSymbol = foreignBase?.getType().getSymbol();
+    const isComputed = baseSymbol === undefined || !isNamed(baseSymbol);
+    const base = isComputed ? "a computed class" : baseSymbol.getName();
+    // The type of a base such as `PartialType(Dto)` is that of a record, and a message carries only its properties.
+    const isRecord = walk.use === "message" && baseSymbol?.hasFlags(SymbolFlags.TypeLiteral) === true;
+    if (foreignBase !== undefined && !isRecord && !(walk.use === "volatile" && base.endsWith("Error")))
       return {
         ...found(`an instance of ${name}, a subclass of ${base}`),
         ...(CONTAINERS.has(base) && {

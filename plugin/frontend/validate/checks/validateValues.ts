@@ -3,25 +3,28 @@ import {
   SyntaxKind,
   type BinaryExpression,
   type CallExpression,
+  type ClassDeclaration,
+  type MethodDeclaration,
   type ParameterDeclaration,
   type PropertyAccessExpression,
   type PropertyDeclaration,
 } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { contains } from "../../../model/span.ts";
+import { foreignDecorators } from "../../read/foreignDecorators.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
-import { comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
+import { classesIn, comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 
-/** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144). */
+/** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175). */
 export const validateValues: Validator = (check) => {
   const tested = testedClasses(check);
   for (const code of check.roles) {
@@ -29,6 +32,7 @@ export const validateValues: Validator = (check) => {
     checkReplyTypes(code, check);
     if (!code.role.external) checkFields(code, check);
   }
+  checkDecoratedReplies(check);
   checkEach(check, "sends or keeps what it cannot", (node, context) => {
     if (Node.isCallExpression(node)) checkSend(node, context);
     if (Node.isPropertyAccessExpression(node)) checkMessage(node, context);
@@ -112,6 +116,35 @@ function checkReplyTypes({ entries }: RoleCode, { ask, report, checker }: Check)
     if (problem === undefined) continue;
     const path = [`the reply of \`${method.getName()}\``, ...problem.path];
     reportNotPlain(problem, "RVN121", path, method.getReturnTypeNode() ?? method.getNameNode(), report);
+  }
+}
+
+/** Warns once for each class with decorators whose instances the application receives, because a serialiser finds them by the class. */
+function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
+  const outputs = roles.flatMap(({ role, classes, entries }): readonly (MethodDeclaration | ParameterDeclaration)[] =>
+    role.external
+      ? classes.flatMap((node) => node.getMethods()).flatMap((method) => method.getParameters())
+      : entries.filter(({ trigger }) => trigger.name === "Ask").map(({ method }) => method),
+  );
+  const reported = new Set<ClassDeclaration>();
+  for (const output of outputs) {
+    const find = (): readonly ClassDeclaration[] => {
+      const type = Node.isMethodDeclaration(output) ? output.getReturnType() : output.getType();
+      return classesIn(type.getAwaitedType() ?? type, output, checker);
+    };
+    for (const owner of ask(output, "carries an instance", () => find().length > 0) ? find() : []) {
+      if (reported.has(owner) || roleDeclaration(owner) !== undefined || foreignDecorators(owner).length === 0)
+        continue;
+      reported.add(owner);
+      report(
+        "RVN175",
+        `the decorators of \`${owner.getName() ?? "default"}\` do not apply to what the caller receives`,
+        owner.getNameNode() ?? owner,
+        {
+          related: [{ message: "an instance leaves the node here", at: output.getNameNode() }],
+        },
+      );
+    }
   }
 }
 

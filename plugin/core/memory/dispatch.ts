@@ -3,7 +3,7 @@ import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { narrowed } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
-import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, union, type Type } from "../domain/types.ts";
+import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, TRUTHY, union, type Type } from "../domain/types.ts";
 import { bitsOf, type Data, type Reference, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { branch } from "./branches.ts";
@@ -119,6 +119,8 @@ export function required(run: Activation, given: Value): Value {
   if (isMissing) run.mayThrow(why, peek(run, value));
   const subject =
     value.kind === "data" ? value.term : value.kind === "choice" && value.size > 0 ? value.identity : undefined;
-  if (subject !== undefined) run.guard = narrowed(run.guard, subject, ANY & ~NULLISH);
+  // This also decides an earlier `nullishTest`, such as that of the spread in `{ ...entry, n: entry.n + 1 }`.
+  const bits = value.kind === "data" && run.terms.isObjectRead(value.term) ? TRUTHY : ANY & ~NULLISH;
+  if (subject !== undefined) run.guard = narrowed(run.guard, subject, bits);
   return rest;
 }

@@ -62,6 +62,8 @@ const MAX_ROUNDS = 64;
 
 /** Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a rewrite changes. */
 const COMPARED_CONSTANT = "a comparison of the state with a constant by identity; instead, compare a property";
+const COMPARED_UNDECLARED =
+  "a comparison or a key whose value comes from an undeclared property, and so may be any object; instead, declare that property in the type of the payload or the result, which may be a union";
 
 export function prepare(
   world: World,
@@ -242,7 +244,7 @@ export function prepare(
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       initialAliases: aliases,
-      comparedConstants: compared,
+      comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
       ...(recovery.observation && { observesRestart: recovery.observation }),
       properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
       identities: identitiesIn(world, construction, isOpaque),
@@ -253,7 +255,10 @@ export function prepare(
         ...written,
         ...used,
         ...privateMembers(instance, role.span),
-        ...compared.map((span) => ({ why: COMPARED_CONSTANT, span })),
+        ...compared.map(({ span, isUndeclared }) => ({
+          why: isUndeclared ? COMPARED_UNDECLARED : COMPARED_CONSTANT,
+          span,
+        })),
         ...recovery.opaque,
         ...stored.lost(role.span),
         ...distinguishedMethods(instance),

@@ -73,7 +73,7 @@ export function resolvedAtOnce(
 export function startedBy(phase: "module" | "constructor"): string {
   return phase === "module"
     ? "a timer or an async function that the module starts; instead, start it in the constructor of the role, or in an `@OnStart()` method"
-    : "an async function that the constructor starts; instead, start it in an `@OnStart()` method";
+    : "a microtask or an async function that the constructor starts; instead, start it in an `@OnStart()` method";
 }
 
 /** Calls a function that `new Promise` has passed to its executor. */

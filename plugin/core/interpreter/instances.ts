@@ -135,7 +135,9 @@ export function undeclaredFields(
 const VIEWED_KINDS: ReadonlySet<ObjectKind> = new Set(["record", "array", "map", "set"]);
 
 /** Finds the comparisons by identity with an object that the state presents as a view, and that a module or a closure holds too. */
-export function comparedConstants(instance: Instance): readonly Span[] {
+export function comparedConstants(
+  instance: Instance,
+): readonly { readonly span: Span; readonly isUndeclared: boolean }[] {
   const held = [...objectsByField(instance).values()].flat();
   // The runtime anchors the instances that a closure has captured, so their parts have views on every path.
   const isPlain = ({ origin, prototype }: HeapObject): boolean =>
@@ -143,7 +145,9 @@ export function comparedConstants(instance: Instance): readonly Span[] {
   const captured = reachable([...usableFrom(held, [])].flatMap(heldWithoutPath), isPlain);
   return [...new Set(held)]
     .filter((one) => VIEWED_KINDS.has(one.kind) && (mayBeConstant(one) || (isPlain(one) && captured.has(one))))
-    .flatMap(({ comparedAt }) => comparedAt ?? []);
+    .flatMap(({ comparedAt: span, flags }) =>
+      span === undefined ? [] : [{ span, isUndeclared: flags.has("undeclared") }],
+    );
 }
 
 /** Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow. */

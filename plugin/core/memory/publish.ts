@@ -24,6 +24,7 @@ import {
   type Local,
   type Value,
 } from "../domain/values.ts";
+import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
@@ -225,7 +226,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
     if (isAnother || object.scope !== undefined)
       run.heap.markEscaped(site, {
         why: "a stored function that one expression has created several times; instead, store the data that it captures, and call a method with that",
-        span: object.closure.code().span,
+        span: object.closure.code().span.file === LIBRARY_FILE ? run.span : object.closure.code().span,
         reported: false,
       });
     site.callee = { kind: "closure", closure: object.closure };

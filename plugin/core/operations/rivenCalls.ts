@@ -160,7 +160,8 @@ export function callRiven(
       return bind(run, primitiveName, arg(0));
     case "pure":
     case "injective": {
-      if (run.phase === "handler") return run.giveUp(`\`${primitiveName}\` inside a handler`);
+      if (run.phase === "handler")
+        return run.giveUp(`\`${primitiveName}\` inside a handler; instead, call it once, at the top of a module`);
       // Terms name the function by its site, which in a loop stands for several.
       if (run.scope !== undefined) return unanalysed(run, `\`${primitiveName}\` inside a loop`, [arg(0)]);
       const site = run.site("function");

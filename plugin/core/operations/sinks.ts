@@ -19,7 +19,12 @@ export function createSink(run: Activation, name: string, args: Given): Value {
   const isWrapper = name === "riven#sink";
   if (!isWrapper && run.phase !== "constructor")
     return run.giveUp("a `Logger` outside a field. Wrap it in `sink`, at the top of a module");
-  if (run.phase === "handler") return unanalysed(run, "`sink` inside a handler", allArguments(args));
+  if (run.phase === "handler")
+    return unanalysed(
+      run,
+      "`sink` inside a handler; instead, call it once, for a field or at the top of a module",
+      allArguments(args),
+    );
   const why = "an object that is also reachable from a sink";
   escape(run, allArguments(args), [], { why, span: run.span, reported: false, isSink: true, keepsPrototypes: true });
   return libraryValue(run, SINK);

@@ -550,3 +550,31 @@ it("blames the code through which an error class has escaped, and not that class
   const { errors } = checkFixture(serverFixture(members, "{ main: { into: 3 } }", top));
   expect(errors.map(({ label }) => label)).toEqual([expect.stringContaining("not a record")]);
 });
+
+it("recommends declaring the property that a cast supplies as a key, and accepts that", () => {
+  const members = (more: string): string => `private readonly seen = new Map<string, Set<number>>();
+    private readonly nodes = peers(() => Server);
+    @On({ external: true }) add(m: { id: string; ${more} }): void {
+      this.seen.set(m.id, (this.seen.get(m.id) ?? new Set<number>()).add((m as typeof m & { n: number }).n));
+      for (const node of this.nodes.others) node.add({ ...m, id: "next" }); }`;
+  const { errors } = checkFixture(serverFixture(members(""), BY_ID));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("declare that property")]);
+  expect(codesOf(members("n: number"), BY_ID)).toEqual([]);
+});
+
+it("recommends a map for an array that is searched by id", () => {
+  const members = `private readonly users: { id: string }[] = [];
+    @Ask() add(m: { id: string }): void { this.users.push({ id: m.id }); }
+    @Ask() has(m: { id: string }): boolean { return this.users.some(({ id }) => id === m.id); }`;
+  expect(checkFixture(serverFixture(members, BY_ID)).errors[0]?.help).toContain("`Map`");
+});
+
+it("places the cause of a repeated `bind` in the author's code", () => {
+  const members = `private readonly routes = new Map<string, (id: string) => string>();
+    constructor(names: string[]) { for (const name of names) this.routes.set(name, this.echo.bind(this)); }
+    private echo(id: string): string { return id; }
+    @Ask() run(m: { id: string }): string | undefined { return this.routes.get(m.id)?.(m.id); }`;
+  const { errors } = checkFixture(serverFixture(members, BY_ID));
+  expect(errors).not.toEqual([]);
+  expect(JSON.stringify(errors)).not.toContain("<library>");
+});

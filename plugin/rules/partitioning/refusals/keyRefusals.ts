@@ -257,7 +257,11 @@ function explainKeyless({ role }: PartitioningStep, access: StateAccess): Refusa
     );
   };
   const effects = findHandler(role, access.handler)?.body?.effects ?? [];
-  const isCounter = effects.some((effect) => effect.kind === "write" && effect.cell.keys.some(counts));
+  // The position at which a list grows is no id that the author has chosen.
+  const isCounter = effects.some(
+    (effect) =>
+      effect.kind === "write" && (kind !== "array" || effect.cell.field !== field) && effect.cell.keys.some(counts),
+  );
   const sweeps = effects.some(
     (one) => one.kind === "write" && one.operation === "delete" && (one.iterations ?? []).length > 0,
   );

@@ -157,6 +157,8 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
+  /** For a borrowed object, the unanalysed `pure` functions that return it. It may be any object that they give away. */
+  lenders?: Type;
   /** A call of an unanalysed `pure` function that receives the object. */
   passedAt?: Span;
   /** A place that asks whether the object is an instance of one of the program's classes. */

@@ -345,7 +345,7 @@ export function callTrusted(
   for (const part of parts) ("site" in part ? part.site : part).passedAt ??= run.span;
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
-  const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, allArguments(args));
+  const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, summarise(run, inner), allArguments(args));
   // The author's word covers only arguments of the declared types: a template does not tell 1 from "1".
   const isInjective = injective && areDeclared(run, declaredAt, args);
   const term = callTerm(run, name, terms, { injective: isInjective, ...resultKind(fresh, mayGive), ...limits });
@@ -367,7 +367,7 @@ function isTypedArray({ kind, elements }: HeapObject): boolean {
 }
 
 /** An unanalysed function may return parts of its arguments, as one that finds an element does. */
-function withAliases(run: Activation, result: Type, args: readonly Value[]): Type {
+function withAliases(run: Activation, result: Type, lender: Type, args: readonly Value[]): Type {
   const own = [...reachable(result.objects)].filter(({ flags }) => flags.has("borrowed"));
   const given = own.length === 0 ? [] : args.filter((arg) => !isPrimitive(arg)).map((arg) => summarise(run, arg));
   const parts = [...reachable(given.flatMap(({ objects }) => objects))];
@@ -376,6 +376,7 @@ function withAliases(run: Activation, result: Type, args: readonly Value[]): Typ
     objects: parts.filter(({ kind }) => objects.some((object) => object.kind === kind)),
   });
   for (const object of own) {
+    object.lenders = union(object.lenders ?? NOTHING, lender);
     if (run.phase === "module") run.heap.flag(object, "loaded");
     for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));

@@ -63,6 +63,9 @@ export function markReachable(
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
       noteExposed(run, object, cause);
       if (typeof object.prototype === "object") expose(object.prototype);
+      // One description stands for the undeclared parts of all results.
+      const isUndeclared = object.flags.has("undeclared") && object.flags.has("unchecked");
+      for (const { lenders } of isUndeclared ? [...heap.all()] : [object]) if (lenders !== undefined) expose(lenders);
       if (object.callee?.kind === "trusted") expose(typeOf(object.callee.inner));
       if (object.callee?.kind === "closure" && !isRole(object)) exposeCode(object.callee.closure);
     }

@@ -82,7 +82,12 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
 export function loseTrack(run: Activation, values: readonly Value[], cause: Escape): void {
   const isInRole = run.phase === "handler" && run.instance.root !== undefined;
   const shared = (leaf: Data): Data =>
-    run.data(leaf.term, { bits: 0, objects: [...reachable(leaf.objects)].filter(isOfModule) });
+    run.data(leaf.term, {
+      bits: 0,
+      objects: [...reachable(leaf.objects)].filter(
+        (one) => isOfModule(one) || one.flags.has("borrowed") || one.flags.has("unchecked"),
+      ),
+    });
   const leaves = [...new Set(values)].flatMap((value) => leavesOf(run.terms, value));
   escape(
     run,

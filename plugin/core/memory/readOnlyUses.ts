@@ -1,6 +1,5 @@
 /** Finds the constants of the modules that unanalysed code only reads, such as enumerations and settings. Those stay known. */
-import { memoise } from "../../model/term.ts";
-import { defaultPrototype, type HeapObject } from "../domain/heap.ts";
+import { defaultPrototype, type Heap, type HeapObject } from "../domain/heap.ts";
 import type { Type } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
 import type { Code, Instruction, Slot, Temp } from "../ir/ir.ts";
@@ -20,6 +19,9 @@ const QUERIES: ReadonlyMap<unknown, readonly unknown[]> = new Map([
   ["RegExp", ["exec", "test"]],
 ]);
 
+/** The methods of an array that pass it on only as the third argument of their callback. */
+const VISITORS: readonly unknown[] = ["every", "filter", "find", "findIndex", "forEach", "map", "some"];
+
 /** Lists the variables whose values a function may change or give away, as a whole or in part. */
 export function exposedBy(run: Activation, code: Code, summarise: Describe): readonly Slot[] {
   return code.mentions.filter((slot) => exposedParts(run, code, slot, summarise)?.length !== 0);
@@ -37,41 +39,76 @@ export function exposedParts(
   if (value.kind === "local" && !QUERIES.has(value.object.prototype)) return undefined;
   // If a module changes a summarised object later, the next pass describes all that the object has ever held.
   const { objects } = value.kind === "data" ? value : summarise(run, value);
-  const parts = objects.flatMap((one) => (isPlain(one) ? exposedThroughVariable(run, code, slot, one) : [one]));
+  const parts = findExposed(run.heap, code, slot, objects);
   return parts.some((one) => objects.includes(one)) ? undefined : parts;
 }
 
-function exposedThroughVariable(run: Activation, code: Code, slot: Slot, object: HeapObject): readonly HeapObject[] {
-  return instructionsOf(code.region).flatMap((one) => {
-    if (!slotsOf(one).includes(slot)) return [];
-    if (one.op === "closure") return exposedThroughVariable(run, one.code(), slot, object);
-    return one.op === "get" ? exposedThrough(run, code, one.to, object) : [object];
-  });
-}
+/** Follows the objects of a variable through a function. Any use that is not known to read or to move an object exposes it. */
+function findExposed(heap: Heap, start: Code, variable: Slot, objects: readonly HeapObject[]): readonly HeapObject[] {
+  const exposed = new Set(objects.filter((one) => !isPlain(one)));
+  const seen = new Set<string>();
 
-/** Follows the plain object in a temporary. Any use that is not known to be a read exposes that object. */
-function exposedThrough(run: Activation, code: Code, temp: Temp, object: HeapObject): readonly HeapObject[] {
-  if (resultsOf(code).has(temp)) return [object];
-  const all = instructionsOf(code.region);
-  const isFlat = [object.elements, object.keys, ...object.properties.values()].every((one) => one.objects.length === 0);
-  return all.flatMap((one) => {
-    const { length } = operandsOf(one).filter((operand) => operand === temp);
-    if (length !== 1) return length === 0 ? [] : [object];
-    if (one.op === "has" && one.object === temp) return [];
-    if (one.op !== "load" || one.object !== temp)
-      return isFlat && (takesContent(one, temp, all) || isQuery(one, temp, object, all)) ? [] : [object];
-    const key = constantIn(all, one.key);
-    return run.heap.lookup(object, typeof key === "string" ? key : undefined).objects.flatMap((part) => {
-      if (part.kind === "foreign") return [part];
+  function followVariable(code: Code, slot: Slot, object: HeapObject): void {
+    for (const one of instructionsOf(code.region).filter((other) => slotsOf(other).includes(slot))) {
+      if (one.op === "closure") followVariable(one.code(), slot, object);
+      else if (one.op === "get") follow(code, one.to, object);
+      else if (one.op !== "set" && one.op !== "declare") exposed.add(object);
+    }
+  }
+
+  function follow(code: Code, temp: Temp, object: HeapObject): void {
+    const key = String([heap.idOf(code), temp, object.id]);
+    if (seen.has(key)) return;
+    seen.add(key);
+    const all = instructionsOf(code.region);
+    if (code.region.result === temp) exposed.add(object);
+    for (const one of all) {
+      if ("to" in one && regionsOf(one).some(({ result }) => result === temp)) follow(code, one.to, object);
+      const { length } = operandsOf(one).filter((operand) => operand === temp);
+      if (length === 0 || (length === 1 && onlyReads(one, temp, object, all))) continue;
+      const block = one.op === "br" ? all.find((other) => "label" in other && other.label === one.label) : undefined;
+      if (length > 1) exposed.add(object);
+      else if (block?.op === "block") follow(code, block.to, object);
+      else if (one.op === "set" && isOwnedBy(code, one.slot)) followVariable(code, one.slot, object);
+      else if (one.op === "load" && one.object === temp) followParts(code, one.to, object, constantIn(all, one.key));
+      else if (one.op === "each" && object.kind === "array") followParts(code, one.item, object, undefined);
+      else exposed.add(object);
+    }
+  }
+
+  function followParts(code: Code, temp: Temp, holder: HeapObject, key: unknown): void {
+    // A computed number may have written under the text of any number.
+    const name = typeof key === "string" && String(Number(key)) !== key ? key : undefined;
+    for (const part of heap.lookup(holder, name).objects) {
+      if (isPlain(part)) follow(code, temp, part);
       // A getter receives its holder, and a class counts as released only through its holder.
-      return isPlain(part) ? exposedThrough(run, code, one.to, part) : [object];
-    });
-  });
+      else exposed.add(part.kind === "foreign" ? part : holder);
+    }
+  }
+
+  for (const object of objects.filter(isPlain)) followVariable(start, variable, object);
+  return [...exposed];
 }
 
-const resultsOf = memoise(
-  ({ region }: Code) => new Set([region, ...instructionsOf(region).flatMap(regionsOf)].map(({ result }) => result)),
-);
+/** Tests for a variable that only a function and those inside it can read. */
+function isOwnedBy({ region }: Code, slot: Slot): boolean {
+  return slot.global === undefined && instructionsOf(region).some((one) => one.op === "declare" && one.slot === slot);
+}
+
+/** Tests whether an instruction leaves the object in a temporary unchanged, and passes on neither it nor an object inside it. */
+function onlyReads(one: Instruction, temp: Temp, object: HeapObject, all: readonly Instruction[]): boolean {
+  if (one.op === "if") return true;
+  if (one.op === "has") return one.object === temp;
+  if (one.op === "unary") return one.operator === "!" || one.operator === "typeof";
+  if (one.op === "binary") {
+    const right = definitionOf(all, one.right);
+    return /^[=!]==?$/.test(one.operator) && right?.op === "const" && (right.value ?? null) === null;
+  }
+  const isFlat = [object.elements, object.keys, ...object.properties.values()].every(
+    (type) => type.objects.length === 0,
+  );
+  return isFlat && (takesContent(one, temp, all) || isQuery(one, temp, object, all));
+}
 
 /** Tests for a container of the library whose content the heap describes, or for a regular expression without state. */
 function isPlain({ kind, prototype, regexp, flags }: HeapObject): boolean {
@@ -94,9 +131,19 @@ function takesContent(one: Instruction, temp: Temp, all: readonly Instruction[])
 }
 
 function isQuery(one: Instruction, temp: Temp, { prototype }: HeapObject, all: readonly Instruction[]): boolean {
-  const callee = one.op === "call" && one.receiver === temp ? definitionOf(all, one.callee) : undefined;
+  if (one.op !== "call" || one.receiver !== temp) return false;
+  const callee = definitionOf(all, one.callee);
   if (callee?.op !== "load" || callee.object !== temp) return false;
-  return QUERIES.get(prototype)?.includes(constantIn(all, callee.key)) === true;
+  const name = constantIn(all, callee.key);
+  if (prototype !== "Array" || !VISITORS.includes(name)) return QUERIES.get(prototype)?.includes(name) === true;
+  const [callback] = "spread" in one.args ? [] : one.args.map((arg) => definitionOf(all, arg));
+  const code = callback?.op === "closure" ? callback.code() : undefined;
+  return (
+    code?.kind === "arrow" &&
+    code.parameters.length < 3 &&
+    code.rest === undefined &&
+    instructionsOf(code.region).every(({ op }) => op !== "opaque")
+  );
 }
 
 function constantIn(all: readonly Instruction[], temp: Temp): unknown {

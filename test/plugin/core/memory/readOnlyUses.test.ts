@@ -19,11 +19,20 @@ it.each([
   "const all: any = { in: { it: 1 } }; const set = wrap(() => { all.in.it.isOn = true; }); «all.in.it = flags; set(); all.in.it = 1;¦»",
   "const all: any[] = []; const set = wrap(() => { for (const one of all) one.isOn = true; }); «all.push(flags); set(); all.pop();¦»",
   "const all = new Map(); const set = wrap(() => { all.get(1).isOn = true; }); «all.set(1, flags); set(); all.clear();¦»",
+  'const all: any = []; all["a".indexOf("b")] = flags; wrap(() => all["-1"].isOn «=¦===» true)();',
+  "wrap(() => { const own = flags; return () => own.isOn «=¦===» true; })()();",
+  "const all: any = { flags }; wrap((key: string) => (all?.[key] ?? {}).isOn «=¦===» true)('flags');",
+  "let last: any; wrap(() => { «¦let» last = flags; })(); «last.isOn = true;¦»",
+  "const all = [flags]; wrap(() => { for (const one of all) one.isOn «=¦===» true; })();",
+  "const all = [1]; wrap(() => all.some((n, i«, list¦») => «list.push(n)¦n + i»))(); flags.isOn = all[1] === 1;",
+  "const find = pure((): { isOn: boolean } => wrap(flags)); find().isOn «=¦===» true;",
+  "const find = pure((): { n?: number } => wrap({ flags })); const all: any = find(); «all.flags.isOn = true;¦»",
+  "const find = pure((): { isOn: boolean } => wrap(flags)); const own = find(); «wrap(() => { own.isOn = true; })();¦»",
 ])("keeps a constant known only if unanalysed code leaves it alone: %s", (text) => {
   const outcomes = ["$1", "$2"].map((side) => {
     const top = `declare function wrap(f: unknown): any; export const flags = { isOn: false, names: ["a"] }; ${text.replaceAll(/«([^¦]*)¦([^»]*)»/g, side)}`;
     const code = ts.transpile(`${top.replace("export", "")}; flags.isOn`, { target: ts.ScriptTarget.ES2022 });
-    const isOn: unknown = runInNewContext(code, { wrap: (f: unknown) => f });
+    const isOn: unknown = runInNewContext(code, { wrap: (f: unknown) => f, pure: (f: unknown) => f });
     return [isOn, codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top).join()];
   });
   expect(outcomes).toEqual([

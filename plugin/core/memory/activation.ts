@@ -207,6 +207,8 @@ export class Activation {
   variant: Variant | undefined;
   /** `new.target` of a role is unknown, because its components are other classes. This is the class that it stands for. */
   role: { readonly target: HeapObject | undefined; readonly class: Value } | undefined;
+  /** Set while a decorator runs: the actions that follow its application. */
+  afterDecorator: (() => void)[] | undefined;
   /** Observes the reads of variables and local objects. */
   onRead: ((subject: Binding | Local) => void) | undefined;
   /** The execution repeats a call without its guard, and is then taken back. */

@@ -5,12 +5,13 @@
  */
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
+import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Reference, type Value } from "../domain/values.ts";
 import { type Instruction, type Temp } from "../ir/ir.ts";
 import { usesReceiver } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
-import { INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
+import { DTO_DECORATORS, INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Mark, World } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
@@ -44,12 +45,34 @@ export function inertDecorator(run: Activation, name: string, args: Given): Valu
   if (run.phase === "handler") return unanalysed(run, "a decorator that a handler calls", allArguments(args));
   const inert = libraryValue(run, INERT_DECORATOR);
   if (STORES_METADATA.has(name)) storeMetadata(run, [argumentAt(run, args, 1)]);
+  if (DTO_DECORATORS.has(name.split("#")[0] ?? "")) registerCallbacks(run, allArguments(args));
   const combines = name.endsWith("#applyDecorators");
   if (combines && !allArguments(args).every((one) => isNothing(run, one)))
     return unanalysed(run, "`applyDecorators` of a decorator that is not known to be inert", allArguments(args));
   return name === "riven#inert"
     ? inert
     : run.data(run.terms.opaque("an inert decorator", []), { ...inert, bits: UNDEFINED });
+}
+
+/** Treats the functions among some arguments as unanalysed code, which may receive the other arguments. */
+function registerCallbacks(run: Activation, args: readonly Value[]): void {
+  const holdsData = (arg: Value): boolean => {
+    const { locals, objects } = contentsOf(run, arg);
+    return [...locals, ...objects].every(
+      ({ kind, prototype }) => kind !== "function" && kind !== "foreign" && typeof prototype !== "object",
+    );
+  };
+  if (run.probe(() => args.every(holdsData))) return;
+  const cause = {
+    why: "a callback that a decorator gives to its package",
+    span: run.span,
+    reported: false,
+    keepsClasses: true,
+  } as const;
+  const register = (): void => escape(run, args, [], cause);
+  // The escape is no effect of the decorator on its class.
+  if (run.afterDecorator === undefined) register();
+  else run.afterDecorator.push(register);
 }
 
 function isNothing(run: Activation, value: Value): boolean {
@@ -124,9 +147,11 @@ export function decorate(run: Activation, args: Given): Value {
     if (subject.born < mark.born && subject !== received?.object && !read.has(subject))
       read.set(subject, versionOf(subject));
   };
+  const deferred: (() => void)[] = [];
+  run.afterDecorator = deferred;
   const decorator = world.call(run, evaluate, run.undefined, []);
   const result = run.reachable ? world.call(run, decorator, run.undefined, operands) : run.never;
-  run.onRead = undefined;
+  [run.onRead, run.afterDecorator] = [undefined, undefined];
   const completes = run.reachable;
   [run.reachable, run.guard, run.exits.length] = [true, mark.guard, mark.exits];
 
@@ -176,6 +201,10 @@ export function decorate(run: Activation, args: Given): Value {
     ...(applications.get(run) ?? []),
     { span, owners, wraps: !isSame, problem, read, changed, passes, evaluate },
   ]);
+  for (const action of deferred) action();
+  // An earlier pass has found a decorator of this role to be opaque. Later code must not rely on what that may have changed.
+  const { decorated } = constructs.object.site;
+  if (decorated !== undefined) exposeRole(run, owners, problem === undefined ? [] : [evaluate], decorated);
   return run.undefined;
 }
 
@@ -260,11 +289,21 @@ export function escapeDecorated(run: Activation): void {
       heap.version += 1;
     }
     for (const { site } of owners.slice(0, 1)) site.decorated ??= cause;
-    const values = owners.map((object): Value => ({ kind: "local", object }));
-    const spares = isRole(run, owners) ? owners.map(({ site }) => site) : [];
-    if (spares.length === 0) for (const { site } of owners) heap.abandon(site, cause);
-    escape(run, [evaluate, ...values], [], { ...cause, ...(spares.length > 0 && { spares, createsRoles: true }) });
+    if (isRole(run, owners)) exposeRole(run, owners, [evaluate], cause);
+    else {
+      for (const { site } of owners) heap.abandon(site, cause);
+      escape(run, [evaluate, ...owners.map(referenceTo)], [], cause);
+    }
   }
+}
+
+function exposeRole(run: Activation, owners: readonly Local[], decorators: readonly Value[], cause: Escape): void {
+  const spares = owners.map(({ site }) => site);
+  escape(run, [...decorators, ...owners.map(referenceTo)], [], { ...cause, spares, createsRoles: true });
+}
+
+function referenceTo(object: Local): Reference {
+  return { kind: "local", object };
 }
 
 function isRole({ world }: Activation, [constructs]: readonly Local[]): boolean {
@@ -282,6 +321,10 @@ export function useDecorated(
   if (run.world.decorators.length === 0) return undefined;
   const { op } = instruction;
   const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
+  // The result of a standard decorator may receive the value of a static field, which is defined later.
+  if (instruction.op === "define" && instruction.hidden !== true)
+    for (const { decorated } of ancestryOf(run, valueOf(instruction.object)))
+      if (decorated !== undefined) escape(run, [valueOf(instruction.value)], [], decorated);
   // A role that inherits the decorator is reported as a whole.
   if (
     op === "construct" &&

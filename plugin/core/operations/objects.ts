@@ -62,6 +62,10 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
   ["Object.getPrototypeOf", "copy an instance with `new`"],
 ]);
 
+const WRAP_FUNCTION =
+  "wrap it in `pure` if it is deterministic, has no effects and never throws, wrap a logger or a metric in `sink`, draw an id with `randomUUID` of `node:crypto`";
+const WRAP_DECORATOR = "wrap the decorator in `inert` if it only records metadata";
+
 /** Returns the value of a name from outside the program. */
 export function libraryValue(run: Activation, given: string): Data {
   const name = canonicalName(given);
@@ -75,7 +79,7 @@ export function libraryValue(run: Activation, given: string): Data {
     .replace(".prototype.", ".");
   const instead = ALTERNATIVES.get(own);
   const why = name.includes("#")
-    ? `\`${own}\`, whose code is not part of this project; instead, wrap it in \`pure\` if it is deterministic, has no effects and never throws, wrap a logger or a metric in \`sink\`, draw an id with \`randomUUID\` of \`node:crypto\``
+    ? `\`${own}\`, whose code is not part of this project; instead, ${run.afterDecorator === undefined ? WRAP_FUNCTION : WRAP_DECORATOR}`
     : own.startsWith("TypedArray.")
       ? `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array; instead, declare the type of the field or the payload that holds the value, or call the member on \`[...value]\`, and store that copy if it changes`
       : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;

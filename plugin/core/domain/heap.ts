@@ -209,6 +209,8 @@ export interface Escape extends OpaqueConstruct {
   readonly isCaller?: true;
   /** The value stems from an argument of an exported function, or from a class whose changes the analysis notes elsewhere. */
   readonly hidesNoClass?: true;
+  /** The value is one function that has escaped together with its `prototype`, so that member stands for no other class. */
+  readonly ownsPrototype?: true;
   /** The value may be the class or the prototype of an unknown value, or a function that returns one; see reflection.ts. */
   readonly isReflected?: boolean;
   /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */

@@ -315,7 +315,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (!isStale) return reference;
       const why = site.decorated?.why ?? "a function whose properties change while other code may use it";
       escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
-      return run.meetUnknown(why, run.span, site.decorated?.span, { isBuiltIn: true });
+      const unknown = run.meetUnknown(why, run.span, site.decorated?.span, { isBuiltIn: true });
+      // A decorator may replace its class with any other.
+      if (run.phase !== "module" || site.decorated !== undefined) return unknown;
+      return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, ownsPrototype: true });
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));

@@ -415,7 +415,7 @@ export class Activation {
 
   foreign(escape: Escape): Data {
     const { span, why, reported, isReflected = false } = escape;
-    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, isReflected])} ${why}`;
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, isReflected, escape.ownsPrototype])} ${why}`;
     const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
     return this.data(this.terms.unknown(why), pointerTo(object));
   }

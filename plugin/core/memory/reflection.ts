@@ -46,6 +46,8 @@ export function unknownMember(
   name: string | undefined,
   result: Data,
 ): Data {
+  if (name === "prototype" && owners.every(({ kind, escape }) => kind === "foreign" && escape?.ownsPrototype === true))
+    return result;
   return marked(
     run,
     result,

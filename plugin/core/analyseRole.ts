@@ -5,6 +5,7 @@ import { memberOfField, type Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
+import { escape } from "./memory/publish.ts";
 import { isEmptyCollection, isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
@@ -166,7 +167,11 @@ export function prepare(
         const run =
           round < MAX_ROUNDS
             ? activate(world, instance, role, stored, handler, definitions, true)
-            : abandon(world, instance, handler, "state whose description does not converge");
+            : abandon(
+                new Activation(world, instance, "handler", handler.name, handler.span),
+                role,
+                "state whose description does not converge",
+              );
         runs.set(handler, { run, version });
       }
       stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
@@ -361,8 +366,7 @@ function activate(
       why: "a constructor that may return another object, or that always throws; instead, let the constructor only initialise `this`, because the system creates each node",
       span: role.span,
     };
-    run.giveUp(why, span);
-    return run;
+    return abandon(run, role, why, span);
   }
   const self: Data = run.data(run.terms.pure("this", []), pointerTo(root), { path: [], after: 0, scope: undefined });
   const { timer } = handler;
@@ -382,7 +386,11 @@ function activate(
     runStoredFunctions(run);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    return abandon(world, instance, handler, "code that is nested more deeply than the analysis can follow");
+    return abandon(
+      new Activation(world, instance, "handler", handler.name, handler.span),
+      role,
+      "code that is nested more deeply than the analysis can follow",
+    );
   }
   accountForUntracked(run);
   // A view outlives its activation only if that activation stores it.
@@ -397,10 +405,11 @@ function activate(
   return run;
 }
 
-/** Returns an activation that may do anything. */
-function abandon(world: World, instance: Instance, { name, span }: HandlerDeclaration, why: string): Activation {
-  const run = new Activation(world, instance, "handler", name, span);
-  run.giveUp(why);
+/** Lets an activation do anything, also with what the role's code shares with other roles. */
+function abandon(run: Activation, { slot }: RoleDeclaration, why: string, span = run.span): Activation {
+  const own = run.world.globals.get(slot)?.value ?? run.never;
+  escape(run, [own], [], { why, span, reported: false, keepsClasses: true, createsRoles: true });
+  run.giveUp(why, span);
   return run;
 }
 

@@ -157,7 +157,7 @@ export interface HeapObject {
   drawn?: Set<string | typeof EVERY_KEY>;
   /** A place where the object may be compared with itself by identity. */
   comparedAt?: Span;
-  /** For a borrowed object, the unanalysed `pure` functions that return it. It may be any object that they give away. */
+  /** For a borrowed object, the unanalysed `pure` functions that return it, and the constants among their arguments. */
   lenders?: Type;
   /** A call of an unanalysed `pure` function that receives the object. */
   passedAt?: Span;

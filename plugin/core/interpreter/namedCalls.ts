@@ -4,7 +4,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { prototypesOf } from "../domain/classes.ts";
 import { ALWAYS } from "../domain/guard.ts";
-import { isWritten, reachable, type Callee, type HeapObject } from "../domain/heap.ts";
+import { isWritten, mayBeConstant, reachable, REST, type Callee, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
 import {
   BIGINT,
@@ -375,8 +375,17 @@ function withAliases(run: Activation, result: Type, lender: Type, args: readonly
     bits: 0,
     objects: parts.filter(({ kind }) => objects.some((object) => object.kind === kind)),
   });
+  // An undeclared property may hold any part. That matters for the parts that change, which initialisation cannot know yet.
+  const changing = { bits: 0, objects: parts.filter((part) => run.phase !== "handler" || isWritten(part)) };
   for (const object of own) {
-    object.lenders = union(object.lenders ?? NOTHING, lender);
+    object.lenders = [lender, { bits: 0, objects: parts.filter(mayBeConstant) }].reduce(
+      union,
+      object.lenders ?? NOTHING,
+    );
+    if (object.flags.has("open") && changing.objects.length > 0) {
+      run.heap.add(object, REST, changing);
+      share(run, changing);
+    }
     if (run.phase === "module") run.heap.flag(object, "loaded");
     for (const [name, type] of [...object.properties, [undefined, object.elements] as const])
       if (aliasesOf(type).objects.length > 0) run.heap.add(object, name, aliasesOf(type));

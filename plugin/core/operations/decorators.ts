@@ -19,7 +19,7 @@ import { contentsOf } from "../memory/observe.ts";
 import { escape, partsOf } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { allocate, libraryValue, storeMetadata } from "./objects.ts";
-import { ancestryOf, unanalysed } from "./operators.ts";
+import { ancestryOf, objectsOf, unanalysed } from "./operators.ts";
 import { load } from "./properties.ts";
 import { define } from "./assignments.ts";
 
@@ -64,7 +64,7 @@ function registerCallbacks(run: Activation, args: readonly Value[]): void {
   };
   if (run.probe(() => args.every(holdsData))) return;
   const cause = {
-    why: "a callback that a decorator gives to its package",
+    why: "a callback that a decorator gives to its package; instead, wrap the decorator in `inert` if that callback changes nothing",
     span: run.span,
     reported: false,
     keepsClasses: true,
@@ -100,7 +100,14 @@ export function decorate(run: Activation, args: Given): Value {
     !kind ||
     !key
   ) {
-    const cause = { why: "a decorator on a class inside a function", span, reported: false };
+    const escaped = objectsOf(run, constructs ?? run.never)[0]?.escape;
+    const cause = { why: escaped?.why ?? "a decorator on a class inside a function", span, reported: false };
+    if (escaped !== undefined && run.phase === "module" && evaluate) {
+      // An inert decorator leaves its arguments known, whatever has become of its class.
+      const decorator = world.call(run, evaluate, run.undefined, []);
+      if (isNothing(run, decorator)) return run.undefined;
+      escape(run, [decorator], [], cause);
+    }
     for (const leaf of leavesOf(run.terms, constructs ?? run.never))
       if (leaf.kind === "local") run.heap.markEscaped(leaf.object.site, cause);
     return run.giveUp(cause.why);

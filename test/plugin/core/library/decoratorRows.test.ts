@@ -52,6 +52,7 @@ describe.each([...DTO_DECORATORS])("the decorators of %s", (specifier, names) =>
 
 it.each([
   ["@IsIn(KINDS)", []],
+  ["@IsIn(KINDS) @Validate()", []],
   ["@IsIn(KINDS) @ValidateIf((dto: Dto) => KINDS.includes(dto.kind))", []],
   ["@ValidateIf((dto: Dto) => KINDS.push(dto.kind))", [expect.anything()]],
   ["@IsIn(KINDS, { message: (failure: any) => failure.constraints[0].pop() })", [expect.anything()]],

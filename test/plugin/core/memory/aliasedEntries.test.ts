@@ -1,5 +1,8 @@
 /** Initial objects to which a handler gives a second path inside their own field. */
-import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+import { removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectCaught, expectVerified } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
 
 const PLAN = '{ main: { by: "user", into: 3 } }';
 const server = (blank: string, type: string, entry: string, result: string): string => `
@@ -55,4 +58,14 @@ describe("an injected store", () => {
   it.each(["this.store.blank", 'this.store.find("a")!.first'])("is refused if every entry may hold `%s`", (list) =>
     expect(codesOf(aliasing(list), PLAN, STORE)).toEqual([expect.stringMatching(/^RVN30/)]),
   );
+});
+
+it("does not separate a list from the result of a `pure` function that may hold it in an undeclared property", async () => {
+  const top = `export const view = pure((items: number[]): { total: number } => { const all = { total: Reflect.ownKeys(items).length, items }; return all; });`;
+  const members = (source: string): string => `private readonly items = [0]; private readonly first = view(${source});
+    @Ask() add(): void { this.items.push(1); }
+    @Ask() show(): { total: number } { return this.first; }`;
+  const apart = '{ viewer: { moves: ["show"] } }';
+  expect(codesOf(members("[0]"), apart, top)).toEqual([]);
+  await expectCaught(members("this.items"), apart, top);
 });

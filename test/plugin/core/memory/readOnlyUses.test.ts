@@ -28,6 +28,7 @@ it.each([
   "const find = pure((): { isOn: boolean } => wrap(flags)); find().isOn «=¦===» true;",
   "const find = pure((): { n?: number } => wrap({ flags })); const all: any = find(); «all.flags.isOn = true;¦»",
   "const find = pure((): { isOn: boolean } => wrap(flags)); const own = find(); «wrap(() => { own.isOn = true; })();¦»",
+  "const hold = pure((it: { isOn: boolean }[]): { n?: number } => wrap({ it })); const all: any = { ...hold([flags]) }; «all.it[0].isOn = true;¦»",
 ])("keeps a constant known only if unanalysed code leaves it alone: %s", (text) => {
   const outcomes = ["$1", "$2"].map((side) => {
     const top = `declare function wrap(f: unknown): any; export const flags = { isOn: false, names: ["a"] }; ${text.replaceAll(/«([^¦]*)¦([^»]*)»/g, side)}`;

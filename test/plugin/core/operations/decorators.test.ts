@@ -115,6 +115,14 @@ describe("a class with the decorator of a package", () => {
     expect(codes(`${statements} const { isOn } = flags;`, "isOn")).toContain("RVN315");
   });
 
+  it.each([
+    ["= true", ["RVN315"]],
+    ["=== true", []],
+  ])("exposes what the handlers of a role that extends it do by `%s`", (use, expected) => {
+    const role = `@Role() export class Heir extends Own { @On() set(): void { flags.isOn ${use}; } }`;
+    expect(codes(role, "flags.isOn")).toBe(expected.join());
+  });
+
   it.each(["new Own()", "Own", "{ ...Own }", "Object.assign({}, Own)", "class extends Own {}"])(
     "makes unknown what a module takes from `%s`",
     (source) => {

@@ -1,6 +1,7 @@
 /** Splits a value into cases that one operation can handle: a local object, or values of one kind and prototype. */
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
+import { prototypesOf } from "../domain/classes.ts";
 import { narrowed } from "../domain/guard.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { ANY, BIGINT, BOOLEAN, NULLISH, NUMBER, primitive, STRING, TRUTHY, union, type Type } from "../domain/types.ts";
@@ -16,14 +17,24 @@ export type Case = (Data | Reference) & Pick<Value, "site">;
 /** More alternatives than this are not told apart, because nested dispatch would multiply them. */
 const MAX_ALTERNATIVES = 256;
 
-/** Applies an operation to each case of a value, under the condition of that case. */
-export function dispatch(run: Activation, given: Value, operation: (one: Case) => Value, writes = false): Value {
+/**
+ * Applies an operation to each case of a value, under the condition of that case.
+ *
+ * @param ignores Tells that the operation does not depend on a prototype. Instances and plain records may then form one case.
+ */
+export function dispatch(
+  run: Activation,
+  given: Value,
+  operation: (one: Case) => Value,
+  writes = false,
+  ignores?: (prototype: HeapObject) => boolean,
+): Value {
   const value = resolve(run, given, writes);
   if (value.kind === "choice" && value.size > MAX_ALTERNATIVES) return tooMany(run, value);
   const visit = (one: Value): Value => {
     const site = value.site === undefined ? {} : { site: value.site };
     if (one.kind === "local") return operation({ ...one, ...site });
-    if (one.kind === "data") return split(run, orUnknown(run, { ...one, ...site }), operation);
+    if (one.kind === "data") return split(run, orUnknown(run, { ...one, ...site }), operation, ignores);
     if (one.size === 0) return split(run, flatten(run.terms, one), operation);
     return branch(
       run,
@@ -60,11 +71,27 @@ function orUnknown(run: Activation, value: Data): Data {
   return value;
 }
 
-function split(run: Activation, value: Data, operation: (one: Case) => Value): Value {
+function split(
+  run: Activation,
+  value: Data,
+  operation: (one: Case) => Value,
+  ignores?: (prototype: HeapObject) => boolean,
+): Value {
+  const areAlike =
+    ignores !== undefined &&
+    run.phase === "handler" &&
+    value.objects.length > 1 &&
+    value.objects.every(
+      (one) =>
+        one.kind === "record" &&
+        one !== run.instance.root &&
+        one.helper === undefined &&
+        prototypesOf(one)?.every(ignores) === true,
+    );
   const groups = new Map<string, Type>();
   for (const [name, bits] of PRIMITIVE_GROUPS) if (value.bits & bits) groups.set(name, primitive(value.bits & bits));
   for (const object of value.objects) {
-    const name = groupOf(object);
+    const name = areAlike ? "record of Object" : groupOf(object);
     groups.set(name, { bits: 0, objects: [...(groups.get(name)?.objects ?? []), object] });
   }
   const visit = ([first, ...others]: readonly (readonly [string, Type])[]): Value => {

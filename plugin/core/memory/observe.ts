@@ -172,6 +172,24 @@ function mayChange({ objects }: Type): boolean {
   );
 }
 
+/** Lists the properties that a rest pattern copies, if every source has exactly those. */
+function namesOfRest({
+  source: { objects },
+  except,
+}: Extract<Entry, { readonly kind: "spread" }>): readonly string[] | undefined {
+  if (except.length === 0) return undefined;
+  const names = [...new Set(objects.flatMap(({ properties }) => [...properties.keys()]))].filter(
+    (name) => !except.includes(name),
+  );
+  const hasExactly = ({ kind, elements, flags, escape, properties }: HeapObject): boolean =>
+    kind === "record" &&
+    elements === NOTHING &&
+    escape === undefined &&
+    !flags.has("open") &&
+    names.every((name) => ((properties.get(name)?.bits ?? ABSENT) & ABSENT) === 0);
+  return objects.every(hasExactly) ? names : undefined;
+}
+
 /** Describes a record whose property names are constant. Those that some paths omit form a last spread. */
 function describeRecord(
   { run, isOperand }: Walk,
@@ -186,7 +204,12 @@ function describeRecord(
   for (const entry of entries) {
     const name = entry.kind === "put" ? nameOf(entry.key) : undefined;
     const isCertain = entry.conjuncts.length === 0;
+    const rest =
+      entry.kind === "spread" && isCertain && optional.length === 0 && isOperand !== true
+        ? namesOfRest(entry)
+        : undefined;
     if (entry.kind === "spread" && isCertain && entry.except.length + optional.length === 0) spreads.push(entry.source);
+    else if (rest !== undefined) for (const own of rest) keys.set(own, run.constant(own));
     else if (entry.kind === "put" && name !== undefined && (isCertain || keys.has(name))) keys.set(name, entry.key);
     // An operand's term must give the order of its properties.
     else if (name !== undefined && isOperand !== true) optional.push(entry);

@@ -193,7 +193,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       { why: run.coverage === undefined ? "a stored function" : HANDED_OUT, span: run.span, reported: true },
     );
     return run.giveUp(
-      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data, an instance of a class, or an arrow function that no loop has created`,
+      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data or an instance of a class. An arrow function can be stored unless its creation is inside a loop or a recursion, also one of a caller. To await the reply of another node, call an \`@Ask\` handler`,
     );
   }
   run.noteRead(stored);

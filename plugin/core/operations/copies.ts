@@ -89,7 +89,7 @@ export function spread(run: Activation, target: Value, source: Value, except: re
     .map((key) => (key.kind === "data" ? nameOf(key) : undefined))
     .filter((name) => name !== undefined);
   const isDirect = target.kind === "local" && names.length === except.length;
-  dispatch(run, source, (one) => {
+  const copy = (one: Case): Value => {
     if (isPrimitive(one) && (bitsOf(one) & STRING & TRUTHY) === 0) return run.undefined;
     if (isDirect && kindOf(one) === "record" && !isError(one) && copyDirectly(run, target.object, one, names))
       return run.undefined;
@@ -106,7 +106,8 @@ export function spread(run: Activation, target: Value, source: Value, except: re
       define(run, target, key, value);
     });
     return run.undefined;
-  });
+  };
+  dispatch(run, source, copy, false, () => true);
 }
 
 function copyDirectly(run: Activation, target: Local, source: Case, except: readonly string[]): boolean {

@@ -199,6 +199,7 @@ export function access(
   operation: (one: Case, key: Data) => Value,
   declares = false,
 ): Value {
+  const read = !writes && key.kind === "data" && isPrimitive(key) ? nameOf(key) : undefined;
   return dispatch(
     run,
     required(run, object),
@@ -230,6 +231,7 @@ export function access(
       return unknownMember(run, owners, member, result);
     },
     writes,
+    read === undefined ? undefined : ({ properties }) => !properties.has(read),
   );
 }
 

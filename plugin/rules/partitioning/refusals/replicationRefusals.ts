@@ -581,8 +581,8 @@ function describeSortBlocker(
       };
     case "dropped":
       return {
-        label: `${column} is sorted by a value that its elements do not hold`,
-        help: `keep every value that the comparator uses in the elements of ${column}.`,
+        label: `${column} is sorted by a value that Riven cannot find in its elements`,
+        help: `keep every value that the comparator uses in the elements of ${column}. In place of a rest pattern, name the properties to keep.`,
       };
   }
 }

@@ -1,5 +1,5 @@
 import { removeScratchFolder } from "../../../support/fixtures.ts";
-import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+import { codesOf, expectCaught, expectVerified } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -22,4 +22,37 @@ describe("the copy of an entry that may be missing", () => {
       expect(codesOf(updating(statements), BY_ID)).toEqual(["RVN335"]);
     },
   );
+});
+
+describe("a table of instances and plain records", () => {
+  const ANY_KEY = "{ main: { into: 2 } }";
+  const TOP = `import { randomUUID } from "node:crypto";
+    export class User { id: string = randomUUID(); constructor(public name: string, public password: string) {} }`;
+  const listing = (step: string, id = "m.id"): string => `private readonly users: Record<string, User> = {};
+    @Ask() add(m: { name: string }): User { const user = new User(m.name, "x"); return (this.users[user.id] = user); }
+    @Ask() rename(m: { id: string; name: string }): void { const old = this.users[m.id]; if (old) this.users[m.id] = { ...old, name: m.name, id: ${id} }; }
+    @Ask() all() { return Object.values(this.users)${step}.sort((a, b) => (a.id < b.id ? -1 : 1)); }`;
+
+  it.each(["", '.map((user) => ({ ...user, password: "" }))', ".map(({ password, ...rest }) => rest)"])(
+    "can be listed by id after `%s`",
+    async (step) => {
+      await expectVerified(listing(step), ANY_KEY, TOP);
+    },
+  );
+
+  it("is caught if the rest pattern drops the id", async () => {
+    await expectCaught(listing('.map(({ id, ...rest }) => ({ id: "", ...rest }))'), ANY_KEY, TOP);
+  });
+
+  it("cannot be listed if a record has another id", () => {
+    expect(codesOf(listing("", "m.name"), ANY_KEY, TOP)).toEqual(["RVN335"]);
+  });
+
+  it("still finds the getter that only the instances inherit", async () => {
+    const top = "export class Flagged { n = 0; get isShared(): boolean { return true; } }";
+    const members = `private readonly rows = new Map<string, { n: number; isShared?: boolean }>(); private total = 0;
+      @Ask() add(m: { id: string; isPlain: boolean }): void { this.rows.set(m.id, m.isPlain ? { n: 0 } : new Flagged()); }
+      @Ask() hit(m: { id: string }): number { return this.rows.get(m.id)?.isShared ? ++this.total : 0; }`;
+    await expectCaught(members, '{ main: { by: "id", into: 2 } }', top);
+  });
 });

@@ -72,14 +72,15 @@ const PRELUDE = [
 
 const MODULE = String.raw`"((?:node:)?(crypto|timers(?:/promises)?|perf_hooks|util(?:/types)?|v8|assert(?:/strict)?))"`;
 /** These match esbuild's output, whose form is fixed. */
-const IMPORT = new RegExp(String.raw`^import ([\w$\s,{}*]+?) from ${MODULE};$`, "gm");
-const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[\w$\s,]+\}|\* as [\w$]+) from ${MODULE};$`, "gm");
+const IMPORT = new RegExp(String.raw`^import ([^";]+?) from ${MODULE};$`, "gm");
+const EXPORT = new RegExp(String.raw`(?<=^|; )export (\{[^";}]+\}|\* as \S+) from ${MODULE};$`, "gm");
 const REQUIRE = new RegExp(String.raw`(?<![.\w$])require\(${MODULE}\)`, "g");
 const ASYNC_HELPER = /^(var __async\d* = \(__this, __arguments, generator)\)/m;
 /** The hosted `Date` is a proxy, which no date has as its `constructor`. */
 const COMPARED_DATE = /(?<=[!=]= |case )\$riven\.scope\.Date(?![\w.(])|\$riven\.scope\.Date(?= [!=]=)/g;
 /** A constant such as `{ now: Date.now }` is evaluated outside any host, but called inside one. */
-const KEPT_INPUT = /\$riven\.scope(?=\.(?:Date\.now|Math\.random)(?:[,;)\]]| ?\}|$))(?<![!=]= \$riven\.scope)/gm;
+const KEPT_INPUT =
+  /\$riven\.scope(?=\.(?:Date(?:\??\.now|(?:\?\.)?\[["`]now["`]\])|Math\.random)(?![\w$(]| !?=))(?<![!=]= \$riven\.scope)/g;
 const NAME_HELPER = /^(var __name\d* = \(target, value\) => )(__defProp.*);$/m;
 
 /** The folders of Riven's own code, which is outside `node_modules` when the package is linked. */
@@ -117,6 +118,7 @@ export function bindModule(text: string, file: string, { buildSync, tsconfig }: 
         supported: { "async-await": !lowers },
         banner: { js: (isStrict ? '"use strict"; ' : "") + PRELUDE },
         keepNames: true, // roles are identified by class name
+        charset: "utf8", // an escape in a name may contain braces
         jsx: "preserve",
         sourcemap: "external",
         legalComments: "inline",
@@ -165,7 +167,7 @@ function bindImports(code: string): string {
     .replaceAll(/^export \* from ("(?:node:)?crypto");$/gm, "$& export { randomUUID, randomBytes, randomInt } from $1;")
     .replaceAll(EXPORT, (text, clause: string, specifier: string, module: string) => {
       const local = `$rivenImport${String(count++)}`;
-      const names = [...clause.matchAll(/([\w$*]+)(?: as ([\w$]+))?/g)].map(([, own, exported = own], i) => ({
+      const names = [...clause.matchAll(/([\w$*]+)(?: as ([^\s,]+))?/g)].map(([, own, exported = own], i) => ({
         binding: `${local}_${String(i)} = $rivenModule(${local}, "${module}")${own === "*" ? "" : `.${String(own)}`}`,
         item: `${local}_${String(i)} as ${String(exported)}`,
       }));
@@ -176,7 +178,7 @@ function bindImports(code: string): string {
     .replaceAll(IMPORT, (_, clause: string, specifier: string, module: string) => {
       const local = `$rivenImport${String(count++)}`;
       const bound = `$rivenModule(${local}, "${module}")`;
-      const [, first, namespace, named] = /^([\w$]+)?,?\s*(?:\* as ([\w$]+)|(\{[^]*\}))?$/.exec(clause) ?? [];
+      const [, first, namespace, named] = /^([^\s,*{]+)?,?\s*(?:\* as (\S+)|(\{[^]*\}))?$/.exec(clause) ?? [];
       const bindings = [
         ...(first === undefined ? [] : [`${first} = ${bound}.default`]),
         ...[namespace, named?.replaceAll(" as ", ": ")].flatMap((target) => (target ? [`${target} = ${bound}`] : [])),

@@ -5,7 +5,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
 import { knowsMore } from "../domain/guard.ts";
-import { isWritten, type Escape } from "../domain/heap.ts";
+import { isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import {
@@ -17,7 +17,7 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
-import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
+import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits, namesMember } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
@@ -28,6 +28,7 @@ import { closuresOf } from "../memory/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
 import { noteUses, settleClasses } from "../memory/exposedClasses.ts";
 import { isWritingNamespace, unreflected } from "../memory/reflection.ts";
+import { nativeAlias } from "../memory/nativeAliases.ts";
 import { noteUnanalysed } from "../memory/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -339,6 +340,14 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       )
         return libraryValue(run, "Function.prototype.call");
       const found = load(run, object, key, receiver);
+      const isClock = ({ callee }: HeapObject): boolean => callee?.kind === "library" && callee.name === "Date.now";
+      if (
+        run.phase === "module" &&
+        objectsOf(run, found).some(isClock) &&
+        objectsOf(run, object).some(({ origin }) => origin === "library") &&
+        !namesMember(frame.code, instruction)
+      )
+        return run.anyOf([nativeAlias(run, "Date.now"), found], []);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
         for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
       // Only a member of `super` has a receiver of its own.

@@ -30,6 +30,7 @@ import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positio
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
 import { markReachable } from "./escape.ts";
+import { keptByModule } from "./nativeAliases.ts";
 import { demote } from "./helpers.ts";
 
 interface Walk {
@@ -120,7 +121,8 @@ function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Typ
     const isDrawn = unknown.some((one) => "input" in one);
     const isNoted = isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one);
     if (isNoted) walk.draw();
-    const type = visitData(walk, value, path);
+    const objects = run.phase === "module" ? value.objects.flatMap((one) => keptByModule(run, one)) : undefined;
+    const type = visitData(walk, objects === undefined ? value : { ...value, objects }, path);
     // A foreign value has a more specific reason of its own.
     const isKnown = unknown.length === 0 || isNoted || type.objects.some(({ kind }) => kind === "foreign");
     return isKnown ? type : union(unstable(run), { bits: 0, objects: type.objects });

@@ -61,8 +61,8 @@ it.each([
   const top = `import { IsIn, Validate, ValidateIf } from "class-validator";
     export const KINDS = ["a"]; export class Dto { ${decorators} kind = "a"; }`;
   const members = "@Ask() has(m: { id: string }): boolean { return KINDS.includes(m.id); }";
-  const { name, files } = serverFixture(members, '{ main: { by: "id", into: 2 } }', top);
+  const { files } = serverFixture(members, '{ main: { by: "id", into: 2 } }', top);
   const declarations = 'declare module "class-validator" { export const IsIn: any, Validate: any, ValidateIf: any; }';
-  const { errors } = checkFixture({ name, files: { ...files, "packages.d.ts": declarations } });
+  const { errors } = checkFixture({ files: { ...files, "packages.d.ts": declarations } });
   expect(errors.map(({ code, help }) => [code, help])).toEqual(helps.map((help: unknown) => ["RVN315", help]));
 });

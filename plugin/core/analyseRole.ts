@@ -64,7 +64,7 @@ const MAX_ROUNDS = 64;
 /** Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a rewrite changes. */
 const COMPARED_CONSTANT = "a comparison of the state with a constant by identity; instead, compare a property";
 const COMPARED_UNDECLARED =
-  "a comparison or a key whose value comes from an undeclared property, and so may be any object; instead, declare that property in the type of the payload or the result, which may be a union";
+  "a comparison or a key whose value comes from an undeclared property, and so may be any object; instead, declare that property in the type of the payload or the result, which may be a union. If only some members of a union have it, give it the optional type `undefined` in the others";
 
 export function prepare(
   world: World,

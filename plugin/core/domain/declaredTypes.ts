@@ -203,6 +203,8 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
     (schema.kind !== "object" || schema.class === undefined || ofClass !== undefined);
   if (!isOwn || seen.has(only)) return union(type, declaredType(schema, declaration));
   seen.add(only);
+  // The log may hold any discriminant that the type of the field admits.
+  if (declaration.isVolatile !== true) delete only.tags;
   const members = membersOf(schema, declaration, (one, inner, name) =>
     withDeclared(
       (name === undefined ? only.elements : name === KEYS ? undefined : only.properties.get(name)) ?? NOTHING,

@@ -103,6 +103,7 @@ function finish(run: Activation): void {
   spreadEscapes(run);
   for (const object of own) {
     finished.add(object);
+    if (object.written.size > 0) delete object.tags;
     if (object.escape === undefined) object.written.clear();
     object.flags.delete("copied");
   }

@@ -12,7 +12,8 @@ import { peek } from "../memory/observe.ts";
 import { query } from "../memory/state.ts";
 import { forEach, iterator } from "./iteration.ts";
 import { mayBeRole } from "./operators.ts";
-import { isError, kindOf, load, variantsOf } from "./properties.ts";
+import { isError, kindOf, load } from "./properties.ts";
+import { variantsOf } from "./variants.ts";
 import { define, store } from "./assignments.ts";
 
 /** Each name costs a branch. */

@@ -41,7 +41,8 @@ import { peek } from "../memory/observe.ts";
 import { mayEqual, isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
-import { isError, kindOf, load, variantsOf } from "./properties.ts";
+import { isError, kindOf, load } from "./properties.ts";
+import { variantsOf } from "./variants.ts";
 
 const NO_COLLECTION =
   "a value that may be no collection; instead, declare its type where it is created, stored or received, because Riven does not believe a cast";

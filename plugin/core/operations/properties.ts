@@ -47,6 +47,7 @@ import {
   toText,
   unanalysed,
 } from "./operators.ts";
+import { noteDiscriminant, tagOfVariant, variantsOf } from "./variants.ts";
 import { helperOf } from "../memory/helpers.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {
@@ -396,49 +397,8 @@ export function find(run: Activation, one: Case, key: Data): Value {
     { ...one, objects },
     { key: key.term, name, aspect: "value", type: base === undefined ? type : present(type), pure },
   );
+  if (name !== undefined && base === undefined) noteDiscriminant(one, name, own.term);
   return base === undefined ? own : run.anyOf([own, base], [own.term]);
-}
-
-/** Returns the value of a further discriminant, if the variant for which the handler is specialised has only one. */
-function tagOfVariant(
-  { variant, terms }: Activation,
-  { term, objects }: Data,
-  name: string,
-): string | number | undefined {
-  if (variant === undefined || term !== terms.payload(variant.path.slice(0, -1))) return undefined;
-  const [only, ...others] = new Set(objects.map(({ tags }) => tags?.get(name)).flat());
-  return others.length === 0 && typeof only !== "boolean" ? only : undefined;
-}
-
-/** Excludes the variants of a message whose discriminants contradict the guard. */
-export function variantsOf(run: Activation, { term, objects }: Data): readonly HeapObject[] {
-  if (objects.length < 2) return objects;
-  const { terms } = run;
-  const is = (name: string, value: string | number | boolean): boolean | undefined => {
-    const tag = terms.project(term, name);
-    return (
-      run.decide(terms.pure("===", [tag, terms.literal(value)])) ??
-      (typeof value === "boolean" ? mapDefined(run.decide(tag), (truth) => truth === value) : undefined)
-    );
-  };
-  const all = objects.flatMap(({ tags }) => [...(tags ?? [])]);
-  return objects.filter(
-    ({ tags, written }) =>
-      written.size > 0 ||
-      [...(tags ?? [])].every(
-        ([name, values]) =>
-          values.some((value) => is(name, value) !== false) &&
-          !all.some(
-            ([other, theirs]) =>
-              other === name &&
-              theirs.some((value) => typeof value !== "boolean" && !values.includes(value) && is(name, value) === true),
-          ),
-      ),
-  );
-}
-
-function mapDefined<T, U>(value: T | undefined, map: (value: T) => U): U | undefined {
-  return value === undefined ? undefined : map(value);
 }
 
 /** Returns the length or size of an immutable collection. */

@@ -11,7 +11,7 @@ import { Activation, type Instance, type World } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
 import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
-import { ROLE_CLASS } from "../memory/escape.ts";
+import { ROLE_CLASS } from "../memory/unanalysed/escape.ts";
 import { escape, publish } from "../memory/publish.ts";
 import { escapeDecorated, finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";

@@ -13,7 +13,7 @@ import type { Closure, Value } from "../domain/values.ts";
 import type { Code, Slot } from "../ir/ir.ts";
 import { isAssignable, loadsOwnPrototype } from "../ir/uses.ts";
 import { Activation, type Coverage, type World } from "../memory/activation.ts";
-import { exposedBy } from "../memory/readOnlyUses.ts";
+import { exposedBy } from "../memory/unanalysed/readOnlyUses.ts";
 import { escape, summarise } from "../memory/publish.ts";
 import type { Given } from "../operations/arguments.ts";
 import { append, arrayOf, forEach } from "../operations/iteration.ts";

@@ -10,10 +10,10 @@ import type { Instruction, Slot } from "../ir/ir.ts";
 import { instructionsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { CoveredCall, Coverage } from "../memory/activation.ts";
-import { noteUses, settleClasses } from "../memory/exposedClasses.ts";
-import { globalBinding } from "../memory/escape.ts";
+import { noteUses, settleClasses } from "../memory/unanalysed/exposedClasses.ts";
+import { globalBinding } from "../memory/unanalysed/escape.ts";
 import { escape, summarise } from "../memory/publish.ts";
-import { exposedBy } from "../memory/readOnlyUses.ts";
+import { exposedBy } from "../memory/unanalysed/readOnlyUses.ts";
 
 const UNREACHED = "a part of an exported function that Riven could not reach";
 

@@ -5,7 +5,7 @@ import type { Code, Label, Region, Slot, Temp } from "../ir/ir.ts";
 import { isAssignable, regionsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation } from "../memory/activation.ts";
-import { globalBinding } from "../memory/escape.ts";
+import { globalBinding } from "../memory/unanalysed/escape.ts";
 import { escape } from "../memory/publish.ts";
 import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";

@@ -20,7 +20,7 @@ import type { Event, InitialTimer } from "../memory/events.ts";
 import { branch } from "../memory/branches.ts";
 import { heldWithoutPath } from "../memory/helpers.ts";
 import { touch } from "../memory/state.ts";
-import { unanalysedCodeUses } from "../memory/unanalysedCode.ts";
+import { unanalysedCodeUses } from "../memory/unanalysed/unanalysedCode.ts";
 import { handleOf, suspend } from "../operations/continuations.ts";
 import { attempt } from "./attempt.ts";
 

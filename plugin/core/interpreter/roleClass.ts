@@ -11,7 +11,7 @@ import { operandsOf } from "../ir/verify.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
 import { contentsOf } from "../memory/observe.ts";
-import { isRoleName, ROLE_CLASS, ROLE_NAME, roleName } from "../memory/escape.ts";
+import { isRoleName, ROLE_CLASS, ROLE_NAME, roleName } from "../memory/unanalysed/escape.ts";
 import { boolean, mayBeRole, objectsOf } from "../operations/operators.ts";
 
 /**

@@ -29,8 +29,8 @@ import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
-import { markReachable } from "./escape.ts";
-import { keptByModule } from "./nativeAliases.ts";
+import { markReachable } from "./unanalysed/escape.ts";
+import { keptByModule } from "./unanalysed/nativeAliases.ts";
 import { demote } from "./helpers.ts";
 
 interface Walk {

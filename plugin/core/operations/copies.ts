@@ -13,7 +13,7 @@ import { query } from "../memory/state.ts";
 import { forEach, iterator } from "./iteration.ts";
 import { mayBeRole } from "./operators.ts";
 import { isError, kindOf, load } from "./properties.ts";
-import { variantsOf } from "./variants.ts";
+import { variantsOf } from "../memory/variants.ts";
 import { define, store } from "./assignments.ts";
 
 /** Each name costs a branch. */

@@ -42,7 +42,7 @@ import { mayEqual, isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load } from "./properties.ts";
-import { variantsOf } from "./variants.ts";
+import { variantsOf } from "../memory/variants.ts";
 
 const NO_COLLECTION =
   "a value that may be no collection; instead, declare its type where it is created, stored or received, because Riven does not believe a cast";

@@ -17,8 +17,8 @@ import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { membersWrittenBy } from "../library/reflectionRows.ts";
-import { writeUnknown } from "../memory/exposedClasses.ts";
-import { REFLECTING } from "../memory/reflection.ts";
+import { writeUnknown } from "../memory/unanalysed/exposedClasses.ts";
+import { REFLECTING } from "../memory/unanalysed/reflection.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
 
 /**

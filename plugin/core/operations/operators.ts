@@ -22,7 +22,7 @@ import { INSTANCE_TEST } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
-import { chainOf } from "../memory/exposedClasses.ts";
+import { chainOf } from "../memory/unanalysed/exposedClasses.ts";
 import { escape } from "../memory/publish.ts";
 import { escapeOf, inspect } from "../memory/state.ts";
 import { mayCoincide, type HeapObject } from "../domain/heap.ts";

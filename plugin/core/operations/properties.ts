@@ -29,11 +29,11 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
 import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/locals.ts";
 import { observe, peek } from "../memory/observe.ts";
-import { ROLE_CLASS, roleName } from "../memory/escape.ts";
+import { ROLE_CLASS, roleName } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack, publish } from "../memory/publish.ts";
-import { closuresOf } from "../memory/escape.ts";
-import { changeReflected, noteForwarded, writeUnknown } from "../memory/exposedClasses.ts";
-import { hidesNoClass, unknownMember } from "../memory/reflection.ts";
+import { closuresOf } from "../memory/unanalysed/escape.ts";
+import { changeReflected, noteForwarded, writeUnknown } from "../memory/unanalysed/exposedClasses.ts";
+import { hidesNoClass, unknownMember } from "../memory/unanalysed/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { mayOwnObject } from "./conversions.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
@@ -47,7 +47,7 @@ import {
   toText,
   unanalysed,
 } from "./operators.ts";
-import { noteDiscriminant, tagOfVariant, variantsOf } from "./variants.ts";
+import { noteDiscriminant, tagOfVariant, variantsOf } from "../memory/variants.ts";
 import { helperOf } from "../memory/helpers.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {

@@ -11,7 +11,7 @@ import type { RivenPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { contentsOf, encodingFailure, observe, peek } from "../memory/observe.ts";
-import { closuresOf } from "../memory/escape.ts";
+import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { partsOf, publish, summarise } from "../memory/publish.ts";
 import { placeAt, query, update } from "../memory/state.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";

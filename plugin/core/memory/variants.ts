@@ -2,7 +2,7 @@
 import type { Term } from "../../model/term.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import type { Data } from "../domain/values.ts";
-import type { Activation } from "../memory/activation.ts";
+import type { Activation } from "./activation.ts";
 
 /** The loads of each discriminant, by the term of its record. Each read of the state has a term of its own. */
 const loads = new WeakMap<Term, Map<string, Set<Term>>>();

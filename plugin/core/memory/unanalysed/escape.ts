@@ -1,11 +1,11 @@
 /** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
-import { leavesOf } from "../domain/choices.ts";
-import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
-import { NOTHING, type Type } from "../domain/types.ts";
-import { type Binding, type Closure, type Data, type Value } from "../domain/values.ts";
-import type { Slot } from "../ir/ir.ts";
-import { constructedBy, isAssignable, loadsOwnPrototype } from "../ir/uses.ts";
-import type { Activation } from "./activation.ts";
+import { leavesOf } from "../../domain/choices.ts";
+import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
+import { NOTHING, type Type } from "../../domain/types.ts";
+import { type Binding, type Closure, type Data, type Value } from "../../domain/values.ts";
+import type { Slot } from "../../ir/ir.ts";
+import { constructedBy, isAssignable, loadsOwnPrototype } from "../../ir/uses.ts";
+import type { Activation } from "../activation.ts";
 import { changeReflected, noteExposed, noteReceived, noteUses, settleClasses } from "./exposedClasses.ts";
 import { exposedParts, type Describe } from "./readOnlyUses.ts";
 import { isClassOrPrototype } from "./reflection.ts";

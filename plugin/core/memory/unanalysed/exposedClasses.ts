@@ -9,13 +9,13 @@
  * Any other write to an unknown object costs a released function only the methods that the write may name.
  * The other static members are unknown as soon as the class is exposed; see `escapeOf`. All notes only grow, so their order is irrelevant.
  */
-import { printPlace, type Span } from "../../model/span.ts";
-import { leavesOf } from "../domain/choices.ts";
-import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject, type Name } from "../domain/heap.ts";
-import type { Value } from "../domain/values.ts";
-import type { ClassUse, Slot } from "../ir/ir.ts";
-import { INSTANCE_TEST, membersWrittenBy, NAME, RECAST, STRUCTURE } from "../library/reflectionRows.ts";
-import type { Activation } from "./activation.ts";
+import { printPlace, type Span } from "../../../model/span.ts";
+import { leavesOf } from "../../domain/choices.ts";
+import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject, type Name } from "../../domain/heap.ts";
+import type { Value } from "../../domain/values.ts";
+import type { ClassUse, Slot } from "../../ir/ir.ts";
+import { INSTANCE_TEST, membersWrittenBy, NAME, RECAST, STRUCTURE } from "../../library/reflectionRows.ts";
+import type { Activation } from "../activation.ts";
 import { isClassOrPrototype, isReflected } from "./reflection.ts";
 
 interface Use extends Omit<ClassUse, "of" | "kind"> {

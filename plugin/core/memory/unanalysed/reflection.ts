@@ -2,11 +2,11 @@
  * Follows the classes and prototypes that code obtains from unknown values. Unanalysed code may have returned an instance of any
  * class that it can reach, so such a value stands for all of those classes. Code may read and compare it, but any change counts.
  */
-import { leavesOf } from "../domain/choices.ts";
-import { isClassPrototype, type HeapObject } from "../domain/heap.ts";
-import type { Data, Value } from "../domain/values.ts";
-import { membersWrittenBy } from "../library/reflectionRows.ts";
-import type { Activation } from "./activation.ts";
+import { leavesOf } from "../../domain/choices.ts";
+import { isClassPrototype, type HeapObject } from "../../domain/heap.ts";
+import type { Data, Value } from "../../domain/values.ts";
+import { membersWrittenBy } from "../../library/reflectionRows.ts";
+import type { Activation } from "../activation.ts";
 
 /** The members and the functions by which JavaScript leads from an instance to its class or its prototype. */
 const MEMBERS: ReadonlySet<string | undefined> = new Set(["constructor", "prototype", "__proto__", "__lookupGetter__"]);

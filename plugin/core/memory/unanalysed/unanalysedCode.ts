@@ -1,9 +1,9 @@
 /** Remembers the code that initialisation has left unanalysed. Any later unknown call may run it. */
-import type { HeapObject } from "../domain/heap.ts";
-import type { Instruction } from "../ir/ir.ts";
-import { librariesOf } from "../ir/uses.ts";
-import { canonicalName } from "../library/table.ts";
-import type { Activation } from "./activation.ts";
+import type { HeapObject } from "../../domain/heap.ts";
+import type { Instruction } from "../../ir/ir.ts";
+import { librariesOf } from "../../ir/uses.ts";
+import { canonicalName } from "../../library/table.ts";
+import type { Activation } from "../activation.ts";
 
 /** The key is the heap for the modules, and the instance for a role's constructor. */
 const noted = new WeakMap<object, Set<HeapObject | Instruction>>();

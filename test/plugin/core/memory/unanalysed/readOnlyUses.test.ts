@@ -1,7 +1,7 @@
 /** Compares what the analysis keeps known beside a package's callback with what that callback does in V8. */
 import { runInNewContext } from "node:vm";
 import { ts } from "ts-morph";
-import { codesOf } from "../../../support/serverFixture.ts";
+import { codesOf } from "../../../../support/serverFixture.ts";
 
 const MEMBERS = `private readonly rooms = new Map<string, number>();
   @Ask() put(m: { id: string }): void { this.rooms.set(m.id, 1); }

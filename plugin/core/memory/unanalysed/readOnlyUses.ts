@@ -1,11 +1,11 @@
 /** Finds the constants of the modules that unanalysed code only reads, such as enumerations and settings. Those stay known. */
-import { defaultPrototype, type Heap, type HeapObject } from "../domain/heap.ts";
-import type { Type } from "../domain/types.ts";
-import type { Value } from "../domain/values.ts";
-import type { Code, Instruction, Slot, Temp } from "../ir/ir.ts";
-import { definitionOf, instructionsOf, isAssignable, regionsOf, slotsOf } from "../ir/uses.ts";
-import { operandsOf } from "../ir/verify.ts";
-import type { Activation } from "./activation.ts";
+import { defaultPrototype, type Heap, type HeapObject } from "../../domain/heap.ts";
+import type { Type } from "../../domain/types.ts";
+import type { Value } from "../../domain/values.ts";
+import type { Code, Instruction, Slot, Temp } from "../../ir/ir.ts";
+import { definitionOf, instructionsOf, isAssignable, regionsOf, slotsOf } from "../../ir/uses.ts";
+import { operandsOf } from "../../ir/verify.ts";
+import type { Activation } from "../activation.ts";
 
 /** Describes a value in the heap, and leaves it where it is. */
 export type Describe = (run: Activation, value: Value) => Type;

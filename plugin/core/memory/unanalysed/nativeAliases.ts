@@ -2,9 +2,9 @@
  * The loader binds the clock and the timers where code names them; see tools/loader/bindModule.ts. No host runs while a module
  * loads, so a value that the module keeps is Node's own, which the library table does not describe.
  */
-import type { HeapObject } from "../domain/heap.ts";
-import type { Data } from "../domain/values.ts";
-import type { Activation } from "./activation.ts";
+import type { HeapObject } from "../../domain/heap.ts";
+import type { Data } from "../../domain/values.ts";
+import type { Activation } from "../activation.ts";
 
 const BOUND_BY_NAME = /^(?:Date|Promise|queueMicrotask|(?:set|clear)(?:Timeout|Interval|Immediate))$/;
 

@@ -5,7 +5,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { at, leavesOf } from "../domain/choices.ts";
 import { knowsMore } from "../domain/guard.ts";
-import { isWritten, type Escape, type HeapObject } from "../domain/heap.ts";
+import { isWritten, type Escape } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import {
@@ -28,7 +28,7 @@ import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
 import { noteUses, settleClasses } from "../memory/unanalysed/exposedClasses.ts";
 import { isWritingNamespace, unreflected } from "../memory/unanalysed/reflection.ts";
-import { nativeAlias } from "../memory/unanalysed/nativeAliases.ts";
+import { boundByPath, nativeAlias } from "../memory/unanalysed/nativeAliases.ts";
 import { noteUnanalysed } from "../memory/unanalysed/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
@@ -340,14 +340,14 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       )
         return libraryValue(run, "Function.prototype.call");
       const found = load(run, object, key, receiver);
-      const isClock = ({ callee }: HeapObject): boolean => callee?.kind === "library" && callee.name === "Date.now";
+      const [path] =
+        bitsOf(found) & FUNCTION ? objectsOf(run, found).flatMap((one) => boundByPath(run, one) ?? []) : [];
       if (
-        run.phase === "module" &&
-        objectsOf(run, found).some(isClock) &&
+        path !== undefined &&
         objectsOf(run, object).some(({ origin }) => origin === "library") &&
         !namesMember(frame.code, instruction)
       )
-        return run.anyOf([nativeAlias(run, "Date.now"), found], []);
+        return run.anyOf([nativeAlias(run, path), found], []);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
         for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
       // Only a member of `super` has a receiver of its own.

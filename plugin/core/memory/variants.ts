@@ -8,7 +8,9 @@ import type { Activation } from "./activation.ts";
 const loads = new WeakMap<Term, Map<string, Set<Term>>>();
 
 export function noteDiscriminant({ term, objects }: Data, name: string, loaded: Term): void {
-  if ((term.kind !== "read" && term.kind !== "opaque") || !objects.some(({ tags }) => tags?.has(name))) return;
+  // Any other term, such as a literal, may stand for the discriminant only under the current guard.
+  const areUnique = [term, loaded].every(({ kind }) => kind === "read" || kind === "opaque");
+  if (!areUnique || !objects.some(({ tags }) => tags?.has(name))) return;
   const known = loads.get(term) ?? new Map<string, Set<Term>>();
   loads.set(term, known.set(name, (known.get(name) ?? new Set()).add(loaded)));
 }

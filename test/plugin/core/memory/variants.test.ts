@@ -42,3 +42,15 @@ it("forgets the discriminant of an argument that the constructor changes", () =>
   expect(codesOf(members(""), BY_ID, TOP)).toEqual([]);
   expect(codesOf(members('one.op = "set";'), BY_ID, TOP)).toEqual(["RVN301"]);
 });
+
+it("does not keep the discriminant of a constant after the branch that has loaded it", async () => {
+  const members = `private total = 0; private readonly seen = new Set<string>();
+    @Ask() use(m: { id: string; plans: { paid: true; coupon: string }[] }): number {
+      if (this.seen.has(m.id)) return 0;
+      this.seen.add(m.id);
+      let plan: { paid: boolean; coupon?: string } = FREE;
+      for (const one of m.plans) plan = one;
+      if (!plan.paid) Boolean(plan.paid);
+      return plan.coupon ? ++this.total : 0; }`;
+  await expectCaught(members, BY_ID, "export const FREE = { paid: false };");
+});

@@ -21,11 +21,18 @@ it.each([
   ["const clock = Date;", "clock.now()", false],
   ["const clock = Date; const now = clock.now;", "now()", false],
   ["const create = (clock = Date) => () => clock.now(); const now = create();", "now()", false],
+  ["const draw = Math.random;", "draw()", true],
+  ["const { random } = Math;", "random()", false],
+  ["const draw = (source = Math) => source.random();", "draw()", false],
+  ["const done = () => Promise.resolve();", "done()", true],
+  ["const done = Promise.resolve.bind(Promise);", "done()", false],
+  ["const DONE = Promise.resolve();", "DONE.then(() => {})", false],
   ["const later = setTimeout;", "later(() => {}, 1)", false],
   ["const timers = { setTimeout };", "timers.setTimeout(() => {}, 1)", false],
 ])("after `%s`, `%s` reaches the host and is accepted: %s", (top, call, expected) => {
-  const bound = bindModule(`${top} globalThis.use = () => ${call};`, "/module.ts", { buildSync });
-  const host = '{ Date: { now: () => "host" }, setTimeout: () => "host" }';
+  const bound = bindModule(`${top} globalThis.use = () => ${call}; Date.now();`, "/module.ts", { buildSync });
+  const host =
+    '{ Date: { now: () => "host" }, Math: { random: () => "host" }, Promise: { resolve: () => "host" }, setTimeout: () => "host" }';
   const result: unknown = runInNewContext(`${String(bound?.code)}; $riven.scope = ${host}; use()`, {
     setTimeout: () => 0,
   });

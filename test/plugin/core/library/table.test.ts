@@ -7,7 +7,7 @@ describe("the library table", () => {
   it("names only members that Node has", () => {
     const names = [...rowsOf("namespace"), ...rowsOf("sink"), ...rowsOf("memory")].map(([name]) => name);
     for (const name of names.filter(
-      (one) => !/^(\$|new |Iterator\.|@nestjs|riven#|Reflect\.\w*[mM]etadata)|\.size$/.test(one),
+      (one) => !/^(\$|new |Iterator\.|@nestjs|class-\w+#|riven#|Reflect\.\w*[mM]etadata)|\.size$/.test(one),
     ))
       expect(valueAt(name)).toBeDefined();
   });

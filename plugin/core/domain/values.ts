@@ -55,6 +55,8 @@ export interface Choice {
 
 /** A variable. */
 export interface Binding {
+  /** Set if a role with an opaque decorator has mentioned this constant before it had a value. */
+  exposure?: Escape;
   /** Undefined until the variable is initialised. */
   value: Value | undefined;
   /** The guard of the initialisation. Assignments are predicated on the conjuncts beyond it. */

@@ -102,6 +102,7 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
     checkInitialised(run, binding);
     run.assign(binding, value);
   }
+  if (binding?.exposure !== undefined) escape(run, [], [binding], binding.exposure);
   if (binding?.escape === undefined) return;
   // Unanalysed code has mentioned the variable, and may use any value that it ever has. Its summary covers only the earlier classes.
   const { keepsClasses, ...cause } = binding.escape;

@@ -95,7 +95,10 @@ export function markReachable(
   function exposeBinding(binding: Binding | undefined, mutable: boolean): void {
     if (binding === undefined || visited.has(binding)) return;
     visited.add(binding);
-    if (binding.value === undefined || mutable) binding.escape ??= cause;
+    // A decorated role is exposed again once the modules have loaded, so its summaries also cover the later classes.
+    if (binding.value === undefined && !mutable && spares.length > 0)
+      binding.exposure ??= { ...cause, spares, createsRoles: true };
+    else if (binding.value === undefined || mutable) binding.escape ??= cause;
     if (binding.value !== undefined) expose(typeOf(binding.value));
   }
 

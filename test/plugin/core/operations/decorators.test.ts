@@ -43,6 +43,9 @@ const STANDARD = [
       ${role} @trap class Own {} (Own as any).last = flags; ${using('flags.isOn ? "all" : id')}`,
     `class Flags { static isOn = false; } function set(own: any, _: any): void { «own.flags().isOn = true;» }
       ${role} @set class Own { static flags() { return Flags; } } const { isOn } = Flags; ${using('isOn ? "all" : id')}`,
+    `const kept: any[] = []; function keep(own: any, _: any): void { «kept.push(own);» }
+      ${role} @keep class Own { static flags() { return Flags; } } class Flags { static isOn = false; }
+      «kept[0].flags().isOn = true;» const { isOn } = Flags; ${using('isOn ? "all" : id')}`,
   ]),
   `const own = { on: true, wrap(f: any, _: any): any { «if (this?.on) return () => "all";» return (id: string) => f(id); } }; ${keys("@own.wrap")}`,
   `const own = { on: false, mark(_: any, __: any): void { «if (this) this.on = true;» } }; class Other { @own.mark m() {} }

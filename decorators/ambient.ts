@@ -26,3 +26,9 @@ export function boundGlobals(): Pick<typeof globalThis, "Promise"> {
 
 /** Marks promises and timer handles. State may hold them, but only the host sees their content. */
 export const OPAQUE = Symbol.for("riven.opaque");
+
+/** The globals that run code later. The loaders bind them only where code names them, so the compiler refuses their aliases. */
+export const SCHEDULERS: readonly string[] = [
+  ...["Promise", "queueMicrotask"],
+  ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
+];

@@ -294,7 +294,10 @@ export function prepare(
         (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
         initial.get(member),
       ) ?? world.terms.unknown("an initial value that is not written out");
-    const isGiven = parts.length > 0 && type.objects.some(({ flags }) => flags.has("given"));
+    // An injected store usually starts empty, whereas a record of options usually carries entries.
+    const holders = instance.helpers?.get(name.slice(0, name.lastIndexOf("."))) ?? [];
+    const isInStore = parts.length > 0 && holders.some(({ prototype }) => typeof prototype === "object");
+    const isGiven = isInStore && type.objects.some(({ flags }) => flags.has("given"));
     const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
     return {
       is,

@@ -148,6 +148,8 @@ export type Effect = WriteEffect | SendEffect | AppendEffect | TimerEffect;
 
 /** A construct that the analysis cannot follow. Its handler may access all state. */
 export interface OpaqueConstruct {
+  /** The construct uses one of Node's own promises or timers, so it fails even without a rewrite. */
+  readonly isNative?: true;
   readonly why: string;
   readonly span: Span;
   /** The code that made a value unknown, if `span` only uses that value. */

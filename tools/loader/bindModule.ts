@@ -6,6 +6,7 @@
 import { basename, dirname, extname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as esbuild from "esbuild";
+import { SCHEDULERS } from "../../decorators/ambient.ts";
 
 export interface BoundModule {
   readonly code: string;
@@ -22,8 +23,8 @@ export interface BindOptions {
 
 const OF_COLLECTIONS = ["has", "delete", "clear", "keys", "values", "entries", "forEach"];
 const GLOBALS = [
-  ...["Promise", "queueMicrotask", "Date", "Math.random", "performance.now", "crypto.randomUUID"],
-  ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],
+  ...SCHEDULERS,
+  ...["Date", "Math.random", "performance.now", "crypto.randomUUID"],
   ...["log", "info", "warn", "error", "debug", "dir", "table"].map((name) => `console.${name}`),
   ...["Object.isFrozen", "Object.isSealed", "Object.isExtensible"],
   ...["get", "set", ...OF_COLLECTIONS].map((name) => `Map.prototype.${name}`),

@@ -88,6 +88,8 @@ export type Flag =
   | "nameRead"
   /** It is a container in an argument of a role's constructor. */
   | "given"
+  /** It stops being a helper once it is shared. */
+  | "exclusive"
   /** It is a prototype that an argument of a role's constructor may have. */
   | "received"
   /** It is a `Uint8Array` from outside the program, and may therefore be a `Buffer`. */
@@ -191,6 +193,8 @@ export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
   /** The code replaces no member of a class that it receives. */
   readonly keepsClasses?: true;
+  /** The value is one of Node's own promises or schedulers, which would run code outside an activation. */
+  readonly isNative?: true;
   /** The code neither changes nor returns the prototypes of an instance that it receives. */
   readonly keepsPrototypes?: true;
   /** The value may be a function of JavaScript that has no model, so a call of it may be reflection. */

@@ -22,7 +22,14 @@ import { inline, runCode } from "../interpreter/execute.ts";
 import { collectTimers, findUncounted } from "../interpreter/initialTimers.ts";
 import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
 import { supervise } from "../interpreter/supervise.ts";
-import { capturedBy, demote, findHelpers, heldWithoutPath, partsOfHelper, usableFrom } from "../memory/helpers.ts";
+import {
+  capturedBy,
+  demoteShared,
+  findHelpers,
+  heldWithoutPath,
+  partsOfHelper,
+  usableFrom,
+} from "../memory/helpers.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
 function untilStable<T>({ heap }: World, execute: () => T): T {
@@ -289,6 +296,5 @@ function findHomes(run: Activation, root: HeapObject): void {
     const own = homes.find((home) => fields.get(home)?.objects.every((object) => object.id === id));
     if (kind === "handle" && (own === undefined || own !== homes[0])) homes.unshift(own ?? `#${String(id)}`);
   }
-  for (const [name, objects] of helpers)
-    if (objects.length > 1 && objects.some(({ flags }) => flags.has("shared"))) demote(run, name);
+  demoteShared(run, seen);
 }

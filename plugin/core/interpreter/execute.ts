@@ -17,7 +17,7 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
-import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits, namesMember } from "../ir/uses.ts";
+import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
@@ -345,7 +345,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (
         path !== undefined &&
         objectsOf(run, object).some(({ origin }) => origin === "library") &&
-        !namesMember(frame.code, instruction)
+        instruction.isPath !== true
       )
         return run.anyOf([nativeAlias(run, path), found], []);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))

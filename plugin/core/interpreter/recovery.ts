@@ -69,6 +69,7 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   unkeyed: true,
   copied: true,
   single: true,
+  exclusive: true,
   open: true,
   untyped: true,
   parsed: true,

@@ -83,8 +83,18 @@ type Memory =
   /** `{}` or `[]`. A record's prototype defaults to `Object.prototype`. */
   | { readonly op: "alloc"; readonly to: Temp; readonly kind: "record" | "array"; readonly prototype?: Temp }
   | { readonly op: "regexp"; readonly to: Temp; readonly pattern: string; readonly flags: string }
-  /** `object[key]`. If it finds a getter, `this` is `receiver`, which defaults to `object`. */
-  | { readonly op: "load"; readonly to: Temp; readonly object: Temp; readonly key: Temp; readonly receiver?: Temp }
+  /**
+   * `object[key]`. If it finds a getter, `this` is `receiver`, which defaults to `object`.
+   * `isPath` marks a member of the library that the code spells out, such as `Date.now`.
+   */
+  | {
+      readonly op: "load";
+      readonly to: Temp;
+      readonly object: Temp;
+      readonly key: Temp;
+      readonly receiver?: Temp;
+      readonly isPath?: true;
+    }
   /**
    * `object[key] = value`. The hint has no effect on execution. `update` marks `++`, `--`, `+=` and `-=` whose result is
    * unused, and `default` marks `??=`.

@@ -78,12 +78,6 @@ export const loadsOwnPrototype = memoise((code: Code): boolean => {
   });
 });
 
-/** Tests whether a load is a path from a name of the library, such as `Date.now`, and no pattern. */
-export function namesMember({ region }: Code, load: Extract<Instruction, { readonly op: "load" }>): boolean {
-  const [owner, key] = [load.object, load.key].map((temp) => definitionOf(instructionsOf(region), temp));
-  return owner?.op === "library" && owner.span.start === load.span.start && key?.op === "const";
-}
-
 export function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
   return all.find((one) => "to" in one && one.to === temp);
 }

@@ -400,9 +400,9 @@ export class Activation {
     why: string,
     span = this.span,
     cause = span,
-    { isBuiltIn, hidesNoClass, isReflected = false }: Partial<Escape> = {},
+    { isBuiltIn, hidesNoClass, isNative, isReflected = false }: Partial<Escape> = {},
   ): Data {
-    this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause) } });
+    this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause), ...(isNative && { isNative }) } });
     return this.foreign({
       why,
       span: cause,

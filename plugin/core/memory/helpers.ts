@@ -3,6 +3,9 @@
  * properties count as fields of the role, with names such as `rack.coats`, so each is state or configuration on its own.
  * Any reference to a helper denotes that path, however it was obtained, so a helper may be shared without loss of precision.
  *
+ * A plain record that groups collections or instances is a helper too. The runtime knows such a record, and what lies inside it,
+ * only by the path that a handler has taken, so these helpers must have no second reference.
+ *
  * The treatment is optimistic. When a handler replaces a helper or uses it as a whole, the helper is demoted to an ordinary
  * object, and the handlers run again.
  */
@@ -39,11 +42,12 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
   const helpers = new Map<string, readonly HeapObject[]>();
   const fields = candidatesIn(root, undefined, [root], new Set()).filter(({ name }) => PART_NAME.test(name));
   const untracked = bypassingViews(root);
-  for (const {
-    name,
-    type: { bits, objects },
-    elsewhere,
-  } of fields) {
+  // The paths without records come first, so that an instance keeps the name under which it may be shared.
+  const inRecords: Candidate[] = [];
+  const consider = (candidate: Candidate, queue: Candidate[]): void => {
+    const { name, elsewhere } = candidate;
+    const { bits, objects } = candidate.type;
+    if (queue === fields && objects.some(isGroup)) return void inRecords.push(candidate);
     const qualifies = (object: HeapObject): boolean =>
       object !== root &&
       !elsewhere.has(object) &&
@@ -51,18 +55,38 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
       object.helper === undefined &&
       object.flags.has("single") &&
       object.origin === "constructor" &&
-      typeof object.prototype === "object" &&
+      (typeof object.prototype === "object" || isGroup(object)) &&
       object.escape === undefined &&
       object.elements === NOTHING &&
       [...object.properties.keys()].every((part) => PART_NAME.test(part));
     // A quoted field may have the name that a property of this helper would get.
-    if ([...root.properties.keys()].some((other) => other.startsWith(`${name}.`))) continue;
-    if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) continue;
-    for (const object of objects) object.helper = name;
+    if ([...root.properties.keys()].some((other) => other.startsWith(`${name}.`))) return;
+    if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) return;
+    for (const object of objects) {
+      object.helper = name;
+      if (objects.length > 1 || queue === inRecords) object.flags.add("exclusive");
+    }
     helpers.set(name, objects);
-    fields.push(...candidatesIn(root, name, objects, elsewhere));
-  }
+    queue.push(...candidatesIn(root, name, objects, elsewhere));
+  };
+  for (const queue of [fields, inRecords]) for (const candidate of queue) consider(candidate, queue);
   instance.helpers = helpers;
+}
+
+/** Tests for a plain record that holds a keyed collection or an instance, directly or in further records. */
+function isGroup(object: HeapObject): boolean {
+  const hasFixedParts = ({ kind, prototype, elements, properties }: HeapObject): boolean =>
+    kind === "record" && prototype === "Object" && elements === NOTHING && properties.size > 0;
+  const isPart = (one: HeapObject): boolean =>
+    isInitial(one) && ["map", "set", "record"].includes(one.kind) && !hasFixedParts(one);
+  if (!hasFixedParts(object)) return false;
+  const held = [...reachable([object], hasFixedParts)];
+  return held.some(isPart) && held.every(({ kind }) => kind !== "accessor");
+}
+
+/** Demotes those of some objects that are helpers only as long as one reference leads to them. */
+export function demoteShared(run: Context, objects: Iterable<HeapObject>): void {
+  for (const { helper, flags } of objects) if (flags.has("exclusive") && flags.has("shared")) demote(run, helper);
 }
 
 /**

@@ -31,7 +31,7 @@ import { nested } from "./observe.ts";
 import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
-import { demote } from "./helpers.ts";
+import { demoteShared } from "./helpers.ts";
 
 interface Walk {
   readonly run: Activation;
@@ -102,11 +102,12 @@ export function share(run: Activation, { objects }: Type): void {
   // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has returned.
   const enters = (object: HeapObject): boolean =>
     run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
-  for (const object of reachable(objects, enters)) {
+  const reached = reachable(objects, enters);
+  for (const object of reached) {
     if (run.phase === "handler" && !object.flags.has("shared")) object.sharedAt = run.span;
     run.heap.flag(object, "shared");
   }
-  for (const { helper } of objects) if ((run.instance.helpers?.get(helper ?? "")?.length ?? 0) > 1) demote(run, helper);
+  demoteShared(run, reached);
 }
 
 function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Type {

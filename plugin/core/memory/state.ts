@@ -268,7 +268,8 @@ export function escapedModuleObject({ why }: Escape): string {
 /** Handles a use of a value that unanalysed code has produced or may change. */
 export function useEscaped(run: Activation, escape: Escape, isModuleObject = false, span = run.span): Data {
   if (run.phase !== "handler") return run.meetUnknown(escape.why, escape.span, escape.span, escape);
-  if (isModuleObject) return run.meetUnknown(escapedModuleObject(escape), span, escape.span);
+  if (isModuleObject && escape.isNative !== true)
+    return run.meetUnknown(escapedModuleObject(escape), span, escape.span);
   if (!escape.reported) return run.meetUnknown(escape.why, span, escape.span, escape);
   // The role has an opaque handler for this reason, and that handler may touch all state.
   run.inexact(escape.why, escape.span);

@@ -91,7 +91,9 @@ export function propertyKey(b: Builder, name: ts.PropertyName): Temp {
 
 export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp): Temp {
   checkBrand(b, node, object);
-  return b.compute(node, { op: "load", object, key });
+  const isNamed = ts.isPropertyAccessExpression(node) || ts.isStringLiteralLike(node.argumentExpression);
+  const isPath = isNamed && b.bindings.ofPath(node.expression)?.kind === "library";
+  return b.compute(node, { op: "load", object, key, ...(isPath && { isPath }) });
 }
 
 /**

@@ -176,12 +176,12 @@ it("does not recommend moving a volatile field that a handler uses together with
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("remove either `busy` or `purge`")]);
 });
 
-it("recommends a field of its own for a collection in a record that a handler sweeps, and accepts that", () => {
+it("recommends a field of its own for a collection that a handler sweeps in a record with a getter, and accepts that", () => {
   const members = (field: string, all: string): string => `private readonly ${field};
     @Ask() put(m: { id: string }): void { ${all}.add(m.id); }
     @Every(100) sweep(): void { for (const id of ${all}) if (id === "") ${all}.delete(id); }`;
   const { errors } = checkFixture(
-    serverFixture(members("state = { all: new Set<string>() }", "this.state.all"), BY_ID),
+    serverFixture(members("state = { all: new Set<string>(), get kind() { return 1; } }", "this.state.all"), BY_ID),
   );
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("`state.all` a field of its own")]);
   expect(codesOf(members("all = new Set<string>()", "this.all"), BY_ID)).toEqual([]);

@@ -2,15 +2,20 @@
  * The loader binds the clock and the timers where code names them; see tools/loader/bindModule.ts. No host runs while a module
  * loads, so a value that the module keeps is Node's own, which the library table does not describe.
  */
+import { SCHEDULERS } from "../../../../decorators/ambient.ts";
 import type { HeapObject } from "../../domain/heap.ts";
 import type { Data } from "../../domain/values.ts";
 import type { Activation } from "../activation.ts";
 
-const BOUND_BY_NAME = /^(?:Date|Promise(?:\.\w+)?|queueMicrotask|(?:set|clear)(?:Timeout|Interval|Immediate))$/;
+/** Tests for a scheduler or a static member of one. A method of a prototype works on whichever object it receives. */
+function schedules(name: string): boolean {
+  const [owner = "", member] = name.split(".");
+  return SCHEDULERS.includes(owner) && member !== "prototype";
+}
 
 export function nativeAlias(run: Activation, name: string): Data {
   const why = `\`${name}\` under another name, which bypasses the node's inputs and scheduler; instead, name \`${name}\` where it is used, or in an arrow function`;
-  return run.foreign({ why, span: run.span, reported: false });
+  return run.foreign({ why, span: run.span, reported: false, ...(schedules(name) && { isNative: true }) });
 }
 
 /** Describes an object that outlives the loading of the modules. */
@@ -18,9 +23,9 @@ export function keptByModule(run: Activation, object: HeapObject): readonly Heap
   const { callee } = object;
   if (object.kind === "promise") {
     const why = "a promise that a module has created, which no handler can await; instead, create it in the role";
-    run.heap.markEscaped(object, { why, span: object.createdAt ?? run.span, reported: false });
+    run.heap.markEscaped(object, { why, span: object.createdAt ?? run.span, reported: false, isNative: true });
   }
-  return callee?.kind === "library" && BOUND_BY_NAME.test(callee.name)
+  return callee?.kind === "library" && (schedules(callee.name) || callee.name === "Date")
     ? nativeAlias(run, callee.name).objects
     : [object];
 }

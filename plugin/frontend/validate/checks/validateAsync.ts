@@ -1,4 +1,5 @@
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
+import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
@@ -18,6 +19,15 @@ export const validateAsync: Validator = (check) => {
   checkEach(check, "tests the class of a remote error", (node, context) => {
     if (Node.isBinaryExpression(node)) checkErrorTest(node, context);
   });
+  const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
+  for (const one of new Map(native.toReversed().map((use) => [use.why, use])).values()) {
+    const { construct, fix, related } = explainOpaque(one);
+    check.report("RVN101", `a role cannot use ${construct}`, one.span, {
+      label: "this would run code outside the node",
+      related: related.map(({ message, span }) => ({ message, at: span })),
+      help: `${fix}.`,
+    });
+  }
   for (const { staleCheck } of handlersOf(check, check.roles)) {
     if (staleCheck === undefined) continue;
     const { field, read, wait, write } = staleCheck;

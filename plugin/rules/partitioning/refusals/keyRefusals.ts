@@ -432,7 +432,7 @@ function explainNested({ role }: PartitioningStep, access: StateAccess): Refusal
     span: access.span,
     label: "this involves the entries of every partition",
     scenario: [
-      `a handler can run on every partition only if the collection is a field of the role, or of an instance of a class with methods. Riven treats \`${field}\` as a record.`,
+      `a handler can run on every partition only if the collection is a field of the role, or of a helper object. Riven treats \`${field}\` as one value, as it does a record that has a getter or a second reference, or that a handler uses as a whole.`,
     ],
     help: `make ${collection} a field of its own, or keep \`${field}\` and its handlers in an unpartitioned component.`,
   };

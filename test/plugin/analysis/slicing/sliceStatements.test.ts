@@ -9,7 +9,7 @@ import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocol
 import { HANDLERS } from "./sliceHandlers.ts";
 
 /** The state of the downstream component, which also receives the sends. */
-const OWNED = ["votes", "done", "log", "box", "timers.expire"];
+const OWNED = ["votes", "done", "log", "box.part", "box.tags", "box.label", "timers.expire"];
 
 const leader = (body: string, i: number): string => `@Role() export class Leader${String(i)} {
   private readonly votes = new Map<string, Set<string>>();

@@ -1,8 +1,8 @@
-/** Helpers that the constructor creates only for some arguments. */
+/** Helpers that the constructor creates only for some arguments, and records that group collections. */
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
-import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
+import { codesOf, expectCaught, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
@@ -189,4 +189,47 @@ it("finds a default export among the durable classes", () => {
   const members = `@Durable({ classes: () => [Room] }) private readonly rooms = new Map<string, Room>();
     @On() open(m: { k: string }): void { this.rooms.set(m.k, new Room()); }`;
   expect(codesOf(members, BY_KEY, "export default class Room { n = 0; bump() { return ++this.n; } }")).toEqual([]);
+});
+
+describe("a record that groups collections", () => {
+  const STATE = "s = { hits: new Map<string, number>(), step: 2, total: 0, counts: new Counts() };";
+  const BUMP = `@Ask() bump(m: { k: string }): number {
+    const { hits, step } = this.s;
+    hits.set(m.k, (hits.get(m.k) ?? 0) + step);
+    return hits.get(m.k)!;
+  }`;
+  const also = (body: string): string => `@Ask() also(m: { k: string; other: string }): unknown { ${body} }`;
+
+  it.each([
+    ["a setting", STATE],
+    [
+      "a counter that is only logged",
+      STATE + also("this.s.total++; if (this.s.total < 0) console.log(this.s.total); return 0;"),
+    ],
+    ["a store", STATE + also("return this.s.counts.hit(m.k);")],
+    ["a map that is counted", `${STATE} @Ask() size(): number { return this.s.hits.size; }`],
+    [
+      "a durable map that is swept",
+      `@Durable() ${STATE} @Every(50) sweep(): void { for (const [k, n] of this.s.hits) if (n > 2) this.s.hits.delete(k); }`,
+    ],
+    [
+      "a further record",
+      `private db = { inner: { hits: new Map<string, number>(), step: 1 } }; private get s() { return this.db.inner; }`,
+    ],
+  ])("is partitioned although it holds %s", (_, members) => expectVerified(members + BUMP, BY_KEY, CLASSES));
+
+  it("is not counted on all partitions if it is an argument, which may have entries", () => {
+    const members = `constructor(private s = { hits: new Map<string, number>(), step: 2 }) {}
+      @Ask() size(): number { return this.s.hits.size; }`;
+    expect(codesOf(members + BUMP, BY_KEY, CLASSES)).toEqual(["RVN340"]);
+  });
+
+  it.each([
+    ["changes a part without a key", also("this.s.hits.delete(m.k); return ++this.s.total;")],
+    [
+      "uses a second field for it",
+      "private t = this.s;" + also("this.s.hits.delete(m.k); return this.t.hits.get(m.other);"),
+    ],
+    ["copies it", also("this.s.hits.delete(m.k); return { ...this.s }.hits.get(m.other);")],
+  ])("is not partitioned if a handler %s", (_, members) => expectCaught(STATE + members + BUMP, BY_KEY, CLASSES));
 });

@@ -10,26 +10,30 @@ afterAll(removeScratchFolder);
 const BY_ID = '{ main: { by: "id", into: 2 } }';
 
 it.each([
-  ["const now = Date.now;", "now()", true],
-  ["const now = Date.now || (() => 0);", "now()", true],
-  ['const now = Date["now"];', "now()", true],
-  ["const now = Date?.now;", "now()", true],
-  ["const now = Date.now.bind(Date);", "now()", true],
-  ["const clock = { now: Date.now }; const { now } = clock;", "now()", true],
-  ["const later = (f: () => void) => setTimeout(f, 1);", "later(() => {})", true],
-  ["const { now } = Date;", "now()", false],
-  ["const clock = Date;", "clock.now()", false],
-  ["const clock = Date; const now = clock.now;", "now()", false],
-  ["const create = (clock = Date) => () => clock.now(); const now = create();", "now()", false],
-  ["const draw = Math.random;", "draw()", true],
-  ["const { random } = Math;", "random()", false],
-  ["const draw = (source = Math) => source.random();", "draw()", false],
-  ["const done = () => Promise.resolve();", "done()", true],
-  ["const done = Promise.resolve.bind(Promise);", "done()", false],
-  ["const DONE = Promise.resolve();", "DONE.then(() => {})", false],
-  ["const later = setTimeout;", "later(() => {}, 1)", false],
-  ["const timers = { setTimeout };", "timers.setTimeout(() => {}, 1)", false],
-])("after `%s`, `%s` reaches the host and is accepted: %s", (top, call, expected) => {
+  ["const now = Date.now;", "now()", "nothing"],
+  ["const now = Date.now || (() => 0);", "now()", "nothing"],
+  ['const now = Date["now"];', "now()", "nothing"],
+  ["const now = Date?.now;", "now()", "nothing"],
+  ["const now = Date.now.bind(Date);", "now()", "nothing"],
+  ["const clock = { now: Date.now }; const { now } = clock;", "now()", "nothing"],
+  ["const later = (f: () => void) => setTimeout(f, 1);", "later(() => {})", "nothing"],
+  ["const now = (Date as DateConstructor).now;", "now()", "nothing"],
+  ["const draw = (Math as Math).random;", "draw()", "nothing"],
+  ["const draw = () => (Math)[`random`]();", "draw()", "nothing"],
+  ["const draw = () => (void 0, Math).random();", "draw()", "RVN315"],
+  ["const { now } = Date;", "now()", "RVN315"],
+  ["const clock = Date;", "clock.now()", "RVN315"],
+  ["const clock = Date; const now = clock.now;", "now()", "RVN315"],
+  ["const create = (clock = Date) => () => clock.now(); const now = create();", "now()", "RVN315"],
+  ["const draw = Math.random;", "draw()", "nothing"],
+  ["const { random } = Math;", "random()", "RVN315"],
+  ["const draw = (source = Math) => source.random();", "draw()", "RVN315"],
+  ["const done = () => Promise.resolve();", "done()", "nothing"],
+  ["const done = Promise.resolve.bind(Promise);", "done()", "RVN101"],
+  ["const DONE = Promise.resolve();", "DONE.then(() => {})", "RVN101"],
+  ["const later = setTimeout;", "later(() => {}, 1)", "RVN101"],
+  ["const timers = { setTimeout };", "timers.setTimeout(() => {}, 1)", "RVN101"],
+])("after `%s`, `%s` gets %s, and is accepted only if it reaches the host", (top, call, expected) => {
   const bound = bindModule(`${top} globalThis.use = () => ${call}; Date.now();`, "/module.ts", { buildSync });
   const host =
     '{ Date: { now: () => "host" }, Math: { random: () => "host" }, Promise: { resolve: () => "host" }, setTimeout: () => "host" }';
@@ -37,7 +41,7 @@ it.each([
     setTimeout: () => 0,
   });
   const codes = codesOf(`@On() use(m: { id: string }): void { ${call}; }`, BY_ID, top);
-  expect([result === "host", codes]).toEqual([expected, expected ? [] : ["RVN315"]]);
+  expect([result === "host", codes]).toEqual(expected === "nothing" ? [true, []] : [false, [expected]]);
 });
 
 it("draws an id again whose function has a name outside ASCII", async () => {

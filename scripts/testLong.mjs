@@ -24,6 +24,10 @@ const campaigns = {
     about: "objects that the log may not restore exactly, to test what the compiler predicts of a restart",
     command: tsx("test/fuzz/restarts/fuzzRestarts.ts"),
   },
+  "fuzz-aliases": {
+    about: "state that locals and promises hold, to test the host, its rollbacks and its log against V8",
+    command: tsx("test/fuzz/aliases/fuzzAliases.ts"),
+  },
   "fuzz-keys": {
     about: "random computed keys, to test the generated routing table against V8",
     command: tsx("test/fuzz/keys/fuzzKeys.ts"),

@@ -36,6 +36,7 @@ import { timerKey } from "./operations/rivenCalls.ts";
 import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
 import { classNamesOf } from "./domain/classes.ts";
 import {
+  closuresWithDurableState,
   closuresWithState,
   comparedConstants,
   initialAliases,
@@ -248,6 +249,7 @@ export function prepare(
       helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
+      closuresWithDurableState: closuresWithDurableState(instance, durable),
       initialAliases: aliases,
       comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
       ...(recovery.observation && { observesRestart: recovery.observation }),

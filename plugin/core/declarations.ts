@@ -107,6 +107,7 @@ export interface AnalysedRole {
   readonly classes: readonly HeldClass[];
   /** The functions that keep state where the runtime cannot observe it. */
   readonly closuresWithState: readonly Span[];
+  readonly closuresWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
   readonly observesRestart?: RestartObservation;

@@ -466,6 +466,13 @@ const entries = {
     label: "recovery replaces the objects of this field",
     help: "reach the durable field through `this` at each use, as a getter or an argument of a method does.",
   },
+  RVN188: {
+    name: "durable-state-in-a-closure",
+    severity: "error",
+    group: "language",
+    label: "a write in this function would bypass the log",
+    help: "capture the key, and let the function look the entry up through `this`.",
+  },
   RVN190: {
     name: "random-key",
     severity: "error",

@@ -85,5 +85,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
     "a handler receives a view of an object in the state, and the view is not identical to the object.",
     "a rewrite could change the result, so the role cannot be rewritten.",
   ],
+  RVN188: ["the runtime does not see a captured variable, so a restart would lose an acknowledged write."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

@@ -211,8 +211,10 @@ export class Continuations {
   }
 
   /** Returns what a reaction receives for the value of a promise. */
-  receive(value: unknown): unknown {
-    return typeof value === "object" && value !== null && this.held !== undefined ? this.held.receive(value) : value;
+  receive(value: unknown, giver: Origin | undefined): unknown {
+    return giver === undefined || this.held === undefined
+      ? value
+      : this.held.receive(value as object, giver, this.origin);
   }
 
   /** Sets an alarm, or sets it again. The clock learns of it when the activation commits. */

@@ -4,14 +4,19 @@
  * A view reports its accesses in any activation, so it only has to keep its identity. But an activation uses the containers
  * that it creates, and small records, without a view. While a continuation may hold such a container, every handler
  * receives the container itself, and its content is compared before and after.
+ *
+ * The invariant is that all running code knows a container in one form. An object that a promise passes to another activation
+ * therefore counts as state from then on, even if no field holds it.
  */
 import { isBound } from "../../decorators/binding.ts";
 import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
 import { replaceKeys } from "../state/membraneSettle.ts";
-import { rawOf } from "../state/membraneViews.ts";
+import { keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
 import { forgetNameLists } from "../state/trackedRecord.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
+import { childrenOf } from "../state/walkReferences.ts";
+import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 
@@ -39,6 +44,8 @@ interface Pin {
   limit: number;
   /** The holders that know the container itself and are no longer listed, but may revive. */
   dormant?: WeakSet<Holder>;
+  /** The only holder, while it may use the container unwatched. Otherwise a loop would compare all its results in each iteration. */
+  owner?: Holder | undefined;
 }
 
 const MIN_LIMIT = 8;
@@ -53,6 +60,8 @@ export class HeldState {
   readonly #pins = new WeakMap<object, Pin>();
   /** The containers that the running activation may change unseen, with their earlier content. */
   readonly #watched = new Map<object, Content>();
+  /** Those of them whose children have not been lent yet. A list may be too deep for recursion. */
+  readonly #unlent: object[] = [];
   /** The holder whose code is running, if it has revived. */
   #revived: Holder | undefined;
   /** True if the running activation has run the code of any such holder. */
@@ -69,6 +78,7 @@ export class HeldState {
   lend(container: object): object | undefined {
     const pin = this.#pins.get(container);
     if (pin === undefined) return undefined;
+    if (pin.owner !== undefined) this.#claim(container, [pin.owner]);
     if (this.#revived !== undefined && pin.dormant?.has(this.#revived) === true) {
       this.#watch(container);
       return container;
@@ -91,41 +101,26 @@ export class HeldState {
       this.#hasRevived = true;
       forgetNameLists();
     }
-    if (!this.#needsChanges) return;
     const seen = new Set<object>();
     holder.held = holder.held.filter((reference) => {
       const container = reference.deref();
-      if (container === undefined || seen.has(container)) return false;
-      seen.add(container);
-      this.#watch(container);
-      return true;
+      const isDue = container !== undefined && !seen.has(container) && this.#pins.get(container)?.owner !== holder;
+      return isDue && seen.add(container);
     });
+    for (const container of seen) this.#watch(container);
   }
 
   /**
    * Returns what a reaction receives for a value that has waited in a promise. The value, or parts of it, may have entered
    * the state since, and handlers may by now know them by views.
+   *
+   * @param giver The activation that settled the promise. No other one can know a part of the value that has no pin.
    */
-  receive(value: object): unknown {
-    const tracker = this.#tracker;
-    if (tracker.held === undefined) return value;
-    if (this.#pins.has(value)) return tracker.lendAgain(value);
-    const locals = new Set([value]);
-    const lendPart = (part: unknown): unknown => {
-      if (!isContainer(part)) return part;
-      if (this.#pins.has(part)) return tracker.lendAgain(part);
-      locals.add(part);
-      return part;
-    };
-    for (const local of locals) {
-      if (!isContainer(local) || Object.isFrozen(local)) continue;
-      for (const [key, part] of contentOf(local)) {
-        const lent = lendPart(part);
-        if (!Object.is(lent, part)) put(local, key, lent);
-      }
-      if (local instanceof Map || local instanceof Set) replaceKeys(local, lendPart);
-    }
-    return value;
+  receive(value: object, giver: Holder, receiver: Holder): unknown {
+    if ((giver === receiver && giver.revival === undefined) || !isContainer(value)) return value;
+    // Only a view can present the children of a frozen container in another form.
+    this.#claim(value, Object.isFrozen(value) ? [giver] : [giver, receiver]);
+    return this.#tracker.lendAgain(value);
   }
 
   /** Turns the changes to the watched containers into entries of the undo log, and removes the views from them. */
@@ -158,7 +153,8 @@ export class HeldState {
     const alive = holders.filter(isAlive);
     const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
     // A holder that cannot resume needs no list.
-    const listing = this.#needsChanges ? [...alive, ...dormant] : [];
+    const listing = [...alive, ...dormant];
+    const owner = !this.#needsChanges && holders.length === 1 ? alive[0] : undefined;
     const hasRevived = this.#hasRevived;
     [this.#revived, this.#hasRevived] = [undefined, false];
     const stored = new Set(tracker.fresh);
@@ -174,7 +170,10 @@ export class HeldState {
       if (view !== container) return;
       addHolders(current, alive);
       retire(current, dormant);
-      if (!Object.isFrozen(container)) for (const { held } of listing) held.push(new Weak(container));
+      const isOwned =
+        owner !== undefined && current.holders.every((one) => one === owner) && !this.#holdsViews(container);
+      current.owner = isOwned ? owner : undefined;
+      if (!isOwned) list(container, listing);
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;
@@ -190,18 +189,60 @@ export class HeldState {
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
   }
 
+  /** Tests whether code must receive some child of a container in another form than the state holds. */
+  #holdsViews(container: object): boolean {
+    for (const child of childrenOf(container)) {
+      if (!isObject(child)) continue;
+      const other = rawOf(child) ?? this.#tracker.lent.get(child) ?? viewOf(child) ?? this.#pins.get(child)?.view;
+      if ((other !== undefined && other !== child) || needsAnchor(child)) return true;
+    }
+    return false;
+  }
+
+  /** Pins the containers inside `root` that only some holders have known so far. */
+  #claim(root: object, holders: readonly Holder[]): void {
+    const tracker = this.#tracker;
+    const found = new Set([root]);
+    for (const container of found) {
+      const known = this.#pins.get(container);
+      if (known === undefined) {
+        if (tracker.lent.get(container) !== undefined || viewOf(container) !== undefined) continue;
+        if (!needsAnchor(container))
+          this.#pins.set(container, { view: container, holders: [...holders], limit: MIN_LIMIT });
+        tracker.held = this;
+      } else if (container === root && known.owner !== undefined) {
+        [holders, known.owner] = [[known.owner], undefined];
+      } else continue;
+      if (!needsAnchor(container)) list(container, holders);
+      for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
+    }
+  }
+
   /** Saves the content of a container, and replaces its children with what a handler would receive for them. */
   #watch(container: object): void {
     const tracker = this.#tracker;
     if (ArrayBuffer.isView(container)) return void tracker.lendBytes(container);
-    const lent = tracker.lent.get(container);
-    if (lent !== undefined || tracker.fresh.has(container)) return;
+    if (tracker.lent.get(container) !== undefined || tracker.fresh.has(container)) return;
+    tracker.lent.remember(container, container);
+    if (this.#unlent.push(container) > 1) return;
+    try {
+      for (const next of this.#unlent) this.#lendChildren(next);
+    } finally {
+      this.#unlent.length = 0;
+    }
+  }
+
+  #lendChildren(container: object): void {
+    const lend = (child: unknown, key?: unknown): unknown =>
+      isContainer(child) || (isObject(child) && isDate(child))
+        ? this.#tracker.lend(child, container, key as CellStep)
+        : child;
+    // A view stays a key afterwards, because each replacement restarts the suspended loops over the collection.
+    if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => lend(keyOf(key)));
     const content = contentOf(container);
     this.#watched.set(container, content);
-    tracker.lent.remember(container, container);
-    if (container instanceof Set) return;
     for (const [key, value] of content) {
-      const view = isContainer(value) ? tracker.lend(value, container, key as CellStep) : value;
+      const view = lend(value, key);
       if (!Object.is(view, value)) put(container, key, view);
     }
   }
@@ -224,18 +265,24 @@ class Replaced implements Change {
     const isInOrder = Array.isArray(container) || kept.every((key, index) => Object.is(key, keys[index]));
     this.#removed = [...before.keys()].filter((key) => !isInOrder || !after.has(key));
     this.#written = keys.filter((key) => !isInOrder || !before.has(key) || !Object.is(before.get(key), after.get(key)));
-    this.#length = Number(before.get("length"));
+    this.#length = Array.isArray(container) ? Number(before.get("length")) : 0;
   }
 
   get isEmpty(): boolean {
     return this.#removed.length + this.#written.length === 0;
   }
 
+  /** Leaves the entries before the first misplaced one where they are, because a suspended loop would visit them again. */
   undo(): void {
-    const { container } = this;
-    if (container instanceof Map || container instanceof Set) container.clear();
-    else for (const name of Object.keys(container)) Reflect.deleteProperty(container, name);
-    for (const [key, value] of this.before) put(container, key, value);
+    const { container, before } = this;
+    const expected = [...before.keys()];
+    let kept = 0;
+    for (const key of contentOf(container).keys()) {
+      if (kept < expected.length && Object.is(key, expected[kept])) kept++;
+      else if (isCollection(container)) container.delete(key);
+      else Reflect.deleteProperty(container, key as PropertyKey);
+    }
+    for (const [key, value] of before) put(container, key, value);
   }
 
   report(to: ChangeListener): void {
@@ -290,21 +337,35 @@ function retire(pin: Pin, holders: readonly Holder[]): void {
   for (const holder of holders) if (holder.mayRevive === true) (pin.dormant ??= new WeakSet()).add(holder);
 }
 
+/** Makes some holders watch a container when they resume. */
+function list(container: object, holders: readonly Holder[]): void {
+  if (!ArrayBuffer.isView(container) && Object.isFrozen(container)) return;
+  for (const { held } of holders) held.push(new Weak(container));
+}
+
 function isAlive({ pending, revival }: Holder): boolean {
   return pending > 0 && revival !== "due";
 }
 
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */
 function isContainer(value: unknown): value is object {
-  if (typeof value !== "object" || value === null || rawOf(value) !== undefined) return false;
-  return !isBound(value) && (kindOf(value) !== "other" || isInstance(value));
+  if (!isObject(value) || rawOf(value) !== undefined) return false;
+  return !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value));
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+function isCollection(container: object): container is Map<unknown, unknown> | Set<unknown> {
+  return container instanceof Map || container instanceof Set;
 }
 
 /** Copies the entries of a container. An array has its length among them. */
 function contentOf(container: object): Content {
   if (container instanceof Map) return new Map(container);
   if (container instanceof Set) return new Map([...container].map((member) => [member, true]));
-  if (container instanceof Uint8Array) return new Map();
+  if (ArrayBuffer.isView(container)) return new Map();
   if (!Array.isArray(container)) return new Map(Object.entries(container));
   const content = new Map<unknown, unknown>();
   container.forEach((element, index) => content.set(index, element));

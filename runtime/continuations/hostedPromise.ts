@@ -32,6 +32,8 @@ export class HostedPromise {
   readonly #origin = this.#host.origin;
   #state: PromiseState = "pending";
   #value: unknown;
+  /** The activation that settled the promise with an object. Its commit pins the state that the object may refer to. */
+  #giver: Origin | undefined;
   #reactions: Reaction[] | undefined;
   #isHandled = false;
 
@@ -181,6 +183,7 @@ export class HostedPromise {
     const reactions = this.#reactions;
     this.#state = state;
     this.#value = value;
+    this.#giver = typeof value === "object" && value !== null ? host.origin : undefined;
     this.#reactions = undefined;
     if (host.visit(this.#origin))
       host.onRollback(() => ([this.#state, this.#value, this.#reactions] = ["pending", undefined, reactions]));
@@ -193,14 +196,15 @@ export class HostedPromise {
   }
 
   #enqueue({ origin, onFulfilled, onRejected, derived }: Reaction): void {
-    const [state, value] = [this.#state, this.#value];
+    const state = this.#state;
     const handler = state === "fulfilled" ? onFulfilled : onRejected;
     this.#host.enqueue(origin, () => {
+      const value = this.#host.receive(this.#value, this.#giver);
       if (typeof handler !== "function")
         return state === "fulfilled" ? derived.#resolve(value) : derived.#settle(state, value);
       let result: unknown;
       try {
-        result = handler(this.#host.receive(value) as never);
+        result = handler(value as never);
       } catch (error) {
         return derived.#settle("rejected", error);
       }

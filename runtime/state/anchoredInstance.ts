@@ -57,7 +57,8 @@ export function isConsole(value: object): boolean {
 }
 
 function canAnchor(value: object): boolean {
-  return !isConsole(value) && Object.isExtensible(value) && rawOf(value) === undefined && !anchors.has(value);
+  const isAnchored = anchors.has(value) || originals.has(value);
+  return !isConsole(value) && Object.isExtensible(value) && rawOf(value) === undefined && !isAnchored;
 }
 
 /** Anchors an instance, and returns the copy that must replace it in the state. */

@@ -3,7 +3,7 @@ import { contentOf as contentOfLattice, isLattice } from "../../decorators/latti
 import { FieldSlot } from "./membraneFields.ts";
 import type { CellPath, CellStep } from "./stateObserver.ts";
 import { TrackedMap } from "./trackedMap.ts";
-import { viewOf } from "./membraneViews.ts";
+import { rawOf, viewOf } from "./membraneViews.ts";
 
 /** A current or former parent of a container. */
 export interface Holder {
@@ -24,7 +24,8 @@ export function pathsTo(
 ): CellPath[] {
   const paths: CellPath[] = [];
   const all = holders.get(container) ?? [];
-  for (const { holder, key } of select === undefined || all.length < 2 ? all : select(all, container)) {
+  for (const { holder: noted, key } of select === undefined || all.length < 2 ? all : select(all, container)) {
+    const holder = rawOf(noted) ?? noted; // an instance may have been anchored since
     if (holder instanceof FieldSlot) {
       if (holder.value === container) paths.push({ field: holder.name, keys: [] });
       continue;
@@ -49,11 +50,15 @@ export function stillHolds({ holder, key }: Holder, container: object): boolean 
 
 /** Returns the current key of `container` in `holder`. Only array elements can change their key. */
 function currentKey(holder: object, key: CellStep, container: object): { readonly key: CellStep } | undefined {
+  // A holder that a continuation knows has views as its children during an activation.
+  const matches = (child: unknown): boolean =>
+    child === container || (typeof child === "object" && child !== null && rawOf(child) === container);
   if (Array.isArray(holder)) {
-    const index = holder.indexOf(container);
+    const found = holder.indexOf(container);
+    const index = found < 0 ? holder.findIndex(matches) : found;
     return index < 0 ? undefined : { key: index };
   }
-  return contentOf(holder, key) === container ? { key } : undefined;
+  return matches(contentOf(holder, key)) ? { key } : undefined;
 }
 
 function contentOf(holder: object, key: CellStep): unknown {

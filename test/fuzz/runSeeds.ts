@@ -4,7 +4,11 @@ import { parseArgs } from "node:util";
 type Outcome = { readonly kind: string; readonly why?: string; readonly files?: { readonly [path: string]: string } };
 
 /** Examines consecutive seeds, prints each failure and a tally, and returns the exit code. */
-export function runSeeds(name: string, about: string, examine: (seed: number) => Outcome): number {
+export async function runSeeds(
+  name: string,
+  about: string,
+  examine: (seed: number) => Outcome | Promise<Outcome>,
+): Promise<number> {
   const number = { type: "string" } as const;
   const { values } = parseArgs({ options: { count: number, seed: number, help: { type: "boolean" } } });
   if (values.help === true) {
@@ -27,7 +31,7 @@ Exit code: 0 if nothing failed, 1 after a failure, 2 after a usage error.
   }
   const tally: Record<string, number> = { failed: 0 };
   for (let seed = first; seed < first + count; seed++) {
-    const { kind, why, files = {} } = examine(seed);
+    const { kind, why, files = {} } = await examine(seed);
     tally[kind] = (tally[kind] ?? 0) + 1;
     if (why === undefined) continue;
     const texts = Object.entries(files)

@@ -143,8 +143,10 @@ export function comparedConstants(
   const isPlain = ({ origin, prototype }: HeapObject): boolean =>
     origin === "constructor" && typeof prototype !== "object";
   const captured = reachable([...usableFrom(held, [])].flatMap(heldWithoutPath), isPlain);
+  const isHeldTwice = (one: HeapObject): boolean =>
+    mayBeConstant(one) || (isPlain(one) && captured.has(one)) || instance.captured?.has(one) === true;
   return [...new Set(held)]
-    .filter((one) => VIEWED_KINDS.has(one.kind) && (mayBeConstant(one) || (isPlain(one) && captured.has(one))))
+    .filter((one) => VIEWED_KINDS.has(one.kind) && isHeldTwice(one))
     .flatMap(({ comparedAt: span, flags }) =>
       span === undefined ? [] : [{ span, isUndeclared: flags.has("undeclared") }],
     );
@@ -168,4 +170,10 @@ export function closuresWithState(instance: Instance, objects: Iterable<HeapObje
     const { span } = object.callee.closure.code();
     return hidden.some(isState) ? [span.file === LIBRARY_FILE ? role : span] : [];
   });
+}
+
+/** Finds the functions that handlers store, and through which a write to a durable field could bypass the log. */
+export function closuresWithDurableState(instance: Instance, durable: readonly string[]): readonly Span[] {
+  const changing = durable.flatMap((field) => heldBy(instance, field)).filter((object) => isWritten(object));
+  return [...new Set(changing.flatMap((object) => instance.captured?.get(object) ?? []))];
 }

@@ -14,7 +14,7 @@ import type { Activation } from "../memory/activation.ts";
 import type { StoredFunction } from "../memory/events.ts";
 import { branch, isReachable } from "../memory/branches.ts";
 import { ownedBy } from "../memory/helpers.ts";
-import { publish } from "../memory/publish.ts";
+import { partsOf, publish } from "../memory/publish.ts";
 import { held, visitLocals } from "../memory/sharing.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
@@ -75,6 +75,7 @@ export function runStoredFunctions(run: Activation): void {
     if (capturesState(run, object))
       run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
   }
+  for (const object of run.keptFunctions) noteCaptures(run, object);
   run.storesFunctions = false;
   [run.guard, run.reachable, run.exits, run.context] = [guard, reachable, exits, context];
 }
@@ -138,4 +139,33 @@ function capturesState(run: Activation, start: Local): boolean {
     },
   );
   return isFound;
+}
+
+/** Records the objects that a stored function reaches without passing `this` or a helper, and so without a view. */
+function noteCaptures(run: Activation, start: Local): void {
+  const found: HeapObject[] = [];
+  const add = (value: Value): void => {
+    for (const leaf of leavesOf(run.terms, value)) if (leaf.kind === "data") found.push(...leaf.objects);
+  };
+  visitLocals(
+    run,
+    [{ kind: "local", object: start }],
+    ({ site, log }) => {
+      found.push(site);
+      for (const entry of log) partsOf(run, entry).forEach(add);
+      return true;
+    },
+    (slot, { value }) => {
+      add(value ?? run.never);
+      found.push(...(run.world.sharedVariables.get(slot)?.elements.objects ?? []));
+    },
+  );
+  // An initial collection has had its permanent view from the start.
+  const hasView = ({ kind, origin }: HeapObject): boolean =>
+    origin === "constructor" && (kind === "map" || kind === "set");
+  for (const object of ownedBy(
+    run.instance,
+    found.filter((one) => !hasView(one)),
+  ))
+    (run.instance.captured ??= new Map()).set(object, start.closure?.code().span ?? run.span);
 }

@@ -4,4 +4,4 @@ import { examineKeys } from "./examineKeys.ts";
 const ABOUT =
   "Generates computed keys, and compares partitions behind the generated routing table with one instance in V8.";
 
-process.exitCode = runSeeds("fuzz-keys", ABOUT, examineKeys);
+process.exitCode = await runSeeds("fuzz-keys", ABOUT, examineKeys);

@@ -43,10 +43,17 @@ export interface Entry {
   extra?: unknown;
 }
 
+export class Gauge {
+  n = 0;
+  read(): number {
+    return this.n;
+  }
+}
+
 @Role()
 export class Actor {
   readonly audience = peer(() => Audience);
-  @Durable() readonly stored = new Map<string, Entry>();
+  @Durable({ classes: () => [Gauge] }) readonly stored = new Map<string, Entry>();
   readonly entries = new Map<string, Entry>();
   readonly waiting = new Map<string, { resolve: (value: unknown) => void; timer?: NodeJS.Timeout }>();
   promise: Promise<unknown> | undefined = undefined;

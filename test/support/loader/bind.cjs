@@ -6,7 +6,7 @@ const { pathToFileURL } = require("node:url");
 
 const root = join(__dirname, "../../..");
 const file = join(root, "tools/loader/bindModule.ts");
-const source = readFileSync(file, "utf8");
+const source = [file, join(root, "decorators/ambient.ts")].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */
 const BOUND = /^samples[\\/]|^test[\\/]\.tmp[\\/]invariants-|\.bound(\.test)?\.ts$/;
@@ -16,11 +16,12 @@ let loader;
 /** Returns the bound text of a sample or of a file with `.bound` in its name, and any other text unchanged. */
 function bind(text, path) {
   if (!BOUND.test(relative(root, path))) return text;
-  const { buildSync, transformSync } = require("esbuild");
+  const { buildSync } = require("esbuild");
   if (loader === undefined) {
     const define = { "import.meta.url": JSON.stringify(pathToFileURL(file).href) };
     const compiled = { exports: {} };
-    const { code } = transformSync(source, { loader: "ts", format: "cjs", define });
+    const options = { entryPoints: [file], bundle: true, platform: "node", write: false, define };
+    const [{ text: code }] = buildSync(options).outputFiles;
     // oxlint-disable-next-line typescript/no-implied-eval
     new Function("module", "require", code)(compiled, require);
     loader = compiled.exports;

@@ -105,6 +105,7 @@ export function prepare(
     const initials = objects.filter(({ origin }) => origin === "constructor");
     return initials.length > 0 && initials.every((object) => initiallyEmpty.has(object));
   };
+  const durable = (instance.durable = role.fields.filter(({ isDurable }) => isDurable).map(({ name }) => name));
   const stored = new LoggedClasses(heap, instance, role.fields);
   for (const name of role.state ?? []) instance.state.add(name);
   const addDeclared = (): void => {
@@ -209,7 +210,6 @@ export function prepare(
         .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
         .map(([name, type]) => [name, describeField(name, type, () => [], false)] as const),
     ]);
-    const durable = role.fields.filter(({ isDurable }) => isDurable).map(({ name }) => name);
     // Opaque code may write any field, so the other handlers must list their reads of all fields.
     const unlisted = [...fields].filter(
       ([name, { is }]) => isOpaque && is.kind === "state" && !instance.state.has(name),

@@ -442,6 +442,12 @@ export interface HandlerBody {
   };
   /** The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none */
   readonly untracked?: readonly UntrackedWrite[];
+  /** The reads of durable fields that no handler writes. `stack` lists the calls that lead to one. @defaultValue none */
+  readonly storedConstants?: readonly {
+    readonly field: string;
+    readonly span: Span;
+    readonly stack: readonly Span[];
+  }[];
   /** The code behind each comparison of a sort and each template, for diagnostics. @defaultValue none */
   readonly expressions?: readonly { readonly term: Term; readonly span: Span }[];
   readonly throws: readonly ThrowSite[];

@@ -295,7 +295,7 @@ abstract class UniformPlace implements Place {
     return false;
   }
 
-  entry(): Place {
+  entry(): Place | undefined {
     return this;
   }
 }
@@ -330,11 +330,30 @@ class ReplicaPlace extends UniformPlace {
   }
 }
 
-class FirstPartitionPlace extends UniformPlace {
-  read(): void {
+/**
+ * A place that restricts reads too. Code may fetch its container without using it, as `const { a, b } = this.tables` does,
+ * because the compiler counts that as no access.
+ */
+abstract class ExclusivePlace extends UniformPlace {
+  read(value?: unknown): void {
+    if (typeof value !== "object" || value === null) this.write();
+  }
+
+  override holds(): boolean {
+    return true;
+  }
+
+  override whole(): void {
     this.write();
   }
 
+  override entry(): Place | undefined {
+    this.write();
+    return undefined;
+  }
+}
+
+class FirstPartitionPlace extends ExclusivePlace {
   override write(): void {
     const { scope, instance } = this.check;
     if (!scope.isMessage && !scope.isReplicated && instance.partition === 0) return;
@@ -343,17 +362,13 @@ class FirstPartitionPlace extends UniformPlace {
   }
 }
 
-class ForeignPlace extends UniformPlace {
+class ForeignPlace extends ExclusivePlace {
   constructor(
     check: OwnershipCheck,
     field: string,
     private readonly component: string,
   ) {
     super(check, field);
-  }
-
-  read(): void {
-    this.write();
   }
 
   override write(): void {

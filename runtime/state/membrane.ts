@@ -48,7 +48,7 @@ export interface Place {
   /** The places of the properties that have rules of their own. */
   readonly parts?: ReadonlyMap<unknown, Place | undefined>;
   /** Absent if any handler may read the place. */
-  read?(): void;
+  read?(value?: unknown): void;
   /** Checks an assignment or, without `next`, a deletion. */
   write(previous?: unknown, next?: unknown): void;
   /** Announces the container at this place, and returns whether its view must report to the methods below. */

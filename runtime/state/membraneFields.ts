@@ -78,7 +78,7 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   };
   return {
     get: () => {
-      restricted?.read?.();
+      restricted?.read?.(slot.value);
       dependencies?.touch(slot);
       const current = slot.value;
       observer?.onRead({ field: name, keys: [] }, "value", current);

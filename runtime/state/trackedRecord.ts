@@ -325,7 +325,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   private placeToRead(name: string): Place | undefined {
     if (this.place === undefined || (name in Object.prototype && !Object.hasOwn(this.raw, name))) return undefined;
     const place = this.place.entry(name, true);
-    place?.read?.();
+    place?.read?.(Object.getOwnPropertyDescriptor(this.raw, name)?.value);
     return place;
   }
 

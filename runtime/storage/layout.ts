@@ -2,6 +2,7 @@
  * The layout under which durable state was written. Stored entries can be found again only with the same partition
  * counts and keys, so the data directory records them in a file that is written before the first log record.
  */
+import { memberOf } from "../routing/fieldPaths.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Definitions, RoleSchema } from "../../decorators/schema.ts";
@@ -209,6 +210,15 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   if (before.replicates.join() !== now.replicates.join()) {
     return `${name} replicated ${list(before.replicates)}, and now replicates ${list(now.replicates)}`;
   }
+  // A part of an object that has lost its last writer is a constant, of which each partition needs all entries.
+  const kept = Object.keys(now.owners ?? {});
+  const members = [...kept, ...now.replicates].map(memberOf);
+  const retired = Object.keys(before.owners ?? {}).filter(
+    (one) =>
+      members.includes(memberOf(one)) &&
+      !kept.some((other) => `${one}.`.startsWith(`${other}.`) || other.startsWith(`${one}.`)),
+  );
+  if (retired.length > 0) return `${name} partitioned ${list(retired)}, and no longer does`;
   return undefined;
 }
 

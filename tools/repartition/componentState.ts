@@ -23,7 +23,12 @@ export function mergeComponent(replicates: readonly string[], shares: readonly P
   const united = [...names].map((name) => {
     // A replaced partition of a coordinated component has the replicated fields only.
     const values = shares.filter(({ fields }) => fields.has(name)).map(({ fields }) => fields.get(name));
-    return [name, replicates.includes(name) ? requireEqualReplicas(name, values) : mergeField(name, values)] as const;
+    for (const field of replicates.filter((one) => memberOf(one) === name))
+      requireEqualReplicas(
+        field,
+        values.map((value) => partOf(value, field)),
+      );
+    return [name, mergeField(name, values)] as const;
   });
   return { fields: new Map(united), journals: shares.flatMap(({ journals }) => journals) };
 }
@@ -122,9 +127,9 @@ function requireOwners(route: ComponentRoute, member: string): ReturnType<typeof
   );
 }
 
-function requireEqualReplicas(name: string, values: readonly unknown[]): unknown {
+function requireEqualReplicas(name: string, values: readonly unknown[]): void {
   const different = values.findIndex((value) => !isSameValue(value, values[0]));
-  if (different < 0) return values[0];
+  if (different < 0) return;
   throw new MaintenanceRefusal(
     `The replica of ${name} on partition ${String(different)} differs from that on partition 0. ` +
       "riven cluster reconcile gives all partitions the same replica.",

@@ -52,6 +52,19 @@ export function withPart(object: unknown, [name, ...rest]: readonly string[], pa
   return copy;
 }
 
+/** Copies a helper object with the property that `source` has at a path, or without the property if `source` lacks it. */
+export function withPartOf(object: unknown, path: readonly string[], source: unknown): unknown {
+  const [name, ...rest] = path;
+  if (name === undefined) return source;
+  if (!isContainer(object) || !isContainer(source)) return object;
+  const [own, theirs] = [new Map(entriesOf(object)), new Map(entriesOf(source))];
+  if (theirs.has(name)) own.set(name, withPartOf(own.get(name), rest, theirs.get(name)));
+  else if (rest.length === 0) own.delete(name);
+  const copy = emptyLike(object);
+  for (const [key, inner] of own) put(copy, key, inner);
+  return copy;
+}
+
 function onlyOwner(name: string, { keys, partitions: [first, second] }: OwnedEntry): number {
   if (first !== undefined && second === undefined) return first;
   const entry = keys.map(String).join(", ");

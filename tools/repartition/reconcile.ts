@@ -25,7 +25,7 @@ import {
   type Layout,
   type LogExchange,
 } from "../../runtime/index.ts";
-import { isSameValue, withPart } from "./partitionField.ts";
+import { isSameValue, withPartOf } from "./partitionField.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
 import { ROUND, roundOf } from "./readPartitions.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
@@ -196,7 +196,7 @@ function withReplicas(
     if (!source.has(member)) {
       if (member === field) fields.delete(member);
     } else if (member === field || fields.has(member)) {
-      fields.set(member, withPart(fields.get(member), field.split(".").slice(1), partOf(source.get(member), field)));
+      fields.set(member, withPartOf(fields.get(member), field.split(".").slice(1), source.get(member)));
     } else {
       throw new MaintenanceRefusal(
         `${field} is replicated inside a durable object, which cannot be copied in part. Restore any copy of the lost ` +

@@ -102,6 +102,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     ...(staleCheck && { staleCheck }),
     ...(undoneWrite && { undoneWrite }),
     ...(untracked.length > 0 && { untracked }),
+    ...(run.storedConstants.length > 0 && { storedConstants: run.storedConstants }),
     effects,
     ...(inert.length > 0 && { inert }),
     ...(inputs.length > 0 && { inputs }),

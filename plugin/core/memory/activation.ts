@@ -80,6 +80,8 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
+  /** The names of the durable fields. */
+  durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
   captured?: Map<HeapObject, Span>;
   /** A continuation of the constructor that is no handler. Its objects escape, so a later pass may no longer reach it. */
@@ -201,6 +203,7 @@ export class Activation {
   speculates = false;
   /** The execution will run the functions that it stores; see `runStoredFunctions`. */
   storesFunctions = false;
+  readonly storedConstants: { field: string; span: Span; stack: readonly Span[] }[] = [];
   /** The functions that outlive the activation, whether or not the analysis follows them. */
   readonly keptFunctions = new Set<Local>();
   /** The activation runs the callback of a timer that the constructor has started. */

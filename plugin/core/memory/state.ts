@@ -150,6 +150,8 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const isInEntry = place.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
   if (aliased.length > 0) touch(run, aliased, false, span, ALIASED, isInEntry ? "alias" : undefined, place);
   if (!isState(run, { path })) {
+    if (isField && isDurable(run, field) && run.instance.helpers?.has(field) !== true)
+      run.storedConstants.push({ field, span: span ?? run.span, stack: run.stack });
     const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
     return run.data(run.terms.typed(term, gives, aspect === "size"), result, placeAt(run, path));
@@ -378,6 +380,14 @@ function noteFrozenWrite(run: Activation, container: Data): void {
 export const UNSTABLE =
   "a value that initialisation takes from outside the program, and that may differ between processes";
 
+function isDurable({ instance }: Activation, field: string): boolean {
+  return instance.durable?.includes(memberOfField(field)) === true;
+}
+
+function holdsDrawn({ instance: { initial = new Set() } }: Activation, field: string): boolean {
+  return [...initial].some(({ drawn, homes }) => drawn && homes.map(memberOfField).includes(memberOfField(field)));
+}
+
 function writeCell(run: Activation, path: readonly Term[], operation: WriteOperation, value: Term | undefined): void {
   const cell = cellAt(path, "value");
   demote(run, cell.field);
@@ -385,6 +395,8 @@ function writeCell(run: Activation, path: readonly Term[], operation: WriteOpera
     run.instance.state.add(cell.field);
     run.heap.version += 1;
   }
+  // The log stores the member as a whole, with any input of the constructor in it.
+  if (isDurable(run, cell.field) && holdsDrawn(run, cell.field)) touch(run, [drawnFields(run)], true, run.span, DRAWN);
   const failure = run.instance.failing?.get(memberOfField(cell.field));
   if (failure !== undefined) run.mayThrowAnyway(failure);
   run.perform({ kind: "write", operation, cell, value });

@@ -304,7 +304,7 @@ describe("a `#` member, which neither a view nor a restored copy has", () => {
 
 it.each([
   ["this.picked.n++", ["RVN216"]],
-  ["this.picked = { n: this.picked.n + 1 }", []],
+  ["this.picked = { n: this.picked.n + 1 }", ["RVN183"]],
 ])("knows whether `%s` changes entries that only an earlier version has stored", (change, codes) => {
   const members = `@Durable() private readonly all = new Map<string, { n: number }>();
     private picked = { n: 0 };

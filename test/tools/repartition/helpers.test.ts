@@ -1,9 +1,10 @@
 import { replayFields } from "../../../runtime/durability/durableReplay.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import type { ComponentRoute } from "../../../runtime/routing/routingTable.ts";
+import { compareComponents, type ComponentLayout } from "../../../runtime/storage/layout.ts";
 import type { LogExchange } from "../../../runtime/index.ts";
 import { mergeComponent, stageComponent } from "../../../tools/repartition/componentState.ts";
-import { isSameValue } from "../../../tools/repartition/partitionField.ts";
+import { isSameValue, withPartOf } from "../../../tools/repartition/partitionField.ts";
 import { encodePartitionState } from "../../../tools/repartition/partitionState.ts";
 
 class Rack {
@@ -38,4 +39,24 @@ it("splits the map of a durable helper, and gives every partition its class and 
     staged.map((share) => ({ fields: share, journals: [] })),
   );
   expect(isSameValue(merged.fields, fields)).toBe(true);
+});
+
+it("copies a replicated property to a helper that lacks it, and removes one that the source lacks", () => {
+  expect(withPartOf({ own: 1 }, ["notice"], { own: 2, notice: "new" })).toStrictEqual({ own: 1, notice: "new" });
+  expect(withPartOf({ own: 1, notice: "old" }, ["notice"], { own: 2 })).toStrictEqual({ own: 1 });
+});
+
+it("refuses to merge helpers whose replicated properties differ", () => {
+  const shares = ["a", "b"].map((one) => ({ fields: new Map([["rack", { banned: new Set([one]) }]]), journals: [] }));
+  expect(() => mergeComponent(["rack.banned"], shares)).toThrow("The replica of rack.banned on partition 1 differs");
+});
+
+it("asks for a repartitioning once a partitioned property has become a constant", () => {
+  const layout = (...fields: readonly string[]): ComponentLayout => {
+    const owners = Object.fromEntries(fields.map((field) => [field, "digest"]));
+    return { partitions: 2, keys: ["guest"], replicates: [], owners };
+  };
+  const [both, one] = [layout("rack.coats", "rack.hats"), layout("rack.coats")];
+  expect(compareComponents("main", both, one)).toBe("main partitioned rack.hats, and no longer does");
+  expect(compareComponents("main", one, both)).toBeUndefined();
 });

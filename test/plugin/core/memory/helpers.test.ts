@@ -233,3 +233,38 @@ describe("a record that groups collections", () => {
     ["copies it", also("this.s.hits.delete(m.k); return { ...this.s }.hits.get(m.other);")],
   ])("is not partitioned if a handler %s", (_, members) => expectCaught(STATE + members + BUMP, BY_KEY, CLASSES));
 });
+
+describe("a durable value that no handler writes", () => {
+  const members = (
+    setting: string,
+    get: string,
+  ): string => `@Durable() private s = { hits: new Set<string>(), ${setting} };
+    @Durable() private version = 1;
+    @Ask() put(m: { k: string }): void { this.s.hits.add(m.k); }
+    @Ask() get(m: { k: string }): unknown { return ${get}; }`;
+  const MOVED = '{ reader: { moves: ["get"] } }';
+
+  it.each([
+    ["a property", "by every partition", "this.s.limit", BY_KEY, []],
+    ["a property", "by another component", "this.s.limit", MOVED, ["RVN183"]],
+    ["a field", "by another component", "this.version", MOVED, ["RVN183"]],
+    ["neither", "by another component", "m.k", MOVED, []],
+  ])("judges a plan in which %s is read %s", (_, __, get, plan, codes) => {
+    expect(codesOf(members("limit: 2", get), plan)).toEqual(codes);
+  });
+
+  it("prevents partitioning if each partition would store another one", () => {
+    expect(codesOf(members("since: Date.now()", "0"), BY_KEY)).toEqual(["RVN301"]);
+  });
+});
+
+it.each([
+  ["a record", "private s = { a: new Set<string>(), b: new Set<string>() };", "this.s"],
+  ["the role", "private a = new Set<string>(); private b = new Set<string>();", "this"],
+])("lets a handler fetch from %s a collection that only another component uses", (_, fields, holder) => {
+  const handlers = ["a", "b"].map(
+    (name) =>
+      `@Ask() ${name}Add(m: { k: string }): number { const { a, b } = ${holder}; return ${name}.add(m.k).size; }`,
+  );
+  return expectVerified(fields + handlers.join(""), '{ other: { moves: ["bAdd"] } }');
+});

@@ -1,0 +1,31 @@
+/** The runtime cannot see the variables of a function that a handler stores. */
+import { codesOf } from "../../../support/serverFixture.ts";
+
+function codesAfter(decorator: string, statement: string): readonly string[] {
+  const members = `${decorator} private jobs = new Map<string, { n: number; tags: string[] }>();
+    private tasks = new Map<string, () => unknown>();
+    @On() create({ id }: { id: string }): void { this.jobs.set(id, { n: 0, tags: [] }); }
+    @On() plan({ id }: { id: string }): void { const job = this.jobs.get(id); if (job) ${statement} }
+    @Ask() run({ id }: { id: string }): unknown { return this.tasks.get(id)?.(); }`;
+  return codesOf(members, '{ main: { by: "id", into: 2 } }');
+}
+
+it.each([
+  "this.tasks.set(id, () => job.n++);",
+  "this.tasks.set(id, async () => job.tags.push(id));",
+  "this.tasks.set(id, function () { job.n++; });",
+  "for (const step of job.tags.concat(id)) this.tasks.set(id, () => (job.n += step.length));",
+  "{ const context = { job }; this.tasks.set(id, () => context.job.n++); }",
+])("reports that `%s` would bypass the log, if there is one", (statement) => {
+  expect(codesAfter("@Durable()", statement)).toContain("RVN188");
+  expect(codesAfter("", statement)).toEqual(["RVN315"]);
+});
+
+it.each(["this.tasks.set(id, () => job.n);", "this.tasks.set(id, () => this.jobs.get(id)!.n++);"])(
+  "accepts `%s` with a durable entry",
+  (statement) => expect(codesAfter("@Durable()", statement)).toEqual([]),
+);
+
+it("refuses a function that compares a captured entry, whose view has changed since", () => {
+  expect(codesAfter("", "this.tasks.set(id, () => this.jobs.get(id) === job);")).toEqual(["RVN315"]);
+});

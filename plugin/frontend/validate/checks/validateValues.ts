@@ -4,6 +4,7 @@ import {
   type BinaryExpression,
   type CallExpression,
   type ClassDeclaration,
+  type Decorator,
   type MethodDeclaration,
   type ParameterDeclaration,
   type PropertyAccessExpression,
@@ -12,6 +13,7 @@ import {
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { contains } from "../../../model/span.ts";
 import { foreignDecorators } from "../../read/foreignDecorators.ts";
+import { externalName } from "../../syntax/externalName.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
@@ -119,6 +121,11 @@ function checkReplyTypes({ entries }: RoleCode, { ask, report, checker }: Check)
   }
 }
 
+/** A validator concerns the input of an application, so a reply loses nothing with it. */
+function onlyValidates(decorator: Decorator): boolean {
+  return externalName((decorator.getCallExpression() ?? decorator).getExpression())?.module === "class-validator";
+}
+
 /** Warns once for each class with decorators whose instances the application receives, because a serialiser finds them by the class. */
 function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
   const outputs = roles.flatMap(({ role, classes, entries }): readonly (MethodDeclaration | ParameterDeclaration)[] =>
@@ -133,7 +140,7 @@ function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
       return classesIn(type.getAwaitedType() ?? type, output, checker);
     };
     for (const owner of ask(output, "carries an instance", () => find().length > 0) ? find() : []) {
-      if (reported.has(owner) || roleDeclaration(owner) !== undefined || foreignDecorators(owner).length === 0)
+      if (reported.has(owner) || roleDeclaration(owner) !== undefined || foreignDecorators(owner).every(onlyValidates))
         continue;
       reported.add(owner);
       report(

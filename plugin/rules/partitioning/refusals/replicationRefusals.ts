@@ -145,7 +145,7 @@ function explainReplication(
         help:
           reason.write.write === "increment"
             ? `count per key, or, if ${replica} is a statistic, report it through a \`sink\` such as a metric instead of returning or sending it.`
-            : `write ${replica} only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
+            : `keep ${replica} per key, or write it only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
       };
     }
     case "replica-from-entries": {

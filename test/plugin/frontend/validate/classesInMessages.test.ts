@@ -2,20 +2,24 @@ import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.t
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { serverFixture } from "../../../support/serverFixture.ts";
 
-const TOP = `function Exclude(_: unknown, __: unknown): void {}
+const TOP = `import { IsString } from "class-validator";
+  export class Checked { @IsString() name = ""; }
+  function Exclude(_: unknown, __: unknown): void {}
   export class User { name = ""; @Exclude password = ""; }
   export class Admin extends User {}
   export class Plain { name = ""; }`;
 
 function diagnose(members: string, top: string): readonly string[] {
   const { files } = serverFixture(members, '{ main: { by: "id", into: 2 } }', `${TOP} ${top}`);
-  return compileProject(openInMemory(files)).diagnostics.map(({ code }) => code);
+  const declarations = 'declare module "class-validator" { export const IsString: any; }';
+  return compileProject(openInMemory({ ...files, "packages.d.ts": declarations })).diagnostics.map(({ code }) => code);
 }
 
 it.each([
   ["new User()", ["RVN175"]],
   ["{ pages: [[new Admin()]] }", ["RVN175"]],
   ["new Plain()", []],
+  ["new Checked()", []],
   ["{ name: new User().name }", []],
 ])("reports for two handlers that reply `%s`: %j", (reply, expected) => {
   const members = ["one", "async two"].map(

@@ -169,10 +169,7 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
   const isPrototype = isClassPrototype(object) && [...object.properties.values()].every(holdsCode);
   // Elsewhere, the flag only says that some objects of the site may be frozen.
   const isFrozen = flags.has("frozen") && object.origin === "message";
-  // The undeclared parts of an exported function's arguments only share their description with those of messages.
-  const isOfCaller =
-    run.coverage !== undefined && object.origin === "message" && flags.has("undeclared") && !flags.has("unchecked");
-  if (kind === "accessor" || isPrototype || isFrozen || isOfCaller) return;
+  if (kind === "accessor" || isPrototype || isFrozen) return;
   run.heap.markEscaped(object, cause);
   run.heap.markWritten(object, undefined);
 }

@@ -32,9 +32,9 @@ export class GrowMap<K extends LatticeKey, L extends Lattice>
   at(key: K): L {
     const known = this[CONTENT].get(key);
     if (known !== undefined) return known as L;
-    const made = this.make();
-    this[CONTENT].set(key, made);
-    return made;
+    this[CONTENT].set(key, this.make());
+    // In a node, this is a view, whose writes are logged even if a continuation keeps it.
+    return this[CONTENT].get(key) as L;
   }
 
   /** Returns the lattice for `key`, or `undefined` if there is none. */

@@ -5,7 +5,8 @@
 import { ambient } from "../../decorators/ambient.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { HeldState, Holder } from "./heldState.ts";
+import type { HeldState } from "./heldState.ts";
+import type { Holder } from "./holders.ts";
 import type { InitialTimers } from "./initialTimers.ts";
 import type { Inputs } from "./inputs.ts";
 import type { DrawTest } from "./drawnKeys.ts";
@@ -24,6 +25,8 @@ export class Origin implements Holder {
   mayRevive = false;
   revival: Holder["revival"];
   held: Holder["held"] = [];
+  groups: Holder["groups"];
+  isInitial = false;
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;
   /** Restores what the host knew about the activation when it last ran. */
@@ -150,8 +153,9 @@ export class Continuations {
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;
     const origin = new Origin(this.#start.message, this.#activation, this.#start.drawTest);
+    origin.isInitial = this.initial !== undefined;
     // The simulator does not record the names that a constructor draws.
-    if (this.initial !== undefined) origin.name = origin.handler;
+    if (origin.isInitial) origin.name = origin.handler;
     this.#noteRun(origin);
     return (this.#origin = origin);
   }

@@ -5,11 +5,10 @@
  * that it creates, and small records, without a view. While a continuation may hold such a container, every handler
  * receives the container itself, and its content is compared before and after.
  *
- * The invariant is that all running code knows a container in one form. An object that a promise passes to another activation
- * therefore counts as state from then on, even if no field holds it.
+ * The invariant is that all running code knows a container in one form. A value that a promise has passed to another activation
+ * therefore counts as state as soon as it shares a container with the state; see sharedValues.ts.
  */
-import { isBound } from "../../decorators/binding.ts";
-import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
+import type { StateTracker } from "../state/membraneTracker.ts";
 import { replaceKeys } from "../state/membraneSettle.ts";
 import { keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
 import { forgetNameLists } from "../state/trackedRecord.ts";
@@ -18,22 +17,9 @@ import { needsAnchor } from "../state/anchoredInstance.ts";
 import { childrenOf } from "../state/walkReferences.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
-import { isInstance, kindOf } from "../wire/codec/plainData.ts";
-
-/** A suspended activation. */
-export interface Holder {
-  /** The number of reactions and timers that will run its code. Its locals are dead at 0, unless it revives. */
-  readonly pending: number;
-  /** True if it has created a timer, whose `refresh` runs the callback again even after it has fired. */
-  readonly mayRevive?: boolean;
-  /**
-   * Set once it has revived. Handlers may have received views of its containers in the meantime, and an activation must not
-   * receive a container in both forms. So the holder counts as dead until it resumes.
-   */
-  revival?: "due" | "resumed" | undefined;
-  /** Weak references to the containers without views that its locals may refer to. An application's `lib` may lack `WeakRef`. */
-  held: { deref(): object | undefined }[];
-}
+import { contentOf, isCollection, put, Replaced, type Content } from "./heldContent.ts";
+import { isAlive, isContainer, isObject, Weak, type Holder } from "./holders.ts";
+import { SharedValues } from "./sharedValues.ts";
 
 interface Pin {
   /** The object by which continuations know the container, which may be the container itself. */
@@ -50,11 +36,6 @@ interface Pin {
 
 const MIN_LIMIT = 8;
 
-type Content = ReadonlyMap<unknown, unknown>;
-
-/** The simulator traps the global. A container that has been collected cannot change, so runs stay deterministic. */
-const Weak = WeakRef;
-
 export class HeldState {
   readonly #tracker: StateTracker;
   readonly #pins = new WeakMap<object, Pin>();
@@ -68,6 +49,10 @@ export class HeldState {
   #hasRevived = false;
   /** A continuation is never rolled back, so its changes matter only to a log, an observer or `@Forget`. */
   readonly #needsChanges: boolean;
+  readonly #shared = new SharedValues({
+    isState: (container) => this.#isState(container),
+    takeOver: (containers, holders) => this.#takeOver(containers, holders),
+  });
 
   constructor(tracker: StateTracker) {
     this.#tracker = tracker;
@@ -101,6 +86,7 @@ export class HeldState {
       this.#hasRevived = true;
       forgetNameLists();
     }
+    this.#shared.resume(holder);
     const seen = new Set<object>();
     holder.held = holder.held.filter((reference) => {
       const container = reference.deref();
@@ -118,8 +104,8 @@ export class HeldState {
    */
   receive(value: object, giver: Holder, receiver: Holder): unknown {
     if ((giver === receiver && giver.revival === undefined) || !isContainer(value)) return value;
-    // Only a view can present the children of a frozen container in another form.
-    this.#claim(value, Object.isFrozen(value) ? [giver] : [giver, receiver]);
+    if (giver.isInitial !== true && !this.#isState(value) && this.#shared.pass(value, giver, receiver)) return value;
+    this.#claim(value, [giver]);
     return this.#tracker.lendAgain(value);
   }
 
@@ -130,14 +116,16 @@ export class HeldState {
     const watched = [...this.#watched];
     this.#watched.clear();
     const changes = watched.flatMap(([container, before]) => {
-      for (const [key, value] of contentOf(container)) {
-        if (typeof value !== "object" || value === null || container instanceof Set) continue;
+      const [after, order] = [contentOf(container), before.keys()];
+      let isSame = after.size === before.size;
+      for (const [key, value] of after) {
         const held = before.get(key);
-        const raw = (rawOf(value) ?? value) === held ? held : tracker.adopt(value, container, key as CellStep);
-        if (raw !== value) put(container, key, raw);
+        const isKept = Object.is(isObject(value) ? (rawOf(value) ?? value) : value, held);
+        const raw = isKept ? held : tracker.adopt(value, container, key as CellStep);
+        if (!Object.is(raw, value)) put(container, key, raw);
+        isSame &&= isKept && Object.is(order.next().value, key);
       }
-      const change = new Replaced(container, before);
-      return change.isEmpty ? [] : [change];
+      return isSame ? [] : [new Replaced(container, before)];
     });
     for (const change of changes) tracker.record(change);
     if (tracker.observer === undefined) return;
@@ -187,6 +175,7 @@ export class HeldState {
     }
     tracker.lent.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
+    for (const container of stored) this.#shared.release(container);
   }
 
   /** Tests whether code must receive some child of a container in another form than the state holds. */
@@ -197,6 +186,21 @@ export class HeldState {
       if ((other !== undefined && other !== child) || needsAnchor(child)) return true;
     }
     return false;
+  }
+
+  #isState(container: object): boolean {
+    return (this.#pins.get(container) ?? this.#tracker.lent.get(container) ?? viewOf(container)) !== undefined;
+  }
+
+  #takeOver(containers: readonly object[], holders: readonly Holder[]): void {
+    for (const container of containers) {
+      const pin = this.#pins.get(container);
+      if (pin?.view !== container) continue;
+      if (pin.owner !== undefined) this.#claim(container, [pin.owner]);
+      pin.holders.push(...holders);
+      list(container, holders);
+    }
+    for (const container of containers) this.#claim(container, holders);
   }
 
   /** Pins the containers inside `root` that only some holders have known so far. */
@@ -216,6 +220,7 @@ export class HeldState {
       if (!needsAnchor(container)) list(container, holders);
       for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
     }
+    for (const container of found) this.#shared.release(container);
   }
 
   /** Saves the content of a container, and replaces its children with what a handler would receive for them. */
@@ -248,77 +253,6 @@ export class HeldState {
   }
 }
 
-/** The difference between the earlier content of a container and its content now. */
-class Replaced implements Change {
-  readonly #removed: readonly unknown[];
-  readonly #written: readonly unknown[];
-  readonly #after: Content;
-  readonly #length: number;
-
-  constructor(
-    private readonly container: object,
-    private readonly before: Content,
-  ) {
-    const after = (this.#after = contentOf(container));
-    const keys = [...after.keys()];
-    const kept = [...before.keys()].filter((key) => after.has(key));
-    const isInOrder = Array.isArray(container) || kept.every((key, index) => Object.is(key, keys[index]));
-    this.#removed = [...before.keys()].filter((key) => !isInOrder || !after.has(key));
-    this.#written = keys.filter((key) => !isInOrder || !before.has(key) || !Object.is(before.get(key), after.get(key)));
-    this.#length = Array.isArray(container) ? Number(before.get("length")) : 0;
-  }
-
-  get isEmpty(): boolean {
-    return this.#removed.length + this.#written.length === 0;
-  }
-
-  /** Leaves the entries before the first misplaced one where they are, because a suspended loop would visit them again. */
-  undo(): void {
-    const { container, before } = this;
-    const expected = [...before.keys()];
-    let kept = 0;
-    for (const key of contentOf(container).keys()) {
-      if (kept < expected.length && Object.is(key, expected[kept])) kept++;
-      else if (isCollection(container)) container.delete(key);
-      else Reflect.deleteProperty(container, key as PropertyKey);
-    }
-    for (const [key, value] of before) put(container, key, value);
-  }
-
-  report(to: ChangeListener): void {
-    const { container } = this;
-    if (Array.isArray(container)) {
-      to.elements(container, this.#length, this.#length);
-      for (const key of [...this.#removed, ...this.#written])
-        if (typeof key === "number") to.elements(container, key, key + 1);
-      return;
-    }
-    const record = container as Record<string, unknown>;
-    for (const key of this.#removed) to.removal(container, key);
-    for (const key of this.#written) {
-      if (container instanceof Map) to.entry(container, key);
-      else if (container instanceof Set) to.member(container, key);
-      else to.property(record, key as string);
-    }
-  }
-
-  /** Reports the writes as the container's view would have. */
-  observe(tracker: StateTracker): void {
-    const { container, before } = this;
-    const isArray = Array.isArray(container);
-    for (const key of new Set([...this.#removed, ...this.#written])) {
-      if (isArray && key === "length") {
-        tracker.noteWriteOf(container, "size", container.length, false);
-        continue;
-      }
-      tracker.noteWrite(container, key as CellStep, this.#after.get(key));
-      if (isArray || (before.has(key) && !this.#removed.includes(key))) continue;
-      tracker.noteWriteOf(container, "size", this.#after.size, true);
-      tracker.noteWriteOf(container, "order", key, false);
-    }
-  }
-}
-
 /** Also forgets dead holders. Only a commit may do that, because a rollback revives the holder of a cleared timer. */
 function addHolders(pin: Pin, added: readonly Holder[]): void {
   retire(pin, pin.holders.splice(pin.holders.findLastIndex(isAlive) + 1));
@@ -341,40 +275,4 @@ function retire(pin: Pin, holders: readonly Holder[]): void {
 function list(container: object, holders: readonly Holder[]): void {
   if (!ArrayBuffer.isView(container) && Object.isFrozen(container)) return;
   for (const { held } of holders) held.push(new Weak(container));
-}
-
-function isAlive({ pending, revival }: Holder): boolean {
-  return pending > 0 && revival !== "due";
-}
-
-/** Tests for an object whose content the membrane tracks, as opposed to its view. */
-function isContainer(value: unknown): value is object {
-  if (!isObject(value) || rawOf(value) !== undefined) return false;
-  return !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value));
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
-}
-
-function isCollection(container: object): container is Map<unknown, unknown> | Set<unknown> {
-  return container instanceof Map || container instanceof Set;
-}
-
-/** Copies the entries of a container. An array has its length among them. */
-function contentOf(container: object): Content {
-  if (container instanceof Map) return new Map(container);
-  if (container instanceof Set) return new Map([...container].map((member) => [member, true]));
-  if (ArrayBuffer.isView(container)) return new Map();
-  if (!Array.isArray(container)) return new Map(Object.entries(container));
-  const content = new Map<unknown, unknown>();
-  container.forEach((element, index) => content.set(index, element));
-  return content.set("length", container.length);
-}
-
-function put(container: object, key: unknown, value: unknown): void {
-  if (isFrozenCollection(container)) return;
-  if (container instanceof Map) container.set(key, value);
-  else if (container instanceof Set) container.add(key);
-  else Reflect.set(container, key as PropertyKey, value);
 }

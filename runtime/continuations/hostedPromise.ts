@@ -199,12 +199,11 @@ export class HostedPromise {
     const state = this.#state;
     const handler = state === "fulfilled" ? onFulfilled : onRejected;
     this.#host.enqueue(origin, () => {
-      const value = this.#host.receive(this.#value, this.#giver);
-      if (typeof handler !== "function")
-        return state === "fulfilled" ? derived.#resolve(value) : derived.#settle(state, value);
       let result: unknown;
       try {
-        result = handler(value as never);
+        const value = this.#host.receive(this.#value, this.#giver);
+        if (typeof handler !== "function" && state === "rejected") return derived.#settle(state, value);
+        result = typeof handler === "function" ? handler(value as never) : value;
       } catch (error) {
         return derived.#settle("rejected", error);
       }

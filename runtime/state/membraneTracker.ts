@@ -258,7 +258,10 @@ export class StateTracker implements WatchedState {
     }
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
-    if (isLattice(value)) this.checkPlacement(value, holder);
+    if (isLattice(value)) {
+      this.checkPlacement(value, holder);
+      return value;
+    }
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
     if (this.tracksPaths) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
     this.fresh.add(value);

@@ -64,10 +64,11 @@ export function isMutable(value: object): boolean {
 export function childrenOf(value: object): Iterable<unknown> {
   if (ArrayBuffer.isView(value)) return [];
   if (isLattice(value)) return [contentOf(value)];
-  if (value instanceof Map) return [...(value as Map<unknown, unknown>)].flat();
+  if (value instanceof Map)
+    return [...(value as Map<unknown, unknown>).keys(), ...(value as Map<unknown, unknown>).values()];
   if (value instanceof Set) return value;
   if (Array.isArray(value)) return Object.values<unknown>(value);
-  return Object.values(Object.getOwnPropertyDescriptors(value)).map((property): unknown => property.value);
+  return Object.getOwnPropertyNames(value).map((name): unknown => Object.getOwnPropertyDescriptor(value, name)?.value);
 }
 
 /** Lists the enumerable properties of an object without running a getter of the author's. A view reads its own accessors. */

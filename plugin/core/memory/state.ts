@@ -150,7 +150,9 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const isInEntry = place.path.length > 1 || !container.objects.some((object) => aliased.includes(object));
   if (aliased.length > 0) touch(run, aliased, false, span, ALIASED, isInEntry ? "alias" : undefined, place);
   if (!isState(run, { path })) {
-    if (isField && isDurable(run, field) && run.instance.helpers?.has(field) !== true)
+    // The log also holds the class of an instance, whereas a record of collections is nothing but its parts.
+    const isGroup = run.instance.helpers?.get(field)?.every(({ prototype }) => prototype === "Object") === true;
+    if (isField && isDurable(run, field) && !isGroup)
       run.storedConstants.push({ field, span: span ?? run.span, stack: run.stack });
     const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;

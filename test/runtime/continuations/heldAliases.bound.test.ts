@@ -1,5 +1,6 @@
 /** Locals and promises that hold parts of the state. test/fuzz/aliases generates further histories. */
-import { Stage, type Entry } from "./stage.ts";
+import { GrowMap, GrowSet } from "../../../decorators/index.ts";
+import { Stage, type Actor, type Entry } from "./stage.ts";
 
 const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
 
@@ -75,12 +76,7 @@ it("does not compare the earlier results of a volatile loop in each iteration", 
   let reads = 0;
   stage.act(async ({ entries }) => {
     for (let i = 0; i < count; i++) {
-      entries.set(String(i), {
-        get n() {
-          return ++reads;
-        },
-        list: [],
-      });
+      entries.set(String(i), new Proxy({ n: 0, list: [] }, { ownKeys: (entry) => (reads++, Reflect.ownKeys(entry)) }));
       await sleep();
     }
   });
@@ -102,4 +98,62 @@ it("stores an instance with an arrow member that refers to itself", () => {
   expect(
     stage.read(({ entries }) => (entries.get("a")?.extra as Ring[]).map((one) => one.next === one.self())),
   ).toEqual([true]);
+});
+
+it("leaves a value alone that only a cached promise holds", () => {
+  const [stage, closed] = [new Stage(), new Error("closed")];
+  stage.act((node) => void (node.promise = Promise.resolve({ closed, url: new URL("http://a"), day: new Date(0) })));
+  for (const n of [1, 2, 3]) {
+    stage.act(async ({ promise }, say) => {
+      const value = (await promise) as { closed: Error; url: URL; day: Date };
+      say([value.closed === closed, value.url.host, value.day.setTime(n)]);
+    });
+  }
+  expect(stage.said).toEqual([1, 2, 3].map((n) => [true, "a", n]));
+});
+
+it("logs a write to an entry that one handler has added to a shared value, and that another finds there", () => {
+  const stage = new Stage();
+  stage.act((node) => void (node.promise = Promise.resolve([])));
+  stage.act(({ stored }) => stored.set("a", { n: 0 }));
+  stage.act(async ({ promise }) => {
+    const batch = (await promise) as Error[];
+    await sleep();
+    for (const { cause } of batch) (cause as Entry).n++;
+  });
+  stage.act(async ({ promise, stored }) =>
+    ((await promise) as Error[]).push(new Error("", { cause: stored.get("a") })),
+  );
+  stage.ring();
+  expect(stage.restart().read(({ stored }) => stored.get("a"))).toEqual({ n: 1 });
+});
+
+it("runs no getter of a held entry", () => {
+  const stage = new Stage();
+  stage.act(async ({ entries }, say) => {
+    const entry = {
+      list: [1],
+      get n(): number {
+        return this.list.reduce((a, b) => a + b);
+      },
+    };
+    entries.set("a", entry);
+    await sleep();
+    say(entry.list.pop());
+  });
+  stage.ring();
+  expect([stage.said, stage.stops]).toEqual([[1], []]);
+});
+
+it("logs a write to a new lattice that a local has held", () => {
+  const votes = (node: Actor): GrowMap<string, GrowSet<number>> => node.stored as never;
+  const onConstruct = (node: Actor): void => void Object.assign(node, { stored: new GrowMap(() => new GrowSet()) });
+  const stage = new Stage({ onConstruct });
+  stage.act(async (node) => {
+    const voters = votes(node).at("a");
+    await sleep();
+    voters.add(2);
+  });
+  stage.ring();
+  expect(new Stage({ onConstruct, disk: stage.disk }).read((node) => votes(node).at("a").has(2))).toBe(true);
 });

@@ -1,4 +1,5 @@
-import { HeldState, type Holder } from "../../../runtime/continuations/heldState.ts";
+import { HeldState } from "../../../runtime/continuations/heldState.ts";
+import type { Holder } from "../../../runtime/continuations/holders.ts";
 import type { StateTracker } from "../../../runtime/state/membraneTracker.ts";
 
 /** Creates the state of a node whose activations all receive one record without a view. */

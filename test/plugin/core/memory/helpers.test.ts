@@ -253,6 +253,11 @@ describe("a durable value that no handler writes", () => {
     expect(codesOf(members("limit: 2", get), plan)).toEqual(codes);
   });
 
+  it("includes the class of an instance", () => {
+    const top = "export class Tariff { fee(): number { return 1; } }";
+    expect(codesOf(members("tariff: new Tariff()", "this.s.tariff.fee()"), MOVED, top)).toEqual(["RVN183"]);
+  });
+
   it("prevents partitioning if each partition would store another one", () => {
     expect(codesOf(members("since: Date.now()", "0"), BY_KEY)).toEqual(["RVN301"]);
   });

@@ -1,0 +1,103 @@
+/** Finds the changes to a container without a view, by comparing its content. */
+import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
+import type { CellStep } from "../state/stateObserver.ts";
+import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
+
+export type Content = ReadonlyMap<unknown, unknown>;
+
+/** The difference between the earlier content of a container and its content now. */
+export class Replaced implements Change {
+  readonly #removed: readonly unknown[];
+  readonly #written: readonly unknown[];
+  readonly #after: Content;
+  readonly #length: number;
+
+  constructor(
+    private readonly container: object,
+    private readonly before: Content,
+  ) {
+    const after = (this.#after = contentOf(container));
+    const keys = [...after.keys()];
+    const kept = [...before.keys()].filter((key) => after.has(key));
+    const isInOrder = Array.isArray(container) || kept.every((key, index) => Object.is(key, keys[index]));
+    this.#removed = [...before.keys()].filter((key) => !isInOrder || !after.has(key));
+    this.#written = keys.filter((key) => !isInOrder || !before.has(key) || !Object.is(before.get(key), after.get(key)));
+    this.#length = Array.isArray(container) ? Number(before.get("length")) : 0;
+  }
+
+  /** Leaves the entries before the first misplaced one where they are, because a suspended loop would visit them again. */
+  undo(): void {
+    const { container, before } = this;
+    const expected = [...before.keys()];
+    let kept = 0;
+    for (const key of contentOf(container).keys()) {
+      if (kept < expected.length && Object.is(key, expected[kept])) kept++;
+      else if (isCollection(container)) container.delete(key);
+      else Reflect.deleteProperty(container, key as PropertyKey);
+    }
+    for (const [key, value] of before) put(container, key, value);
+  }
+
+  report(to: ChangeListener): void {
+    const { container } = this;
+    if (Array.isArray(container)) {
+      to.elements(container, this.#length, this.#length);
+      for (const key of [...this.#removed, ...this.#written])
+        if (typeof key === "number") to.elements(container, key, key + 1);
+      return;
+    }
+    const record = container as Record<string, unknown>;
+    for (const key of this.#removed) to.removal(container, key);
+    for (const key of this.#written) {
+      if (container instanceof Map) to.entry(container, key);
+      else if (container instanceof Set) to.member(container, key);
+      else to.property(record, key as string);
+    }
+  }
+
+  /** Reports the writes as the container's view would have. */
+  observe(tracker: StateTracker): void {
+    const { container, before } = this;
+    const isArray = Array.isArray(container);
+    for (const key of new Set([...this.#removed, ...this.#written])) {
+      if (isArray && key === "length") {
+        tracker.noteWriteOf(container, "size", container.length, false);
+        continue;
+      }
+      tracker.noteWrite(container, key as CellStep, this.#after.get(key));
+      if (isArray || (before.has(key) && !this.#removed.includes(key))) continue;
+      tracker.noteWriteOf(container, "size", this.#after.size, true);
+      tracker.noteWriteOf(container, "order", key, false);
+    }
+  }
+}
+
+export function isCollection(container: object): container is Map<unknown, unknown> | Set<unknown> {
+  return container instanceof Map || container instanceof Set;
+}
+
+/** Copies the entries of a container. An array has its length among them. */
+export function contentOf(container: object): Content {
+  if (container instanceof Map) return new Map(container);
+  if (container instanceof Set) return new Map([...container].map((member) => [member, true]));
+  if (ArrayBuffer.isView(container)) return new Map();
+  const content = new Map<unknown, unknown>();
+  if (!Array.isArray(container)) {
+    for (const name of Object.getOwnPropertyNames(container)) {
+      // Reading an error's stack formats it, and a getter is the author's code.
+      if (name === "stack" && container instanceof Error) continue;
+      const property = Object.getOwnPropertyDescriptor(container, name);
+      if (property !== undefined && "value" in property) content.set(name, property.value);
+    }
+    return content;
+  }
+  container.forEach((element, index) => content.set(index, element));
+  return content.set("length", container.length);
+}
+
+export function put(container: object, key: unknown, value: unknown): void {
+  if (isFrozenCollection(container)) return;
+  if (container instanceof Map) container.set(key, value);
+  else if (container instanceof Set) container.add(key);
+  else Reflect.set(container, key as PropertyKey, value);
+}

@@ -327,7 +327,8 @@ export class SimulatedCluster<Owner> {
         incarnation,
         guard: currentGuard(() => this.#command && identify(this.#deployment, instance, this.#command)),
         emit: (sent, activation) => this.#release(owners.get(activation) ?? this.#running, sent),
-        onFailure: ({ error, isRolledBack }) => (this.#failure ??= { error, isRolledBack }),
+        onFailure: ({ error, isRolledBack, isAnswered, handler }) =>
+          (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
         comparesRoutingKeys: true,
         onViolation: (error) => {
           this.#failure = { error, isRolledBack: true };

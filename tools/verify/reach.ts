@@ -82,8 +82,10 @@ export class ReachCounter {
       count.activations++;
       const failure = fragments.find((fragment) => fragment.failure !== undefined)?.failure;
       if (failure !== undefined) {
-        count.failures++;
-        count.example ??= `${describeActivation(run, activation)} and threw ${printError(failure.error)}`;
+        const failed = this.#handlers.get(`${node.role}.${failure.request ?? handler}`) ?? count;
+        const outcome = failed === count ? "threw" : "rejected the request with";
+        failed.failures++;
+        failed.example ??= `${describeActivation(run, activation)} and ${outcome} ${printError(failure.error)}`;
       }
       for (const fragment of fragments) {
         this.#instances.add(fragment.instance.number);

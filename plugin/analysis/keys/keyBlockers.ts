@@ -103,8 +103,10 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   const isStrayStore = ({ write, cell: { keys } }: StateAccess): boolean =>
     write === "set" && keys.length === 1 && keys.every((one) => kindOfKey(one) !== "exact");
   const cause = (first.isAliased === true ? elsewhere.find(isStrayStore) : undefined) ?? first;
-  if (cause.cell.keys.length === 0)
-    return keylessBlocker(misfits, [...accesses, ...elsewhere]) ?? { kind: "keyless", access: first };
+  const keyless = keylessBlocker(misfits, [...accesses, ...elsewhere]);
+  if (cause.cell.keys.length === 0) return keyless ?? { kind: "keyless", access: first };
+  // The language reads some fixed names, such as `then`, from a record that is used as a whole.
+  if (keyless?.kind === "whole" && cause.cell.keys.every(({ kind }) => kind === "literal")) return keyless;
   // The code names the key where it accesses the entry, and not where it uses a part of that entry.
   const isEntry = ({ cell: { keys } }: StateAccess): boolean =>
     keys.length === position + 1 && keys.every((one, i) => one === cause.cell.keys[i]);

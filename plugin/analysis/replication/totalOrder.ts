@@ -282,10 +282,13 @@ function isClock(term: Term): boolean {
 
 /** Describes a property of a shallow copy of an entry as a read of that entry's property. */
 export function asRead(role: Role, term: Term): Term {
-  const [entry] = term.kind === "pure" ? term.args : [];
+  const [entry, key] = term.kind === "pure" ? term.args : [];
   const form = term.kind === "pure" ? pureForm(term.name, term.args.length) : undefined;
-  if (form?.kind !== "property" || entry?.kind !== "read" || entry.cell.aspect !== "value") return term;
-  const cell: Cell = { ...entry.cell, keys: [...entry.cell.keys, { kind: "literal", value: form.name }] };
+  // A property that is named like a member of the library, such as `at`, has the form of an index.
+  const quoted = term.kind === "pure" && term.name === "[]" && key?.kind === "literal" ? key.value : undefined;
+  const name = form?.kind === "property" ? form.name : quoted;
+  if (typeof name !== "string" || entry?.kind !== "read" || entry.cell.aspect !== "value") return term;
+  const cell: Cell = { ...entry.cell, keys: [...entry.cell.keys, { kind: "literal", value: name }] };
   const shape = shapeAt(role, entry.cell)?.kind === "record" ? shapeAt(role, cell) : undefined;
   return shape?.kind === "scalar" ? { kind: "read", cell, ...(shape.gives && { gives: shape.gives }) } : term;
 }

@@ -104,7 +104,11 @@ export function fireTimers(
     fire(only);
     const thrown = run.events.find(({ kind }) => kind === "throw") ?? run.exits[0];
     // The rules expect an exact handler to lose its writes when it throws.
-    if (thrown !== undefined) run.inexact("an exception in the callback of a timer, which undoes nothing", thrown.span);
+    if (thrown !== undefined)
+      run.inexact(
+        "an exception in the callback of a timer, which undoes nothing; instead, rule the exception out, as `table[key]?.until` does for an entry that may be missing",
+        thrown.span,
+      );
     if (!isOneCall(run.events)) run.inexact(CONTINUATION);
     return run.undefined;
   }

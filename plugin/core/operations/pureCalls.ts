@@ -119,7 +119,11 @@ export function callPure(
       run.meetUnknown(
         `${PARSED_DATE}; instead, let the \`pure\` function use only its arguments and the UTC methods of that date`,
       );
-    else if (run.phase === "handler") run.record({ kind: "zone", why: PARSED_DATE });
+    else if (run.phase === "handler")
+      run.record({
+        kind: "zone",
+        why: `${PARSED_DATE}; instead, pass the time as a number, or parse it in a \`pure\` function`,
+      });
     else return unanalysed(run, `${PARSED_DATE}; instead, write it with the suffix \`Z\`, or as a number`, operands);
   }
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);

@@ -111,7 +111,7 @@ export function runSteps(steps: readonly Step[], world: World, locals: object[] 
         runSteps(steps.slice(index + 1), world, locals);
       });
     }
-    assign((OPERATIONS[name] as Operation)(locals[a] ?? {}, locals[b] ?? {}, `k${String(key)}`, world));
+    assign(OPERATIONS[name](locals[a] ?? {}, locals[b] ?? {}, `k${String(key)}`, world));
   }
 }
 

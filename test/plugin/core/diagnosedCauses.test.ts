@@ -578,3 +578,26 @@ it("places the cause of a repeated `bind` in the author's code", () => {
   expect(errors).not.toEqual([]);
   expect(JSON.stringify(errors)).not.toContain("<library>");
 });
+
+describe("a record that a method uses as a whole", () => {
+  const STORE = `private store: Record<string, { until: number }> = {};
+    @Ask() put(m: { id: string; until: number }): void { this.store[m.id] = { until: m.until }; }`;
+  const sweep = (dot: string): string => `constructor() { setInterval(() => {
+    for (const key in this.store) if (this.store[key]${dot}until === 0) delete this.store[key]; }, 9); }`;
+  const prune = (time: string): string => `@Ask() prune(m: { text: string; now: number }): void { const now = ${time};
+    for (const [key, { until }] of Object.entries(this.store)) if (until < now) delete this.store[key]; }`;
+
+  it.each([
+    ["`table[key]?.until`", sweep("!."), sweep("?.")],
+    ["pass the time as a number", prune("Date.parse(m.text)"), prune("m.now")],
+    [
+      "a sorted list",
+      "@Ask() dump() { return Promise.resolve(this.store); }",
+      "@Ask() dump() { return Object.entries(this.store).sort(([a], [b]) => (a < b ? -1 : 1)); }",
+    ],
+  ])("gets the help %s, which works", (text, wrong, right) => {
+    const { errors } = checkFixture(serverFixture(STORE + wrong, "{ main: { into: 2 } }"));
+    expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining(text)]);
+    expect(codesOf(STORE + right, BY_ID)).toEqual([]);
+  });
+});

@@ -87,7 +87,7 @@ it("does not compare the earlier results of a volatile loop in each iteration", 
 it("stores an instance with an arrow member that refers to itself", () => {
   class Ring {
     readonly next = this;
-    readonly self = (): Ring => this;
+    readonly self = (): this => this;
   }
   const stage = new Stage();
   stage.act(({ entries }) => {

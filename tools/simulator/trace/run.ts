@@ -94,6 +94,8 @@ export interface Failure {
   readonly error: unknown;
   /** True unless a continuation threw. The step then has no writes, and no message but a rejection. */
   readonly isRolledBack: boolean;
+  /** The request that a continuation has rejected with the error. Another handler or a timer may have woken it. */
+  readonly request?: string;
 }
 
 /** The fate of the durable state that a fragment accessed, and of its messages. */

@@ -91,14 +91,15 @@ export function refuseInexactSlice(
       scenario: [`the reply, even an empty one, could leave before the statement in \`${step.component}\` has run.`],
       help: `keep all of \`${handler}\` in one component, or mark it with \`@On()\` if no caller needs to wait for it.`,
     });
+  const [construct = why, fix = `avoid ${why}`] = why.split("; instead, ");
   return createDiagnostic("RVN212", cannotSlice(handler, step.component, "its statements cannot be separated"), span, {
     label: `this code hides which statements of \`${handler}\` depend on each other`,
     related: requestedAt(fragment.request, "the move"),
     scenario: [
-      `the compiler cannot analyse ${why}.`,
+      `the compiler cannot analyse ${construct}.`,
       `a statement in \`${step.component}\` could run under other conditions, or with other values, than in \`${handler}\`.`,
     ],
-    help: `avoid ${why}, or keep all of \`${handler}\` in one component.`,
+    help: `${fix}, or keep all of \`${handler}\` in one component.`,
   });
 }
 

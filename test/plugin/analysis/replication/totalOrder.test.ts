@@ -1,5 +1,9 @@
 import { findOrderDependence } from "../../../../plugin/analysis/replication/sealConsumers.ts";
 import { applySource, handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
+import { removeScratchFolder } from "../../../support/fixtures.ts";
+import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
+
+afterAll(removeScratchFolder);
 
 const SORT = "sort((a, b) => (a.by < b.by ? -1 : a.by > b.by ? 1 : a.key < b.key ? -1 : 1))";
 const KEYS = "const keys = [...this.scores.keys()];";
@@ -181,4 +185,15 @@ describe("a sort by a property of copied entries", () => {
     expect(labelsOf('updated.note = "x"', `a.status.localeCompare(b.status, "en") || ${BY_ID}`)).toEqual([
       expect.stringContaining("cannot read an order"),
     ]));
+});
+
+it("sorts copies by a property that is named like a method of arrays, unless it may be missing", async () => {
+  const members = (column: string): string => `private rows = new Map<string, { ${column}: string }>();
+    @Ask() put(m: { id: string; ${column}: string }): void { this.rows.set(m.id, { ...m }); }
+    @Ask() list() {
+      const rows = [...this.rows].map(([key, row]) => ({ ...row, key }));
+      return rows.sort((a, b) => (a.at !== b.at ? (a.at! < b.at! ? 1 : -1) : a.key < b.key ? -1 : 1));
+    }`;
+  await expectVerified(members("at"), "{ main: { into: 2 } }");
+  expect(codesOf(members("at?"), "{ main: { into: 2 } }")).toEqual(["RVN335"]);
 });

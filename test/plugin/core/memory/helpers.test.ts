@@ -249,7 +249,7 @@ describe("a durable value that no handler writes", () => {
     ["a property", "by another component", "this.s.limit", MOVED, ["RVN183"]],
     ["a field", "by another component", "this.version", MOVED, ["RVN183"]],
     ["neither", "by another component", "m.k", MOVED, []],
-  ])("judges a plan in which %s is read %s", (_, __, get, plan, codes) => {
+  ])("checks a plan in which %s is read %s", (_, __, get, plan, codes) => {
     expect(codesOf(members("limit: 2", get), plan)).toEqual(codes);
   });
 

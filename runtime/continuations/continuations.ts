@@ -25,7 +25,7 @@ export class Origin implements Holder {
   mayRevive = false;
   revival: Holder["revival"];
   held: Holder["held"] = [];
-  groups: Holder["groups"];
+  shared: Holder["shared"];
   isInitial = false;
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;

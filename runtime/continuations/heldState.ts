@@ -5,8 +5,7 @@
  * that it creates, and small records, without a view. While a continuation may hold such a container, every handler
  * receives the container itself, and its content is compared before and after.
  *
- * The invariant is that all running code knows a container in one form. A value that a promise has passed to another activation
- * therefore counts as state as soon as it shares a container with the state; see sharedValues.ts.
+ * The invariant is that all running code knows a container in one form. For the values of promises, see sharedValues.ts.
  */
 import type { StateTracker } from "../state/membraneTracker.ts";
 import { replaceKeys } from "../state/membraneSettle.ts";
@@ -51,7 +50,7 @@ export class HeldState {
   readonly #needsChanges: boolean;
   readonly #shared = new SharedValues({
     isState: (container) => this.#isState(container),
-    takeOver: (containers, holders) => this.#takeOver(containers, holders),
+    lend: (container) => this.#lendDetached(container, []),
   });
 
   constructor(tracker: StateTracker) {
@@ -104,9 +103,8 @@ export class HeldState {
    */
   receive(value: object, giver: Holder, receiver: Holder): unknown {
     if ((giver === receiver && giver.revival === undefined) || !isContainer(value)) return value;
-    if (giver.isInitial !== true && !this.#isState(value) && this.#shared.pass(value, giver, receiver)) return value;
-    this.#claim(value, [giver]);
-    return this.#tracker.lendAgain(value);
+    if (giver.isInitial === true || this.#isState(value)) return this.#lendDetached(value, [giver]);
+    return this.#shared.pass(value, giver, receiver);
   }
 
   /** Turns the changes to the watched containers into entries of the undo log, and removes the views from them. */
@@ -150,11 +148,9 @@ export class HeldState {
       const known = this.#pins.get(container);
       // Other continuations know the view, and the revived holder has listed the container already.
       if (hasRevived && view === container && known !== undefined && known.view !== view) return;
-      const current = known ?? { view, holders: [], limit: MIN_LIMIT };
+      const current = known ?? this.#createPin(container, view);
       if (current.view !== view) retire(current, current.holders.splice(0));
       current.view = view;
-      this.#pins.set(container, current);
-      tracker.held = this;
       if (view !== container) return;
       addHolders(current, alive);
       retire(current, dormant);
@@ -175,7 +171,6 @@ export class HeldState {
     }
     tracker.lent.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
-    for (const container of stored) this.#shared.release(container);
   }
 
   /** Tests whether code must receive some child of a container in another form than the state holds. */
@@ -192,15 +187,19 @@ export class HeldState {
     return (this.#pins.get(container) ?? this.#tracker.lent.get(container) ?? viewOf(container)) !== undefined;
   }
 
-  #takeOver(containers: readonly object[], holders: readonly Holder[]): void {
-    for (const container of containers) {
-      const pin = this.#pins.get(container);
-      if (pin?.view !== container) continue;
-      if (pin.owner !== undefined) this.#claim(container, [pin.owner]);
-      pin.holders.push(...holders);
-      list(container, holders);
-    }
-    for (const container of containers) this.#claim(container, holders);
+  /** Lends a container that the running code has not reached through a field. */
+  #lendDetached(container: object, holders: readonly Holder[]): unknown {
+    this.#claim(container, holders);
+    return this.#tracker.lendAgain(container);
+  }
+
+  /** The first holders of a container are those to which promises have passed it. */
+  #createPin(container: object, view: object): Pin {
+    const pin = { view, holders: [...this.#shared.release(container)], limit: MIN_LIMIT };
+    if (view === container) list(container, pin.holders);
+    this.#pins.set(container, pin);
+    this.#tracker.held = this;
+    return pin;
   }
 
   /** Pins the containers inside `root` that only some holders have known so far. */
@@ -211,16 +210,13 @@ export class HeldState {
       const known = this.#pins.get(container);
       if (known === undefined) {
         if (tracker.lent.get(container) !== undefined || viewOf(container) !== undefined) continue;
-        if (!needsAnchor(container))
-          this.#pins.set(container, { view: container, holders: [...holders], limit: MIN_LIMIT });
-        tracker.held = this;
+        if (!needsAnchor(container)) this.#createPin(container, container).holders.push(...holders);
       } else if (container === root && known.owner !== undefined) {
         [holders, known.owner] = [[known.owner], undefined];
       } else continue;
       if (!needsAnchor(container)) list(container, holders);
       for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
     }
-    for (const container of found) this.#shared.release(container);
   }
 
   /** Saves the content of a container, and replaces its children with what a handler would receive for them. */

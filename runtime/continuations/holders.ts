@@ -17,15 +17,9 @@ export interface Holder {
   /** Weak references to the containers without views that its locals may refer to. An application's `lib` may lack `WeakRef`. */
   held: { deref(): object | undefined }[];
   /** The values outside the state that other holders know too. */
-  groups?: Set<Group> | undefined;
+  shared?: Holder["held"] | undefined;
   /** True for the constructor, whose objects are state although no activation has stored them. */
   isInitial?: boolean;
-}
-
-/** Containers outside the state, each of which any of the holders may know. */
-export interface Group {
-  members: Holder["held"];
-  readonly holders: Set<Holder>;
 }
 
 /** The simulator traps the global. A container that has been collected cannot change, so runs stay deterministic. */

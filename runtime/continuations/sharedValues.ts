@@ -1,85 +1,127 @@
 /**
- * Remembers who knows the objects that promises have passed between activations, as long as they have nothing to do with the
- * state. Such objects need neither views nor comparisons, because no log holds them and no rollback can reach them.
+ * Follows the values that promises pass between activations. Their containers need neither views nor comparisons while no field
+ * holds them. But they may refer to state, and any activation that knows one may store it while another still has it in a local.
  */
+import { replaceKeys } from "../state/membraneSettle.ts";
 import { childrenOf } from "../state/walkReferences.ts";
-import { isAlive, isContainer, Weak, type Group, type Holder } from "./holders.ts";
+import { contentOf, isCollection, put } from "./heldContent.ts";
+import { isAlive, isContainer, Weak, type Holder } from "./holders.ts";
 
-/** The part of `HeldState` that takes over. */
-export interface Keeper {
+/** The part of `HeldState` that shared values need. */
+export interface Lender {
   isState(container: object): boolean;
-  /** Treats containers as state that some holders know. */
-  takeOver(containers: readonly object[], holders: readonly Holder[]): void;
+  /** Returns the form in which the running code must know a container, which counts as state from now on. */
+  lend(container: object): unknown;
 }
 
+/** The holders that may know a container, newest first. The parts of a large value share one list. */
+interface Sharers {
+  readonly holder: Holder;
+  readonly older: Sharers | undefined;
+  /** The number of additions after which the dead holders are removed. */
+  readonly credit: number;
+}
+
+/** A holder searches only this many of its values again when it resumes. A worker would otherwise search all of its earlier jobs. */
+const RECENT_VALUES = 16;
+const MIN_CREDIT = 8;
+
 export class SharedValues {
-  readonly #groups = new WeakMap<object, Group>();
+  readonly #sharers = new WeakMap<object, Sharers>();
 
-  constructor(private readonly keeper: Keeper) {}
+  constructor(private readonly lender: Lender) {}
 
-  /** Notes that a promise passes a value on, and returns false if that value counts as state. */
-  pass(value: object, giver: Holder, receiver: Holder): boolean {
-    const group = this.#groups.get(value) ?? this.#add({ members: [], holders: new Set() }, value);
-    group.holders.add(giver);
-    if (!this.#update(group)) return false;
-    group.holders.add(receiver);
-    for (const holder of group.holders) (holder.groups ??= new Set()).add(group);
-    return true;
+  /** Returns what a reaction receives for a value that is no state. */
+  pass(value: object, giver: Holder, receiver: Holder): unknown {
+    const sharers = this.#sharers.get(value) ?? withHolder(undefined, giver);
+    this.#sharers.set(value, sharers);
+    // The last of the others may have dropped the value, when it was alone with it.
+    for (const holder of [findOther(sharers, receiver)?.holder, receiver]) {
+      if (holder === undefined) continue;
+      const others = (holder.shared ?? []).filter((one) => one.deref() !== value);
+      holder.shared = [...others, new Weak(value)].slice(-RECENT_VALUES);
+    }
+    return this.#search([value], receiver)[0];
   }
 
   /** Catches up with what other activations have put into the values of a holder. */
   resume(holder: Holder): void {
-    // A group that only this holder knows is updated when the next one receives it.
-    for (const group of holder.groups ?? [])
-      if (!this.#update(group) || group.holders.size < 2) holder.groups?.delete(group);
+    if (holder.shared === undefined) return;
+    const values = holder.shared.map((one) => one.deref()).filter(isContainer);
+    this.#search(values, holder);
+    const shared = values.filter((value) => findOther(this.#sharers.get(value), holder) !== undefined);
+    holder.shared = shared.map((value) => new Weak(value));
   }
 
-  /** Hands over the group of a container that has entered the state, if it has one. */
-  release(container: object): void {
-    const group = this.#groups.get(container);
-    if (group === undefined) return;
-    const members = group.members.splice(0).flatMap((reference) => [reference.deref()].filter(isContainer));
-    for (const member of members) this.#groups.delete(member);
-    this.keeper.takeOver(members, [...group.holders].filter(isAlive));
-    group.holders.clear();
+  /** Forgets a container that has entered the state, and returns the holders that may know it. */
+  release(container: object): readonly Holder[] {
+    const sharers = this.#sharers.get(container);
+    return this.#sharers.delete(container) ? listAlive(sharers) : [];
   }
 
-  #add(group: Group, member: object): Group {
-    this.#groups.set(member, group);
-    group.members.push(new Weak(member));
-    return group;
+  /** Notes that a holder knows all that some values lead to, and gives the state among that its current form. */
+  #search(values: readonly object[], holder: Holder): readonly unknown[] {
+    const found = new Map<object, Sharers>();
+    const extended = new Map<Sharers | undefined, Sharers>();
+    const frozen = new Set<object>();
+    const visit = (part: unknown, ofParent?: Sharers): unknown => {
+      if (!isContainer(part) || found.has(part)) return part;
+      if (this.lender.isState(part) || this.#needsView(part, frozen)) return this.lender.lend(part);
+      const before = this.#sharers.get(part) ?? ofParent;
+      const sharers = extended.get(before) ?? withHolder(before, holder);
+      extended.set(before, sharers);
+      found.set(part, sharers);
+      this.#sharers.set(part, sharers);
+      return part;
+    };
+    const results = values.map((value) => visit(value));
+    for (const [container, sharers] of found) {
+      const formOf = (part: unknown): unknown => visit(part, sharers);
+      if ([...childrenOf(container)].every((part) => Object.is(formOf(part), part))) continue;
+      for (const [key, part] of contentOf(container)) put(container, key, formOf(part));
+      if (isCollection(container)) replaceKeys(container, formOf);
+    }
+    return results;
   }
 
-  /** Adds all that the members lead to. If that includes state, it releases the group and returns false. */
-  #update(group: Group): boolean {
-    let hasGaps = false;
-    for (const reference of group.members) {
-      const member = reference.deref();
-      hasGaps ||= member === undefined;
-      for (const child of member === undefined ? [] : childrenOf(member)) {
-        if (!isContainer(child)) continue;
-        const other = this.#groups.get(child);
-        if (other === group) continue;
-        if (other !== undefined) this.#merge(group, other);
-        else if (!this.keeper.isState(child)) this.#add(group, child);
-        else {
-          this.release(member as object);
-          return false;
-        }
+  /**
+   * Tests for a frozen container that holds state in an outdated form, which only a view of it can replace.
+   *
+   * @param current The frozen containers that have passed this test.
+   */
+  #needsView(root: object, current: Set<object>): boolean {
+    if (!Object.isFrozen(root) || current.has(root)) return false;
+    const found = new Set([root]);
+    for (const container of found) {
+      for (const child of [...childrenOf(container)].filter(isContainer)) {
+        if (this.lender.isState(child)) {
+          if (this.lender.lend(child) !== child) return true;
+        } else if (Object.isFrozen(child) && !current.has(child)) found.add(child);
       }
     }
-    if (hasGaps) group.members = group.members.filter((reference) => reference.deref() !== undefined);
-    for (const holder of group.holders) if (!isAlive(holder)) group.holders.delete(holder);
-    return true;
+    for (const container of found) current.add(container);
+    return false;
   }
+}
 
-  #merge(group: Group, other: Group): void {
-    for (const reference of other.members.splice(0)) {
-      const member = reference.deref();
-      if (member !== undefined) this.#add(group, member);
-    }
-    for (const holder of other.holders) group.holders.add(holder);
-    for (const holder of group.holders) (holder.groups ??= new Set()).add(group);
-    other.holders.clear();
-  }
+function withHolder(sharers: Sharers | undefined, holder: Holder): Sharers {
+  const older = findOther(sharers, holder);
+  if (older === undefined || older.credit > 0) return { holder, older, credit: (older?.credit ?? MIN_CREDIT) - 1 };
+  const alive = listAlive(older);
+  const credit = alive.length + MIN_CREDIT;
+  const rest = alive.reduceRight<Sharers | undefined>((list, one) => ({ holder: one, older: list, credit }), undefined);
+  return { holder, older: rest, credit };
+}
+
+/** Skips to the newest living holder other than `own`. */
+function findOther(sharers: Sharers | undefined, own: Holder): Sharers | undefined {
+  let next = sharers;
+  while (next !== undefined && (next.holder === own || !isAlive(next.holder))) next = next.older;
+  return next;
+}
+
+function listAlive(sharers: Sharers | undefined): readonly Holder[] {
+  const all = new Set<Holder>();
+  for (let next = sharers; next !== undefined; next = next.older) all.add(next.holder);
+  return [...all].filter(isAlive);
 }

@@ -157,3 +157,35 @@ it("logs a write to a new lattice that a local has held", () => {
   stage.ring();
   expect(new Stage({ onConstruct, disk: stage.disk }).read((node) => votes(node).at("a").has(2))).toBe(true);
 });
+
+it("leaves the other parts of a promise's value alone when one part enters the state", () => {
+  const stage = new Stage();
+  stage.act((node) => void (node.promise = Promise.resolve({ entry: { n: 0 }, day: new Date(0) })));
+  for (const n of [1, 2, 3]) {
+    stage.act(async ({ promise, stored }) => {
+      const { entry, day } = (await promise) as { entry: Entry; day: Date };
+      entry.n += day.setTime(n);
+      if (n === 1) stored.set("a", entry);
+    });
+  }
+  expect(stage.restart().read(({ stored }) => stored.get("a"))).toEqual({ n: 6 });
+});
+
+it("searches a bounded number of a worker's jobs, although they share a constant and their senders still wait", () => {
+  const [stage, count, status] = [new Stage(), 500, { code: 200 }];
+  let searches = 0;
+  stage.act(async ({ waiting }) => {
+    for (;;) await new Promise((resolve) => waiting.set("worker", { resolve }));
+  });
+  const jobs = Array.from(
+    { length: count },
+    () => new Proxy({ status }, { ownKeys: (job) => (searches++, Reflect.ownKeys(job)) }),
+  );
+  for (const job of jobs) {
+    stage.act(async ({ waiting }) => {
+      waiting.get("worker")?.resolve(job);
+      await sleep();
+    });
+  }
+  expect(searches / count).toBeLessThan(50);
+});

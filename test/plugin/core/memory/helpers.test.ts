@@ -206,6 +206,7 @@ describe("a record that groups collections", () => {
       "a counter that is only logged",
       STATE + also("this.s.total++; if (this.s.total < 0) console.log(this.s.total); return 0;"),
     ],
+    ["a map that is replaced", `${STATE} @On() reset(_: { k: string }): void { this.s.hits = new Map(); }`],
     ["a store", STATE + also("return this.s.counts.hit(m.k);")],
     ["a map that is counted", `${STATE} @Ask() size(): number { return this.s.hits.size; }`],
     [

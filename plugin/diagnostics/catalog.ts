@@ -471,7 +471,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "a write in this function would bypass the log",
-    help: "capture the key, and let the function look the entry up through `this`.",
+    help: "capture or pass only the key, and let the function look the entry up through `this`.",
   },
   RVN190: {
     name: "random-key",

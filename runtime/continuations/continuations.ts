@@ -269,6 +269,8 @@ export class Continuations {
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
+    // A value leads to its holders, so a finished one would keep a chain of earlier values in memory.
+    for (const origin of this.#ran) if (origin.pending === 0) origin.shared = undefined;
     if (this.#clockChanges.length > 0) this.postponeTimers()();
     for (const findUnhandled of this.#rejections) {
       const unhandled = findUnhandled();

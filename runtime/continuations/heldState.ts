@@ -140,7 +140,7 @@ export class HeldState {
     const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
     // A holder that cannot resume needs no list.
     const listing = [...alive, ...dormant];
-    const owner = !this.#needsChanges && holders.length === 1 ? alive[0] : undefined;
+    const owner = !this.#needsChanges && alive.length === 1 ? alive[0] : undefined;
     const hasRevived = this.#hasRevived;
     [this.#revived, this.#hasRevived] = [undefined, false];
     const stored = new Set(tracker.fresh);
@@ -155,9 +155,11 @@ export class HeldState {
       addHolders(current, alive);
       retire(current, dormant);
       const isOwned =
-        owner !== undefined && current.holders.every((one) => one === owner) && !this.#holdsViews(container);
+        owner !== undefined &&
+        current.holders.every((one) => one === owner || !isAlive(one)) &&
+        !this.#holdsViews(container);
       current.owner = isOwned ? owner : undefined;
-      if (!isOwned) list(container, listing);
+      list(container, isOwned ? dormant : listing);
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;

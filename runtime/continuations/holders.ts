@@ -17,7 +17,7 @@ export interface Holder {
   /** Weak references to the containers without views that its locals may refer to. An application's `lib` may lack `WeakRef`. */
   held: { deref(): object | undefined }[];
   /** The values outside the state that other holders know too. */
-  shared?: Holder["held"] | undefined;
+  shared?: readonly object[] | undefined;
   /** True for the constructor, whose objects are state although no activation has stored them. */
   isInitial?: boolean;
 }

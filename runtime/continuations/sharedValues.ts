@@ -5,7 +5,7 @@
 import { replaceKeys } from "../state/membraneSettle.ts";
 import { childrenOf } from "../state/walkReferences.ts";
 import { contentOf, isCollection, put } from "./heldContent.ts";
-import { isAlive, isContainer, Weak, type Holder } from "./holders.ts";
+import { isAlive, isContainer, type Holder } from "./holders.ts";
 
 /** The part of `HeldState` that shared values need. */
 export interface Lender {
@@ -33,24 +33,18 @@ export class SharedValues {
 
   /** Returns what a reaction receives for a value that is no state. */
   pass(value: object, giver: Holder, receiver: Holder): unknown {
-    const sharers = this.#sharers.get(value) ?? withHolder(undefined, giver);
-    this.#sharers.set(value, sharers);
-    // The last of the others may have dropped the value, when it was alone with it.
-    for (const holder of [findOther(sharers, receiver)?.holder, receiver]) {
-      if (holder === undefined) continue;
-      const others = (holder.shared ?? []).filter((one) => one.deref() !== value);
-      holder.shared = [...others, new Weak(value)].slice(-RECENT_VALUES);
-    }
-    return this.#search([value], receiver)[0];
+    if (!this.#sharers.has(value)) this.#sharers.set(value, withHolder(undefined, giver));
+    remember(receiver, value);
+    // The last of the others may have dropped a part, when it was alone with it.
+    return this.#search(value, receiver, remember);
   }
 
   /** Catches up with what other activations have put into the values of a holder. */
   resume(holder: Holder): void {
     if (holder.shared === undefined) return;
-    const values = holder.shared.map((one) => one.deref()).filter(isContainer);
-    this.#search(values, holder);
-    const shared = values.filter((value) => findOther(this.#sharers.get(value), holder) !== undefined);
-    holder.shared = shared.map((value) => new Weak(value));
+    const others = new Set<object>();
+    for (const value of holder.shared) this.#search(value, holder, () => others.add(value));
+    holder.shared = [...others];
   }
 
   /** Forgets a container that has entered the state, and returns the holders that may know it. */
@@ -59,8 +53,12 @@ export class SharedValues {
     return this.#sharers.delete(container) ? listAlive(sharers) : [];
   }
 
-  /** Notes that a holder knows all that some values lead to, and gives the state among that its current form. */
-  #search(values: readonly object[], holder: Holder): readonly unknown[] {
+  /**
+   * Notes that a holder knows all that a value leads to, and gives the state among that its current form.
+   *
+   * @param onShared Receives the outermost parts that another living holder knows, each with the newest such holder.
+   */
+  #search(value: object, holder: Holder, onShared: (other: Holder, part: object) => void): unknown {
     const found = new Map<object, Sharers>();
     const extended = new Map<Sharers | undefined, Sharers>();
     const frozen = new Set<object>();
@@ -70,18 +68,20 @@ export class SharedValues {
       const before = this.#sharers.get(part) ?? ofParent;
       const sharers = extended.get(before) ?? withHolder(before, holder);
       extended.set(before, sharers);
+      const other = sharers.older?.holder;
+      if (other !== undefined && other !== ofParent?.older?.holder) onShared(other, part);
       found.set(part, sharers);
       this.#sharers.set(part, sharers);
       return part;
     };
-    const results = values.map((value) => visit(value));
+    const result = visit(value);
     for (const [container, sharers] of found) {
       const formOf = (part: unknown): unknown => visit(part, sharers);
       if ([...childrenOf(container)].every((part) => Object.is(formOf(part), part))) continue;
       for (const [key, part] of contentOf(container)) put(container, key, formOf(part));
       if (isCollection(container)) replaceKeys(container, formOf);
     }
-    return results;
+    return result;
   }
 
   /**
@@ -104,10 +104,14 @@ export class SharedValues {
   }
 }
 
+function remember(holder: Holder, value: object): void {
+  holder.shared = [...(holder.shared ?? []).filter((one) => one !== value), value].slice(-RECENT_VALUES);
+}
+
 function withHolder(sharers: Sharers | undefined, holder: Holder): Sharers {
   const older = findOther(sharers, holder);
   if (older === undefined || older.credit > 0) return { holder, older, credit: (older?.credit ?? MIN_CREDIT) - 1 };
-  const alive = listAlive(older);
+  const alive = listAlive(older).filter((one) => one !== holder);
   const credit = alive.length + MIN_CREDIT;
   const rest = alive.reduceRight<Sharers | undefined>((list, one) => ({ holder: one, older: list, credit }), undefined);
   return { holder, older: rest, credit };

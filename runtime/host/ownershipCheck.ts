@@ -332,11 +332,11 @@ class ReplicaPlace extends UniformPlace {
 
 /**
  * A place that restricts reads too. Code may fetch its container without using it, as `const { a, b } = this.tables` does,
- * because the compiler counts that as no access.
+ * because the compiler counts that as no access. Bytes are an exception, because no view would see their use.
  */
 abstract class ExclusivePlace extends UniformPlace {
   read(value?: unknown): void {
-    if (typeof value !== "object" || value === null) this.write();
+    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) this.write();
   }
 
   override holds(): boolean {

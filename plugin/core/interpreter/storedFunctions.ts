@@ -25,6 +25,8 @@ const HELP = "instead, let it use only constants and `this`, and look the object
 /** A cell holds this many arguments. */
 const MAX_ARGUMENTS = 8;
 const POSITIONS = Array.from({ length: MAX_ARGUMENTS }, (_, i) => String(i));
+/** The property of a cell that holds the objects among all arguments, including those that the analysis refuses to pass. */
+const OFFERED = "offered";
 
 export function callStored(run: Activation, cell: HeapObject, args: Given): Value {
   if ("spread" in args || args.length > MAX_ARGUMENTS)
@@ -34,6 +36,11 @@ export function callStored(run: Activation, cell: HeapObject, args: Given): Valu
   if (!discards) run.heap.flag(cell, "used");
   for (const [i, name] of POSITIONS.entries()) {
     const arg = args[i];
+    if (arg !== undefined)
+      run.heap.add(cell, OFFERED, {
+        bits: 0,
+        objects: leavesOf(run.terms, arg).flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : [leaf.object.site])),
+      });
     run.heap.add(cell, name, arg === undefined ? primitive(ABSENT) : passed(run, arg));
   }
   run.mayThrowAnyway("a stored function may throw");
@@ -51,17 +58,17 @@ export function callStored(run: Activation, cell: HeapObject, args: Given): Valu
 /** Executes the functions that an activation has stored, including those that they store in turn. */
 export function runStoredFunctions(run: Activation): void {
   const { guard, reachable, exits, context } = run;
-  const done = new Map<Local, Span>();
+  const done = new Map<Local, { readonly span: Span; readonly cell: HeapObject }>();
   for (const event of run.events) {
     if (event.kind !== "continues" || event.stored === undefined || done.has(event.stored.object)) continue;
-    const { object } = event.stored;
+    const { object, cell } = event.stored;
     run.terms.span = event.span;
     // Such a function would create others without end.
     if ([...done.keys()].filter(({ closure }) => closure?.code === object.closure?.code).length > MAX_COPIES) {
       run.giveUp("a stored function that stores itself anew");
       break;
     }
-    done.set(object, event.span);
+    done.set(object, { span: event.span, cell });
     [run.stack, run.context, run.instruction, run.exits] = [
       event.stack,
       `stored ${String(object.site.id)}`,
@@ -70,10 +77,15 @@ export function runStoredFunctions(run: Activation): void {
     ];
     execute(run, event.stored);
   }
-  for (const [object, span] of done) {
+  for (const [object, { span, cell }] of done) {
     [run.guard, run.terms.span] = [object.guard, span];
-    if (capturesState(run, object))
-      run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
+    if (!capturesState(run, object)) continue;
+    // The function may keep its arguments in what it has captured, where its creator may change them.
+    const kept = ownedBy(run.instance, cell.properties.get(OFFERED)?.objects ?? []);
+    for (const one of kept)
+      if (one.origin === "restored" || one.origin === "handler") run.heap.markWritten(one, undefined);
+    noteCaptures(run, object, kept);
+    run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
   }
   for (const object of run.keptFunctions) noteCaptures(run, object);
   run.storesFunctions = false;
@@ -142,8 +154,8 @@ function capturesState(run: Activation, start: Local): boolean {
 }
 
 /** Records the objects that a stored function reaches without passing `this` or a helper, and so without a view. */
-function noteCaptures(run: Activation, start: Local): void {
-  const found: HeapObject[] = [];
+function noteCaptures(run: Activation, start: Local, kept: readonly HeapObject[] = []): void {
+  const found = [...kept];
   const add = (value: Value): void => {
     for (const leaf of leavesOf(run.terms, value)) if (leaf.kind === "data") found.push(...leaf.objects);
   };

@@ -185,7 +185,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
   const { run, mode, seen } = walk;
   const { site, stored } = object;
   const type = pointerTo(site);
-  if (object.kind === "function" && mode === "store" && (path !== undefined || isStorable(object)))
+  if (object.kind === "function" && mode === "store" && (path !== undefined || object.scope === undefined))
     run.keptFunctions.add(object);
   if (run.storesFunctions && mode === "store" && isStorable(object)) return storeFunction(run, object);
   if (run.phase === "handler" && mode !== "escape" && (object.kind === "function" || object.kind === "iterator")) {

@@ -189,3 +189,18 @@ it("searches a bounded number of a worker's jobs, although they share a constant
   }
   expect(searches / count).toBeLessThan(50);
 });
+
+it("does not compare the volatile entries of earlier requests whenever one wakes a worker", () => {
+  const [stage, count] = [new Stage({ isVolatile: true }), 300];
+  let reads = 0;
+  stage.act(async ({ waiting }) => {
+    for (;;) await new Promise((resolve) => waiting.set("worker", { resolve }));
+  });
+  for (let n = 0; n < count; n++) {
+    stage.act(async ({ entries, waiting }) => {
+      entries.set(String(n), new Proxy({ n }, { ownKeys: (entry) => (reads++, Reflect.ownKeys(entry)) }));
+      await Promise.resolve(waiting.get("worker")?.resolve(n));
+    });
+  }
+  expect(reads / count).toBeLessThan(10);
+});

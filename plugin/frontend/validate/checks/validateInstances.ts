@@ -32,7 +32,7 @@ export const validateInstances: Validator = (check) => {
     for (const span of analysed.closuresWithState)
       check.report("RVN180", "this function keeps state in a captured variable", span);
     for (const span of analysed.closuresWithDurableState)
-      check.report("RVN188", "this stored function has captured a part of a durable field", span);
+      check.report("RVN188", "this stored function may keep a part of a durable field", span);
     for (const span of new Set(analysed.comparedConstants))
       check.report("RVN184", "this compares a part of the state with a constant by identity", span);
   }

@@ -29,3 +29,27 @@ it.each(["this.tasks.set(id, () => job.n);", "this.tasks.set(id, () => this.jobs
 it("refuses a function that compares a captured entry, whose view has changed since", () => {
   expect(codesAfter("", "this.tasks.set(id, () => this.jobs.get(id) === job);")).toEqual(["RVN315"]);
 });
+
+it.each([
+  [
+    "a listener that collects its arguments",
+    `private listener?: (job: { n: number }) => void;
+    @On() emit({ id }: { id: string }): void { this.listener?.(this.jobs.get(id)!); }
+    @On() async collect(_: { id: string }): Promise<void> {
+      const seen: { n: number }[] = [];
+      this.listener = (job) => void seen.push(job);
+      await new Promise((resolve) => setTimeout(resolve, 9));
+      for (const job of seen) job.n++;
+    }`,
+  ],
+  [
+    "a getter in a cached promise",
+    `private opened?: Promise<{ job: { n: number } }>;
+    private async open(id: string) { const job = this.jobs.get(id)!; return { get job() { return job; } }; }
+    @On() async use({ id }: { id: string }): Promise<void> { (await (this.opened ??= this.open(id))).job.n++; }`,
+  ],
+])("reports that %s would bypass the log", (_, members) => {
+  const jobs = `@Durable() private jobs = new Map<string, { n: number }>();
+    @On() create({ id }: { id: string }): void { this.jobs.set(id, { n: 0 }); }`;
+  expect(codesOf(jobs + members, '{ main: { by: "id", into: 2 } }')).toContain("RVN188");
+});

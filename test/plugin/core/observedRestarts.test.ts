@@ -83,11 +83,11 @@ describe("an initial object of a durable field", () => {
   });
 
   it.each([
-    ["this.rack.a", "v[0] === this.rack.a", false],
-    ["{ n: 0 }", "this.rack.b === this.rack.c", false],
-    ["this.rack.a", "v[0]!.n === this.rack.a.n", true],
-  ])("in a helper that a component constructs again: stores %s, evaluates %s", (stored, use, isAccepted) => {
-    expect(codesOf(RACK + storing(stored, use), MOVED, HELPER).length === 0).toBe(isAccepted);
+    ["this.rack.a", "v[0] === this.rack.a", "RVN212"],
+    ["{ n: 0 }", "this.rack.b === this.rack.c", "RVN212"],
+    ["this.rack.a", "v[0]!.n === this.rack.a.n", "RVN183"],
+  ])("in a helper that a component constructs again: stores %s, evaluates %s", (stored, use, code) => {
+    expect(codesOf(RACK + storing(stored, use), MOVED, HELPER)).toEqual([code]);
   });
 });
 

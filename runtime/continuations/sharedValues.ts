@@ -35,7 +35,7 @@ export class SharedValues {
   pass(value: object, giver: Holder, receiver: Holder): unknown {
     if (!this.#sharers.has(value)) this.#sharers.set(value, withHolder(undefined, giver));
     remember(receiver, value);
-    // The last of the others may have dropped a part, when it was alone with it.
+    // A holder stops searching a part that no other living holder knows, so it must register that part again.
     return this.#search(value, receiver, remember);
   }
 
@@ -54,7 +54,7 @@ export class SharedValues {
   }
 
   /**
-   * Notes that a holder knows all that a value leads to, and gives the state among that its current form.
+   * Records a holder for each container inside a value, and replaces the parts that are state with their current views.
    *
    * @param onShared Receives the outermost parts that another living holder knows, each with the newest such holder.
    */

@@ -1,4 +1,4 @@
-/** What a generated handler does with its locals and the state. The same code runs in a host and on plain objects. */
+/** Defines the operations of a generated handler on its locals and the state. The same code runs in a host and on plain objects. */
 import { boundGlobals } from "../../../decorators/ambient.ts";
 import { Gauge } from "../../runtime/continuations/stage.ts";
 

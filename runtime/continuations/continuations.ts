@@ -25,7 +25,9 @@ export class Origin implements Holder {
   mayRevive = false;
   revival: Holder["revival"];
   held: Holder["held"] = [];
-  shared: Holder["shared"];
+  taken: Holder["taken"];
+  leader: Holder["leader"];
+  followers: Holder["followers"];
   isInitial = false;
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;
@@ -269,8 +271,6 @@ export class Continuations {
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
-    // A value leads to its holders, so a finished one would keep a chain of earlier values in memory.
-    for (const origin of this.#ran) if (origin.pending === 0) origin.shared = undefined;
     if (this.#clockChanges.length > 0) this.postponeTimers()();
     for (const findUnhandled of this.#rejections) {
       const unhandled = findUnhandled();
@@ -321,13 +321,14 @@ export class Continuations {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     this.#origin = origin;
     origin.restore?.();
-    this.held?.switchTo(origin);
     this.#options.observer?.onResume?.(origin.bornIn === this.#activation ? undefined : origin.handler);
-    if (origin.ranIn === this.#activation) return;
-    this.hasResumed = true;
-    this.#noteRun(origin);
-    this.visit(origin);
-    this.held?.resume(origin);
+    const resumes = origin.ranIn !== this.#activation;
+    if (resumes) {
+      this.hasResumed = true;
+      this.#noteRun(origin);
+      this.visit(origin);
+    }
+    this.held?.switchTo(origin, resumes);
   }
 
   #noteRun(origin: Origin): void {

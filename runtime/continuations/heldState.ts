@@ -17,7 +17,7 @@ import { childrenOf } from "../state/walkReferences.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { contentOf, isCollection, put, Replaced, type Content } from "./heldContent.ts";
-import { isAlive, isContainer, isObject, Weak, type Holder } from "./holders.ts";
+import { isAlive, isContainer, isObject, leaderOf, merge, Weak, type Holder } from "./holders.ts";
 import { SharedValues } from "./sharedValues.ts";
 
 interface Pin {
@@ -63,7 +63,7 @@ export class HeldState {
     const pin = this.#pins.get(container);
     if (pin === undefined) return undefined;
     if (pin.owner !== undefined) this.#claim(container, [pin.owner]);
-    if (this.#revived !== undefined && pin.dormant?.has(this.#revived) === true) {
+    if (this.#revived !== undefined && [this.#revived, leaderOf(this.#revived)].some((one) => pin.dormant?.has(one))) {
       this.#watch(container);
       return container;
     }
@@ -72,27 +72,40 @@ export class HeldState {
     return pin.view;
   }
 
-  /** Notes whose code runs next. A revived holder may know a container itself, although the others know its view. */
-  switchTo(holder: Holder): void {
+  /**
+   * Prepares for the code of a holder. A revived one may know a container itself, although the others know its view.
+   *
+   * @param resumes False if the holder has run in this activation already.
+   */
+  switchTo(holder: Holder, resumes: boolean): void {
     this.#revived = holder.revival === undefined ? undefined : holder;
-  }
-
-  /** Prepares for the code of a suspended activation. */
-  resume(holder: Holder): void {
-    this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
-    if (holder.revival !== undefined) {
-      holder.revival = "resumed";
-      this.#hasRevived = true;
-      forgetNameLists();
-    }
-    this.#shared.resume(holder);
+    if (resumes) this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
+    if (resumes && holder.revival !== undefined) this.#revive(holder);
+    if (!this.#shared.takeBack(holder) && !resumes) return;
+    const leader = leaderOf(holder);
     const seen = new Set<object>();
-    holder.held = holder.held.filter((reference) => {
+    leader.held = leader.held.filter((reference) => {
       const container = reference.deref();
-      const isDue = container !== undefined && !seen.has(container) && this.#pins.get(container)?.owner !== holder;
-      return isDue && seen.add(container);
+      if (container === undefined || seen.has(container)) return false;
+      const owner = this.#pins.get(container)?.owner;
+      return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
     for (const container of seen) this.#watch(container);
+  }
+
+  #revive(holder: Holder): void {
+    holder.revival = "resumed";
+    this.#hasRevived = true;
+    forgetNameLists();
+    if (holder.leader !== undefined) merge(holder, holder.leader); // a leader forgets its dead followers
+    // These containers may have entered the state while the holder counted as dead.
+    for (const reference of leaderOf(holder).taken ?? []) {
+      const container = reference.deref();
+      const pin = container && this.#pins.get(container);
+      if (container === undefined || pin === undefined) continue;
+      retire(pin, [holder]);
+      list(container, [holder]);
+    }
   }
 
   /**
@@ -134,7 +147,8 @@ export class HeldState {
   }
 
   /** Lets the activations that have just run keep everything that they received or stored. Call it before the commit. */
-  keepFor(holders: readonly Holder[]): void {
+  keepFor(ran: readonly Holder[]): void {
+    const holders = ran.some((one) => one.leader !== undefined) ? [...new Set(ran.map(leaderOf))] : ran;
     const tracker = this.#tracker;
     const alive = holders.filter(isAlive);
     const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
@@ -156,7 +170,7 @@ export class HeldState {
       retire(current, dormant);
       const isOwned =
         owner !== undefined &&
-        current.holders.every((one) => one === owner || !isAlive(one)) &&
+        current.holders.every((one) => leaderOf(one) === owner || !isAlive(one)) &&
         !this.#holdsViews(container);
       current.owner = isOwned ? owner : undefined;
       list(container, isOwned ? dormant : listing);
@@ -272,5 +286,5 @@ function retire(pin: Pin, holders: readonly Holder[]): void {
 /** Makes some holders watch a container when they resume. */
 function list(container: object, holders: readonly Holder[]): void {
   if (!ArrayBuffer.isView(container) && Object.isFrozen(container)) return;
-  for (const { held } of holders) held.push(new Weak(container));
+  for (const holder of holders) leaderOf(holder).held.push(new Weak(container));
 }

@@ -3,21 +3,29 @@ import { isBound } from "../../decorators/binding.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 
+/** A weak reference to a container. An application's `lib` may lack `WeakRef`. */
+export interface Reference {
+  deref(): object | undefined;
+}
+
 /** A suspended activation. */
 export interface Holder {
   /** The number of reactions and timers that will run its code. Its locals are dead at 0, unless it revives. */
   readonly pending: number;
   /** True if it has created a timer, whose `refresh` runs the callback again even after it has fired. */
-  readonly mayRevive?: boolean;
+  mayRevive?: boolean;
   /**
    * Set once it has revived. Handlers may have received views of its containers in the meantime, and an activation must not
    * receive a container in both forms. So the holder counts as dead until it resumes.
    */
   revival?: "due" | "resumed" | undefined;
-  /** Weak references to the containers without views that its locals may refer to. An application's `lib` may lack `WeakRef`. */
-  held: { deref(): object | undefined }[];
-  /** The values outside the state that other holders know too. */
-  shared?: readonly object[] | undefined;
+  /** The containers of the state that its locals may refer to without views. */
+  held: Reference[];
+  /** The containers outside the state that it may know, and that another holder has taken since it last ran. */
+  taken?: Reference[] | undefined;
+  /** The holder that stands for this one since a {@link merge}. */
+  leader?: Holder | undefined;
+  followers?: readonly Holder[] | undefined;
   /** True for the constructor, whose objects are state although no activation has stored them. */
   isInitial?: boolean;
 }
@@ -25,8 +33,29 @@ export interface Holder {
 /** The simulator traps the global. A container that has been collected cannot change, so runs stay deterministic. */
 export const Weak = WeakRef;
 
-export function isAlive({ pending, revival }: Holder): boolean {
+export function isAlive(holder: Holder): boolean {
+  const leader = leaderOf(holder);
+  return willRun(leader) || leader.followers?.some(willRun) === true;
+}
+
+function willRun({ pending, revival }: Holder): boolean {
   return pending > 0 && revival !== "due";
+}
+
+export function leaderOf(holder: Holder): Holder {
+  return holder.leader === undefined ? holder : (holder.leader = leaderOf(holder.leader));
+}
+
+/** Makes two holders count as one, which holds whatever either of them does. That is always safe. */
+export function merge(one: Holder, other: Holder): void {
+  const [a, b] = [leaderOf(one), leaderOf(other)];
+  const [leader, follower] = a.followers === undefined ? [b, a] : [a, b];
+  leader.followers = [...new Set([one, other, a, b, ...(a.followers ?? []), ...(b.followers ?? [])])].filter(willRun);
+  if (a === b) return;
+  leader.mayRevive = true;
+  leader.held = [...a.held, ...b.held];
+  leader.taken = [...(a.taken ?? []), ...(b.taken ?? [])];
+  Object.assign(follower, { leader, held: [], taken: undefined, followers: undefined });
 }
 
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */

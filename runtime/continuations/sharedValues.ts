@@ -1,11 +1,15 @@
 /**
  * Follows the values that promises pass between activations. Their containers need neither views nor comparisons while no field
  * holds them. But they may refer to state, and any activation that knows one may store it while another still has it in a local.
+ *
+ * Before its code runs, a holder *takes* every such container that it may know: it searches the container for new parts, and
+ * leaves a note with the previous holder, which takes it back in the same way. Only the last holder can therefore have changed
+ * a container, and nothing is searched while one holder runs alone.
  */
 import { replaceKeys } from "../state/membraneSettle.ts";
-import { childrenOf } from "../state/walkReferences.ts";
+import { childrenOf, isMutable } from "../state/walkReferences.ts";
 import { contentOf, isCollection, put } from "./heldContent.ts";
-import { isAlive, isContainer, type Holder } from "./holders.ts";
+import { isAlive, isContainer, leaderOf, merge, Weak, type Holder, type Reference } from "./holders.ts";
 
 /** The part of `HeldState` that shared values need. */
 export interface Lender {
@@ -22,66 +26,104 @@ interface Sharers {
   readonly credit: number;
 }
 
-/** A holder searches only this many of its values again when it resumes. A worker would otherwise search all of its earlier jobs. */
-const RECENT_VALUES = 16;
+interface Share {
+  sharers: Sharers;
+  /** Absent for a container that cannot change, which no holder needs to take back. */
+  readonly reference: Reference | undefined;
+}
+
+/** Holders that keep exchanging values have ever more to take back. They are merged once that amount has grown this often. */
+export const MAX_GROWTHS = 128;
 const MIN_CREDIT = 8;
 
 export class SharedValues {
-  readonly #sharers = new WeakMap<object, Sharers>();
+  readonly #shares = new WeakMap<object, Share>();
+  /** The most containers that each holder has taken back at once, and how often that number has grown. */
+  readonly #peaks = new WeakMap<Holder, { readonly size: number; readonly growths: number }>();
 
   constructor(private readonly lender: Lender) {}
 
   /** Returns what a reaction receives for a value that is no state. */
   pass(value: object, giver: Holder, receiver: Holder): unknown {
-    if (!this.#sharers.has(value)) this.#sharers.set(value, withHolder(undefined, giver));
-    remember(receiver, value);
-    // A holder stops searching a part that no other living holder knows, so it must register that part again.
-    return this.#search(value, receiver, remember);
+    return this.#take([value], receiver, giver)[0];
   }
 
-  /** Catches up with what other activations have put into the values of a holder. */
-  resume(holder: Holder): void {
-    if (holder.shared === undefined) return;
-    const others = new Set<object>();
-    for (const value of holder.shared) this.#search(value, holder, () => others.add(value));
-    holder.shared = [...others];
+  /**
+   * Takes back the containers of a holder whose code is about to run.
+   *
+   * @returns true if the holder has been merged with others.
+   */
+  takeBack(holder: Holder): boolean {
+    const leader = leaderOf(holder);
+    if (leader.taken === undefined) return false;
+    const containers = leader.taken.flatMap((reference) => {
+      const container = reference.deref();
+      return container !== undefined && this.#shares.has(container) ? [container] : [];
+    });
+    leader.taken = undefined;
+    const takers = this.#keepsGrowing(leader, containers.length)
+      ? [...new Set(containers.flatMap((container) => this.#shares.get(container)?.sharers.holder ?? []))].filter(
+          isAlive,
+        )
+      : [];
+    this.#take(containers, holder, holder);
+    if (takers.length === 0) return false;
+    for (const taker of takers) merge(holder, taker);
+    this.takeBack(holder);
+    return true;
   }
 
   /** Forgets a container that has entered the state, and returns the holders that may know it. */
   release(container: object): readonly Holder[] {
-    const sharers = this.#sharers.get(container);
-    return this.#sharers.delete(container) ? listAlive(sharers) : [];
+    const share = this.#shares.get(container);
+    return this.#shares.delete(container) ? listAlive(share?.sharers) : [];
+  }
+
+  #keepsGrowing(holder: Holder, size: number): boolean {
+    const peak = this.#peaks.get(holder) ?? { size: MIN_CREDIT, growths: 0 };
+    if (size <= peak.size) return false;
+    this.#peaks.set(holder, { size, growths: peak.growths + 1 });
+    return peak.growths >= MAX_GROWTHS && this.#peaks.delete(holder);
   }
 
   /**
-   * Records a holder for each container inside a value, and replaces the parts that are state with their current views.
+   * Records a holder for each container inside some values, and replaces the parts that are state with their current views.
    *
-   * @param onShared Receives the outermost parts that another living holder knows, each with the newest such holder.
+   * @param giver The holder of the values that have not been shared before.
    */
-  #search(value: object, holder: Holder, onShared: (other: Holder, part: object) => void): unknown {
-    const found = new Map<object, Sharers>();
-    const extended = new Map<Sharers | undefined, Sharers>();
+  #take(values: readonly object[], taker: Holder, giver: Holder): readonly unknown[] {
+    const holder = leaderOf(taker);
+    /** Each container that changes hands, with its previous holder, which alone knows its new parts. */
+    const found: (readonly [object, Holder])[] = [];
+    const extended = new Map<Sharers | Holder, Sharers>();
     const frozen = new Set<object>();
-    const visit = (part: unknown, ofParent?: Sharers): unknown => {
-      if (!isContainer(part) || found.has(part)) return part;
+    // The state inside a revived holder's own values may have received views.
+    const seen = taker.revival === undefined ? undefined : new Set<object>();
+    const visit = (part: unknown, creator: Holder): unknown => {
+      if (!isContainer(part)) return part;
       if (this.lender.isState(part) || this.#needsView(part, frozen)) return this.lender.lend(part);
-      const before = this.#sharers.get(part) ?? ofParent;
-      const sharers = extended.get(before) ?? withHolder(before, holder);
+      let share = this.#shares.get(part);
+      const previous = leaderOf(share?.sharers.holder ?? creator);
+      if (previous === holder && (seen === undefined || seen.has(part))) return part;
+      seen?.add(part);
+      const before = share?.sharers ?? creator;
+      const sharers = extended.get(before) ?? withHolder(share?.sharers ?? withHolder(undefined, previous), holder);
       extended.set(before, sharers);
-      const other = sharers.older?.holder;
-      if (other !== undefined && other !== ofParent?.older?.holder) onShared(other, part);
-      found.set(part, sharers);
-      this.#sharers.set(part, sharers);
+      if (share !== undefined) share.sharers = sharers;
+      else this.#shares.set(part, (share = { sharers, reference: isMutable(part) ? new Weak(part) : undefined }));
+      const mayReturn = previous !== holder && (previous.mayRevive === true || isAlive(previous));
+      if (mayReturn && share.reference !== undefined) (previous.taken ??= []).push(share.reference);
+      found.push([part, previous]);
       return part;
     };
-    const result = visit(value);
-    for (const [container, sharers] of found) {
-      const formOf = (part: unknown): unknown => visit(part, sharers);
+    const results = values.map((value) => visit(value, giver));
+    for (const [container, previous] of found) {
+      const formOf = (part: unknown): unknown => visit(part, previous);
       if ([...childrenOf(container)].every((part) => Object.is(formOf(part), part))) continue;
       for (const [key, part] of contentOf(container)) put(container, key, formOf(part));
       if (isCollection(container)) replaceKeys(container, formOf);
     }
-    return result;
+    return results;
   }
 
   /**
@@ -102,10 +144,6 @@ export class SharedValues {
     for (const container of found) current.add(container);
     return false;
   }
-}
-
-function remember(holder: Holder, value: object): void {
-  holder.shared = [...(holder.shared ?? []).filter((one) => one !== value), value].slice(-RECENT_VALUES);
 }
 
 function withHolder(sharers: Sharers | undefined, holder: Holder): Sharers {

@@ -4,14 +4,19 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
+import { running } from "../../../runtime/continuations/continuations.ts";
+import { isAlive, merge, type Holder } from "../../../runtime/continuations/holders.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
 import { Stage, type Actor } from "../../runtime/continuations/stage.ts";
 import { Random } from "../generate/random.ts";
 import { createGate, OPERATIONS, printGraph, runSteps, type Step, type World } from "./operations.ts";
 
-/** A message, a message whose handler throws after its synchronous start, or the oldest or the newest timer. */
+/**
+ * A message, a message whose handler throws after its synchronous start, the oldest or the newest timer, or a merge of the two
+ * holders that have slept last. The runtime itself merges holders only in much longer histories.
+ */
 interface Event {
-  readonly kind: "message" | "failure" | "oldest" | "newest";
+  readonly kind: "message" | "failure" | "oldest" | "newest" | "merge";
   readonly steps: readonly Step[];
 }
 
@@ -22,7 +27,7 @@ type Mode = (typeof MODES)[number];
 export async function examineAliases(seed: number): Promise<{ readonly kind: string; readonly why?: string }> {
   const random = new Random(seed);
   const mode = random.pick(MODES);
-  const events = generateEvents(random, mode);
+  const events = random.chance(0.5) ? generateEvents(random, mode) : generateSharing(random);
   const difference = await findDifference(events, mode);
   return difference === undefined ? { kind: mode } : { kind: "failed", why: await shrink(events, mode, difference) };
 }
@@ -57,6 +62,44 @@ function generateEvents(random: Random, mode: Mode): readonly Event[] {
   });
 }
 
+/** Lets several handlers receive one value, and then exchange objects through it for a while before they store any. */
+function generateSharing(random: Random): readonly Event[] {
+  const creators: Step["name"][] = ["record", "wrap", "array", "map", "frozen", "instance"];
+  const names: Step["name"][] = ["record", "link", "link", "child", "child", "unlink", "change", "storeDurable"];
+  names.push(...random.some([...creators, "loadDurable", "resolve", "renew", "clear"], 3));
+  // Local 0 usually keeps the shared value, and local 1 a part of it.
+  const step = (name: Step["name"]): Step => {
+    const a = ["wait", "link", "unlink", "clear"].includes(name) === random.chance(0.9) ? 0 : 1;
+    return { name, a, b: 1 - a, key: 0 };
+  };
+  const block = (): Step[] => Array.from({ length: random.between(0, 3) }, () => step(random.pick(names)));
+  const later = (): Step[] => [
+    step(random.chance(0.8) ? "sleep" : "wait"),
+    step("change"),
+    ...block(),
+    step("printAll"),
+  ];
+  const handler = (first: Step): Event => ({
+    kind: "message",
+    steps: [first, ...block(), ...Array.from({ length: random.between(0, 6) }, later).flat()],
+  });
+  const others = Array.from({ length: 20 }, (): Event => {
+    if (random.chance(0.2)) return handler(step("wait"));
+    const kind = random.pick([
+      "oldest",
+      "oldest",
+      "oldest",
+      "newest",
+      "newest",
+      "message",
+      "failure",
+      "merge",
+    ] as const);
+    return { kind, steps: kind === "message" || kind === "failure" ? [step("loadDurable"), ...block()] : [] };
+  });
+  return [handler({ ...step("resolve"), a: 0 }), handler(step("wait")), ...others];
+}
+
 function isTimer(kind: Event["kind"]): boolean {
   return kind === "oldest" || kind === "newest";
 }
@@ -83,7 +126,11 @@ function runHosted(events: readonly Event[], mode: Mode): readonly string[] {
   const observer = { onRead: () => undefined, onWrite: () => undefined };
   const stage = new Stage({ isVolatile: mode !== "durable", ...(mode === "observed" && { observer }) });
   const [log, planned] = [[] as string[], new Error("The handler fails as planned.")];
-  const sleep = (): Promise<void> => new (globals().Promise)((resolve) => globals().setTimeout(resolve, 1));
+  const sleepers: Holder[] = [];
+  const sleep = (): Promise<void> => {
+    sleepers.push(running().origin);
+    return new (globals().Promise)((resolve) => globals().setTimeout(resolve, 1));
+  };
   let gates: World["gates"] = [];
   const worldOf = ({ stored, entries }: Actor): World => ({ stored, entries, gates, log, sleep });
   stage.act(() => void (gates = [createGate(), createGate()]));
@@ -91,6 +138,8 @@ function runHosted(events: readonly Event[], mode: Mode): readonly string[] {
     const { length } = stage.clock.pending;
     if (isTimer(kind) && length > 0) stage.ring(kind === "oldest" ? 0 : length - 1);
     if (kind === "message") stage.act((node) => runSteps(steps, worldOf(node)));
+    const [one, other] = kind === "merge" ? sleepers.filter(isAlive).slice(-2) : [];
+    if (one !== undefined && other !== undefined) merge(one, other);
     if (kind === "failure")
       stage.act((node) => {
         runSteps(steps, { ...worldOf(node), gates: [...gates], log: [] });

@@ -1,5 +1,6 @@
 /** Locals and promises that hold parts of the state. test/fuzz/aliases generates further histories. */
 import { GrowMap, GrowSet } from "../../../decorators/index.ts";
+import { MAX_GROWTHS } from "../../../runtime/continuations/sharedValues.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
 const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
@@ -203,4 +204,73 @@ it("does not compare the volatile entries of earlier requests whenever one wakes
     });
   }
   expect(reads / count).toBeLessThan(10);
+});
+
+it.each([20, 3 * MAX_GROWTHS])(
+  "logs writes to the entries that a worker has added to %d jobs of one handler",
+  (count) => {
+    const stage = new Stage();
+    const jobs = Array.from({ length: count }, (): { entry?: Entry } => ({}));
+    stage.act(async ({ stored, waiting }) => {
+      const received: unknown[] = [];
+      while (received.length < count) received.push(await new Promise((resolve) => waiting.set("worker", { resolve })));
+      await sleep();
+      await sleep();
+      (received as typeof jobs).forEach((job, n) => stored.set(String(n), (job.entry = { n: 0 })));
+    });
+    stage.act(async ({ waiting }) => {
+      for (const job of jobs) {
+        waiting.get("worker")?.resolve(job);
+        await sleep();
+      }
+      await sleep();
+      await sleep();
+      for (const { entry } of jobs) if (entry !== undefined) entry.n++;
+    });
+    while (stage.clock.pending.length > 0) stage.ring();
+    expect(stage.restart().read(({ stored }) => [...stored.values()].filter(({ n }) => n === 1).length)).toBe(count);
+  },
+);
+
+it("stops searching the values that two endless loops have exchanged", () => {
+  const stage = new Stage();
+  let searches = 0;
+  stage.act(async ({ waiting }) => {
+    for (;;) await new Promise((resolve) => waiting.set("worker", { resolve }));
+  });
+  const createJob = (): object => new Proxy({}, { ownKeys: () => (searches++, []) });
+  stage.act(({ waiting }) => void setInterval(() => waiting.get("worker")?.resolve(createJob()), 1));
+  for (let n = 0; n < 2 * MAX_GROWTHS; n++) stage.ring();
+  const before = searches;
+  stage.ring();
+  expect([before > 0, searches - before]).toEqual([true, 0]);
+});
+
+it("does not search a shared value again while only one of its holders runs", () => {
+  const stage = new Stage();
+  let searches = 0;
+  stage.act(async (node) => {
+    node.promise = Promise.resolve(new Proxy({}, { ownKeys: () => (searches++, []) }));
+    await new Promise(() => undefined);
+  });
+  stage.act(async ({ promise }) => {
+    await promise;
+    for (;;) await sleep();
+  });
+  for (let n = 0; n < 10; n++) stage.ring();
+  expect(searches).toBe(1);
+});
+
+it("logs the write of a refreshed timer to a promise's value that was stored after the timer had fired", () => {
+  const stage = new Stage();
+  stage.act((node) => void (node.promise = Promise.resolve({ n: 0, list: [] })));
+  stage.act(async (node) => {
+    const entry = (await node.promise) as Entry;
+    node.timer = setTimeout(() => entry.list?.push(++entry.n), 1);
+  });
+  stage.ring();
+  stage.act(async ({ promise, stored }) => stored.set("a", (await promise) as Entry));
+  stage.act(({ timer }) => timer?.refresh());
+  stage.ring();
+  expect(stage.restart().read(({ stored }) => stored.get("a"))).toEqual({ n: 2, list: [1, 2] });
 });

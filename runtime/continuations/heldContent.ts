@@ -76,23 +76,27 @@ export function isCollection(container: object): container is Map<unknown, unkno
   return container instanceof Map || container instanceof Set;
 }
 
-/** Copies the entries of a container. An array has its length among them. */
 export function contentOf(container: object): Content {
-  if (container instanceof Map) return new Map(container);
-  if (container instanceof Set) return new Map([...container].map((member) => [member, true]));
-  if (ArrayBuffer.isView(container)) return new Map();
   const content = new Map<unknown, unknown>();
-  if (!Array.isArray(container)) {
+  forEachEntry(container, (value, key) => content.set(key, value));
+  return content;
+}
+
+/** Visits the entries of a container. An array has its length among them. */
+export function forEachEntry(container: object, visit: (value: unknown, key: unknown) => unknown): void {
+  if (container instanceof Map) container.forEach(visit);
+  else if (container instanceof Set) for (const member of container) visit(true, member);
+  else if (Array.isArray(container)) {
+    container.forEach(visit);
+    visit(container.length, "length");
+  } else if (!ArrayBuffer.isView(container)) {
     for (const name of Object.getOwnPropertyNames(container)) {
       // Reading an error's stack formats it, and a getter is the author's code.
       if (name === "stack" && container instanceof Error) continue;
       const property = Object.getOwnPropertyDescriptor(container, name);
-      if (property !== undefined && "value" in property) content.set(name, property.value);
+      if (property !== undefined && "value" in property) visit(property.value, name);
     }
-    return content;
   }
-  container.forEach((element, index) => content.set(index, element));
-  return content.set("length", container.length);
 }
 
 export function put(container: object, key: unknown, value: unknown): void {

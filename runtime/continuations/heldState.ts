@@ -18,6 +18,7 @@ import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { contentOf, isCollection, put, Replaced, type Content } from "./heldContent.ts";
 import { isAlive, isContainer, isObject, leaderOf, merge, Weak, type Holder } from "./holders.ts";
+import { IdleContainers } from "./idleContainers.ts";
 import { SharedValues } from "./sharedValues.ts";
 
 interface Pin {
@@ -33,7 +34,20 @@ interface Pin {
   owner?: Holder | undefined;
 }
 
+/** The part of the durable state that held containers need. */
+export interface ContainerLog {
+  has(container: object): boolean;
+  /** Counts towards the next snapshot, which drops the containers that have left the state, which then need no comparison. */
+  charged: number;
+  /** Receives each container that enters the log. */
+  onAdded: ((container: object) => void) | undefined;
+}
+
 const MIN_LIMIT = 8;
+/** The containers of a holder with more than these count as idle. */
+export const FEW_HELD = 32;
+/** Two holders are merged if they share more idle containers, of which neither could become the owner. */
+const FEW_SHARED = 1024;
 
 export class HeldState {
   readonly #tracker: StateTracker;
@@ -53,7 +67,12 @@ export class HeldState {
     lend: (container) => this.#lendDetached(container, []),
   });
 
-  constructor(tracker: StateTracker) {
+  readonly #idle = new IdleContainers((child, container, key) => this.#lendChild(child, container, key));
+  #hasIdle = false;
+  readonly #log: ContainerLog | undefined;
+
+  constructor(tracker: StateTracker, log?: ContainerLog) {
+    this.#log = log;
     this.#tracker = tracker;
     this.#needsChanges = tracker.tracksPaths || tracker.dependencies !== undefined;
   }
@@ -62,7 +81,7 @@ export class HeldState {
   lend(container: object): object | undefined {
     const pin = this.#pins.get(container);
     if (pin === undefined) return undefined;
-    if (pin.owner !== undefined) this.#claim(container, [pin.owner]);
+    if (pin.owner !== undefined) this.#disown(container);
     if (this.#revived !== undefined && [this.#revived, leaderOf(this.#revived)].some((one) => pin.dormant?.has(one))) {
       this.#watch(container);
       return container;
@@ -90,7 +109,11 @@ export class HeldState {
       const owner = this.#pins.get(container)?.owner;
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
-    for (const container of seen) this.#watch(container);
+    const { tracksPaths, lent, fresh } = this.#tracker;
+    const areIdle = seen.size > FEW_HELD && !tracksPaths && !this.#hasRevived;
+    const due = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
+    this.#hasIdle ||= areIdle;
+    for (const container of areIdle ? this.#idle.add(due) : due) this.#watch(container);
   }
 
   #revive(holder: Holder): void {
@@ -122,6 +145,7 @@ export class HeldState {
 
   /** Turns the changes to the watched containers into entries of the undo log, and removes the views from them. */
   close(): void {
+    if (this.#hasIdle) this.#closeIdle();
     if (this.#watched.size === 0) return;
     const tracker = this.#tracker;
     const watched = [...this.#watched];
@@ -130,8 +154,8 @@ export class HeldState {
       const [after, order] = [contentOf(container), before.keys()];
       let isSame = after.size === before.size;
       for (const [key, value] of after) {
-        const held = before.get(key);
-        const isKept = Object.is(isObject(value) ? (rawOf(value) ?? value) : value, held);
+        const held = withoutView(before.get(key));
+        const isKept = Object.is(withoutView(value), held);
         const raw = isKept ? held : tracker.adopt(value, container, key as CellStep);
         if (!Object.is(raw, value)) put(container, key, raw);
         isSame &&= isKept && Object.is(order.next().value, key);
@@ -144,6 +168,42 @@ export class HeldState {
     for (const [container, before] of watched)
       for (const [key, value] of before) tracker.noteRead(container, key as CellStep, value);
     for (const change of changes) change.observe(tracker);
+  }
+
+  /** An idle container that the log does not know, and that has one holder, needs no comparison until it is lent or logged. */
+  #closeIdle(): void {
+    this.#lendUsed();
+    const pairs = new Map<Holder, number>();
+    const handOver = (container: object): boolean => {
+      if (this.#log?.has(container) === true) return false;
+      const pin = this.#pins.get(container);
+      const owner = pin?.holders.find(isAlive);
+      if (pin === undefined || owner === undefined) return false;
+      const other = pin.holders.findLast((one) => isAlive(one) && leaderOf(one) !== leaderOf(owner));
+      if (other === undefined) pin.owner = owner;
+      else if (pairs.set(other, (pairs.get(other) ?? 0) + 1).get(other) === FEW_SHARED) merge(owner, other);
+      return other === undefined;
+    };
+    this.#idle.close(handOver);
+    if (this.#log === undefined) return;
+    this.#log.onAdded ??= (container) => this.#disown(container);
+  }
+
+  /** Lends the idle containers that have been changed or stored again, so that the commit does not take them for new ones. */
+  #lendUsed(): void {
+    const { fresh, lent } = this.#tracker;
+    const found = new Set([...fresh, ...this.#idle.listChanged()].filter(isContainer));
+    lent.forEach((container, view) => view === container && found.add(container));
+    for (const container of found) for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
+    const created = [...fresh].filter((container) => !this.#idle.has(container));
+    fresh.clear();
+    for (const container of created) fresh.add(container);
+    for (const container of found) if (this.#idle.has(container)) this.#watch(container);
+  }
+
+  #disown(container: object): void {
+    const owner = this.#pins.get(container)?.owner;
+    if (owner !== undefined) this.#claim(container, [owner]);
   }
 
   /** Lets the activations that have just run keep everything that they received or stored. Call it before the commit. */
@@ -180,11 +240,14 @@ export class HeldState {
       // The commit turns an instance with arrow members into a view.
       if (!needsAnchor(container)) pin(container, container);
       for (const [key, value] of contentOf(container)) {
+        if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
         if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
         if (tracker.tracksPaths) tracker.noteHolder(value, container, key as CellStep);
         stored.add(value);
       }
     }
+    if (this.#log !== undefined && this.#hasIdle && alive.length > 0) this.#log.charged += stored.size;
+    this.#hasIdle = false;
     tracker.lent.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
   }
@@ -249,11 +312,19 @@ export class HeldState {
     }
   }
 
+  #lendChild(child: unknown, container: object, key: unknown): unknown {
+    const isLent = isContainer(child) || (isObject(child) && isDate(child));
+    return isLent ? this.#tracker.lend(child, container, key as CellStep) : child;
+  }
+
   #lendChildren(container: object): void {
-    const lend = (child: unknown, key?: unknown): unknown =>
-      isContainer(child) || (isObject(child) && isDate(child))
-        ? this.#tracker.lend(child, container, key as CellStep)
-        : child;
+    const lend = (child: unknown, key?: unknown): unknown => this.#lendChild(child, container, key);
+    const earlier = this.#hasIdle ? this.#idle.remove(container) : undefined;
+    if (earlier !== undefined) {
+      // The container has its views already, and its holder may have changed it.
+      this.#watched.set(container, earlier);
+      return earlier.forEach(lend);
+    }
     // A view stays a key afterwards, because each replacement restarts the suspended loops over the collection.
     if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => lend(keyOf(key)));
     const content = contentOf(container);
@@ -263,6 +334,10 @@ export class HeldState {
       if (!Object.is(view, value)) put(container, key, view);
     }
   }
+}
+
+function withoutView(value: unknown): unknown {
+  return isObject(value) ? (rawOf(value) ?? value) : value;
 }
 
 /** Also forgets dead holders. Only a commit may do that, because a rollback revives the holder of a cleared timer. */

@@ -17,6 +17,8 @@ import type { RuntimeState } from "../state/runtimeState.ts";
 /** A snapshot is due when the records since the last one exceed both this multiple of its size and `SNAPSHOT_BYTES`. */
 const SNAPSHOT_FACTOR = 2;
 const SNAPSHOT_BYTES = 4 * 1024 * 1024;
+/** A container that a continuation keeps comparing counts as a record of this size. */
+const HELD_BYTES = 2048;
 
 export class Durability {
   readonly state: DurableState;
@@ -146,7 +148,8 @@ export class Durability {
     this.#dependsOn = position;
     if (this.#wrote) this.dependencies.advance(position);
     this.#gate.pass(position, messages, activation);
-    if (this.#bytesSince > Math.max(SNAPSHOT_BYTES, SNAPSHOT_FACTOR * this.#snapshotBytes)) this.#takeSnapshot();
+    const bytes = this.#bytesSince + HELD_BYTES * this.state.charged;
+    if (bytes > Math.max(SNAPSHOT_BYTES, SNAPSHOT_FACTOR * this.#snapshotBytes)) this.#takeSnapshot();
   }
 
   /**

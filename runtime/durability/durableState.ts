@@ -28,6 +28,9 @@ export class DurableState {
   readonly names: readonly string[];
   /** True if two fields may have shared a container at the last snapshot. */
   isShared = false;
+  /** The containers that long-lived continuations have stored since the last snapshot. */
+  charged = 0;
+  onAdded: ((container: object) => void) | undefined;
   readonly #own: readonly RuntimeState[];
   readonly #slots = new Map<string, FieldSlot>();
   readonly #place = new EncodingSite();
@@ -38,7 +41,7 @@ export class DurableState {
   /** An upper bound on the size of a snapshot: the last measured size, plus all changes since. */
   #sizeBound = 0;
   #classes = ANY_CLASS;
-  readonly #finder = new DurableChangeFinder(this.#slots, (container) => this.#numbers.get(container) !== undefined);
+  readonly #finder = new DurableChangeFinder(this.#slots, (container) => this.has(container));
 
   /**
    * @param names The durable fields of the class.
@@ -79,6 +82,11 @@ export class DurableState {
     this.#classes = classes;
   }
 
+  /** Tests whether a durable field has held a container since the last snapshot. */
+  has(container: object): boolean {
+    return this.#numbers.get(container) !== undefined;
+  }
+
   watch(activity: StateActivity): void {
     this.#activity = activity;
   }
@@ -93,11 +101,10 @@ export class DurableState {
   get isChangedFromOutside(): boolean {
     const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
     if (changes.length === 0 && overlaid.length === 0 && bytes.size === 0) return false;
-    const isDurable = (raw: object): boolean => this.#numbers.get(raw) !== undefined;
     return (
       this.#hasDurable(changes) ||
-      overlaid.some(({ raw }) => isDurable(raw)) ||
-      [...bytes].some(([raw, before]) => isDurable(raw) && Buffer.compare(raw, before) !== 0)
+      overlaid.some(({ raw }) => this.has(raw)) ||
+      [...bytes].some(([raw, before]) => this.has(raw) && Buffer.compare(raw, before) !== 0)
     );
   }
 
@@ -126,6 +133,7 @@ export class DurableState {
       if (record === undefined) return undefined;
       this.#sizeBound = this.#checkSize(record.length);
       this.#next = writer.next;
+      if (this.onAdded !== undefined) writer.numbered.forEach(this.onAdded);
       for (const own of this.#own) own.written();
       return record;
     } catch (error) {
@@ -158,6 +166,7 @@ export class DurableState {
   /** Encodes all durable fields, and renumbers the containers. It must be called between activations. */
   encodeSnapshot(): Uint8Array {
     this.#numbers.isRetired = true;
+    this.charged = 0;
     this.#numbers = new ContainerNumbers();
     const { record, writer } = this.#snapshot(this.#numbers);
     this.#next = writer.next;

@@ -117,9 +117,14 @@ export class RecordWriter implements ChangeListener {
     return this.#count + journals.length === 0 ? undefined : record;
   }
 
+  /** The containers to which {@link changes} has assigned numbers. */
+  get numbered(): readonly object[] {
+    return this.#numbered ?? [];
+  }
+
   /** Revokes the numbers that {@link changes} has assigned. */
   forget(): void {
-    for (const container of this.#numbered ?? []) this.#numbers.delete(container);
+    for (const container of this.numbered) this.#numbers.delete(container);
   }
 
   field(slot: FieldSlot): void {

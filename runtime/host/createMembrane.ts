@@ -90,7 +90,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   installLateFields(instance, tracker);
   durable?.state.watch(tracker);
   const membrane = tracker.membraneOf(instance);
-  const held = new HeldState(tracker);
+  const held = new HeldState(tracker, durable?.state);
   const overlaps = durable && new OverlappingBytes(tracker, durable.state.names, durable.dependencies);
   if (options.continuations !== undefined) options.continuations.held = held;
   return {

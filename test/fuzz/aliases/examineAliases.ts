@@ -27,7 +27,11 @@ type Mode = (typeof MODES)[number];
 export async function examineAliases(seed: number): Promise<{ readonly kind: string; readonly why?: string }> {
   const random = new Random(seed);
   const mode = random.pick(MODES);
-  const events = random.chance(0.5) ? generateEvents(random, mode) : generateSharing(random);
+  const plain = random.chance(0.6) ? generateEvents(random, mode) : generateSharing(random);
+  const crowding = random.pick([0, 0.5, 1]);
+  const crowd = (step: Step): Step[] =>
+    ["sleep", "wait"].includes(step.name) && random.chance(crowding) ? [{ ...step, name: "crowd" }, step] : [step];
+  const events = plain.map(({ kind, steps }) => ({ kind, steps: steps.flatMap(crowd) }));
   const difference = await findDifference(events, mode);
   return difference === undefined ? { kind: mode } : { kind: "failed", why: await shrink(events, mode, difference) };
 }
@@ -49,7 +53,7 @@ function generateEvents(random: Random, mode: Mode): readonly Event[] {
   const length = random.pick([4, 10, 30]);
   return Array.from({ length: length + 5 }, (_, index): Event => {
     if (index > length || random.chance(rings)) return { kind: random.pick(["oldest", "newest"] as const), steps: [] };
-    const later = Array.from({ length: random.chance(suspends) ? random.between(1, 3) : 0 }, block);
+    const later = Array.from({ length: random.chance(suspends) ? random.between(1, 5) : 0 }, block);
     const steps = [
       step("loadDurable"),
       ...block(),
@@ -66,7 +70,9 @@ function generateEvents(random: Random, mode: Mode): readonly Event[] {
 function generateSharing(random: Random): readonly Event[] {
   const creators: Step["name"][] = ["record", "wrap", "array", "map", "frozen", "instance"];
   const names: Step["name"][] = ["record", "link", "link", "child", "child", "unlink", "change", "storeDurable"];
-  names.push(...random.some([...creators, "loadDurable", "resolve", "renew", "clear"], 3));
+  names.push(
+    ...random.some<Step["name"]>([...creators, "store", "load", "loadDurable", "resolve", "renew", "clear"], 3),
+  );
   // Local 0 usually keeps the shared value, and local 1 a part of it.
   const step = (name: Step["name"]): Step => {
     const a = ["wait", "link", "unlink", "clear"].includes(name) === random.chance(0.9) ? 0 : 1;

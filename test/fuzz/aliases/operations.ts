@@ -1,5 +1,6 @@
 /** Defines the operations of a generated handler on its locals and the state. The same code runs in a host and on plain objects. */
 import { boundGlobals } from "../../../decorators/ambient.ts";
+import { FEW_HELD } from "../../../runtime/continuations/heldState.ts";
 import { Gauge } from "../../runtime/continuations/stage.ts";
 
 export interface Step {
@@ -49,6 +50,15 @@ export const OPERATIONS = {
   frozen: (_, b, key) => Object.freeze({ [key]: b, list: [] }),
   load: (_a, _b, key, { entries }) => entries.get(key),
   store: (a, _, key, { entries }) => void entries.set(key, a),
+  /** Makes the handler hold so many containers that the runtime treats all of its containers as idle. */
+  crowd: (_a, _b, _, { entries }) => {
+    entries
+      .set(
+        "crowd",
+        Array.from({ length: FEW_HELD + 1 }, () => [entries]),
+      )
+      .delete("crowd");
+  },
   drop: (_a, _b, key, { entries }) => entries.delete(key),
   loadDurable: (_a, _b, key, { stored }) => stored.get(key),
   storeDurable: (a, _, key, { stored }) => void stored.set(key, a),

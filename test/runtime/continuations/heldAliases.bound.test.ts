@@ -1,5 +1,6 @@
 /** Locals and promises that hold parts of the state. test/fuzz/aliases generates further histories. */
 import { GrowMap, GrowSet } from "../../../decorators/index.ts";
+import { FEW_HELD } from "../../../runtime/continuations/heldState.ts";
 import { MAX_GROWTHS } from "../../../runtime/continuations/sharedValues.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
@@ -273,4 +274,51 @@ it("logs the write of a refreshed timer to a promise's value that was stored aft
   stage.act(({ timer }) => timer?.refresh());
   stage.ring();
   expect(stage.restart().read(({ stored }) => stored.get("a"))).toEqual({ n: 2, list: [1, 2] });
+});
+
+describe("a handler that holds many entries", () => {
+  let comparisons = 0;
+  const counted = (entry: Entry): Entry => new Proxy(entry, { ownKeys: () => (comparisons++, Reflect.ownKeys(entry)) });
+  const countDuring = (run: () => void): number => ((comparisons = 0), run(), comparisons);
+
+  it.each([true, false])("stops comparing those that it has replaced (volatile: %s)", (isVolatile) => {
+    const stage = new Stage({ isVolatile });
+    stage.act(({ stored }) => stored.set("older", { n: 0, list: [] }));
+    stage.act(({ stored }) => {
+      const create = (): Entry => counted({ n: 0, extra: stored.get("older") });
+      setInterval(() => stored.set("a", { n: 0, extra: Array.from({ length: 500 }, create) }), 1);
+    });
+    const counts = Array.from({ length: 30 }, () => countDuring(() => stage.ring()));
+    expect(Math.max(...counts.slice(15))).toBeLessThanOrEqual(Math.max(...counts.slice(0, 15)));
+  });
+
+  it("logs its write to a volatile one that another handler has made durable without reading it", () => {
+    const stage = new Stage();
+    stage.act(({ entries }) => entries.set("a", { n: 0, extra: [] }));
+    stage.act(async ({ entries }) => {
+      const parts = Array.from({ length: 2 * FEW_HELD }, () => ({ n: 0 }));
+      (entries.get("a")?.extra as Entry[]).push(...parts);
+      await sleep();
+      await sleep();
+      for (const part of parts) part.n++;
+    });
+    stage.ring();
+    stage.act(({ entries, stored }) => stored.set("a", entries.get("a") as Entry));
+    stage.ring();
+    expect(stage.restart().read(({ stored }) => stored.get("a")?.extra)).toEqual(Array(2 * FEW_HELD).fill({ n: 1 }));
+  });
+
+  it("does not hand them down a queue of handlers that wait for a lock", () => {
+    const [stage, count] = [new Stage(), 20 * FEW_HELD];
+    for (let n = 0; n < count; n++) {
+      stage.act((node) => {
+        node.promise = (node.promise ?? Promise.resolve()).then(async () => {
+          await sleep();
+          node.stored.set(String(n), counted({ n }));
+        });
+      });
+    }
+    const counts = Array.from({ length: count }, () => countDuring(() => stage.ring()));
+    expect(Math.max(...counts)).toBeLessThan(5 * FEW_HELD);
+  });
 });

@@ -181,5 +181,5 @@ export { messageOf } from "./routing/variants.ts";
 export { isDate } from "./wire/codec/dates.ts";
 export { memberOf, partOf } from "./routing/fieldPaths.ts";
 export { sendPayload } from "./system/references.ts";
-export { walkReferences } from "./state/walkReferences.ts";
+export { shareContainers, walkReferences } from "./state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, requireWholeSystem } from "./storage/processFile.ts";

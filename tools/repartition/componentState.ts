@@ -4,6 +4,7 @@ import {
   memberOf,
   ownersWithin,
   partOf,
+  shareContainers,
   type ComponentRoute,
   type InstanceAddress,
   type LogExchange,
@@ -110,6 +111,17 @@ export function stageComponent(
     );
   }
   return entries;
+}
+
+/**
+ * Tests whether entries of different partitions hold one object, of which each partition would get a copy. That is harmless for
+ * a shared default, but not for a link that an earlier version has stored. The log does not say which of the two it is.
+ */
+export function separatesAliases({ owners = {}, partitions }: ComponentRoute, { fields }: PartitionState): boolean {
+  const split = Object.entries(owners).map(
+    ([field, owner]) => splitField(field, owner, partOf(fields.get(memberOf(field)), field), partitions).shares,
+  );
+  return shareContainers(Array.from({ length: partitions }, (_, index) => split.map((shares) => shares[index])));
 }
 
 function requireOwners(route: ComponentRoute, member: string): ReturnType<typeof ownersWithin> {

@@ -16,7 +16,7 @@ import {
   inspectData,
   layoutOf,
 } from "../../runtime/index.ts";
-import { resolveDuplicates, stageComponent, mergeComponent } from "./componentState.ts";
+import { resolveDuplicates, separatesAliases, stageComponent, mergeComponent } from "./componentState.ts";
 import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
 import { requireAgreement } from "./reconcile.ts";
@@ -35,6 +35,10 @@ export interface RepartitionOptions extends ExchangeOptions {
 export interface RepartitionResult extends ExchangeResult {
   readonly moves: readonly ComponentMove[];
 }
+
+const SEPARATED =
+  "entries under different keys share an object, and each partition gets its own copy. " +
+  "If handlers change that object, keep one partition, or replace the links with riven migrate.";
 
 export interface ComponentMove {
   /** `Role/id#component` */
@@ -84,6 +88,7 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
         const state = mergeComponent(before.replicates, partitions);
         const own = route.logsForwardsTo === undefined ? undefined : continueNumbering(data, stored, address);
         const entries = stageComponent(exchange, address, route, state, own);
+        if (separatesAliases(route, state)) progress?.(`warning: ${name}: ${SEPARATED}`);
         const journalRecords = state.journals.length;
         moves.push({ component: name, from: before.partitions, to: after.partitions, entries, journalRecords });
       });

@@ -3,7 +3,7 @@ import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import type { ComponentRoute } from "../../../runtime/routing/routingTable.ts";
 import { compareComponents, type ComponentLayout } from "../../../runtime/storage/layout.ts";
 import type { LogExchange } from "../../../runtime/index.ts";
-import { mergeComponent, stageComponent } from "../../../tools/repartition/componentState.ts";
+import { mergeComponent, separatesAliases, stageComponent } from "../../../tools/repartition/componentState.ts";
 import { isSameValue, withPartOf } from "../../../tools/repartition/partitionField.ts";
 import { encodePartitionState } from "../../../tools/repartition/partitionState.ts";
 
@@ -59,4 +59,13 @@ it("asks for a repartitioning once a partitioned property has become a constant"
   const [both, one] = [layout("rack.coats", "rack.hats"), layout("rack.coats")];
   expect(compareComponents("main", both, one)).toBe("main partitioned rack.hats, and no longer does");
   expect(compareComponents("main", one, both)).toBeUndefined();
+});
+
+it("finds an object that the entries of two partitions share", () => {
+  const separates = (create: () => object): boolean => {
+    const coats = new Map(["a", "b", "c", "d"].map((guest) => [guest, { account: create() }]));
+    return separatesAliases(ROUTE, { fields: new Map([["rack", { coats, limits: [] }]]), journals: [] });
+  };
+  const linked = { n: 0 };
+  expect([separates(() => linked), separates(() => ({ n: 0 }))]).toEqual([true, false]);
 });

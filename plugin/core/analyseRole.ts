@@ -19,6 +19,7 @@ import {
   findHiddenState,
   fireTimers,
   timerHandlers,
+  timersWithDurableState,
   type TimerHandler,
 } from "./interpreter/initialTimers.ts";
 import { reply } from "./interpreter/asynchronous.ts";
@@ -121,6 +122,7 @@ export function prepare(
         key: `${key} field ${name}`,
         origin: "restored",
         isVolatile: !isDurable,
+        restorable: isDurable ? stored.names : [],
         open: false,
         span: role.span,
         prototypeOf: world.prototypeOf,
@@ -250,6 +252,10 @@ export function prepare(
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       closuresWithDurableState: closuresWithDurableState(instance, durable),
+      timersWithDurableState: timersWithDurableState(
+        instance,
+        new Set(durable.flatMap((field) => initialObjects.get(field) ?? [])),
+      ),
       initialAliases: aliases,
       comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
       ...(recovery.observation && { observesRestart: recovery.observation }),

@@ -108,6 +108,8 @@ export interface AnalysedRole {
   /** The functions that keep state where the runtime cannot observe it. */
   readonly closuresWithState: readonly Span[];
   readonly closuresWithDurableState: readonly Span[];
+  /** The timers of the constructor that have captured an initial object of a durable field. */
+  readonly timersWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
   readonly observesRestart?: RestartObservation;

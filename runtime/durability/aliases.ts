@@ -9,13 +9,19 @@ import type { DurableState } from "./durableState.ts";
 import { isMutable, mayCapture, walkReferences } from "../state/walkReferences.ts";
 
 /**
- * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if a
- * field holds a function, the durable fields get copies and the initial containers are revoked.
+ * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if the
+ * constructor has left one behind, the durable fields get copies and the initial containers are revoked.
  *
  * @param fields The own properties of the instance, read before the membrane replaced them with accessors.
+ * @param hasContinuations True if the constructor has created a timer or a promise.
  * @throws Error when a mutable container is reachable from a durable field and by any other path.
  */
-export function guardAliases(className: string, fields: ReadonlyMap<string, unknown>, state: DurableState): void {
+export function guardAliases(
+  className: string,
+  fields: ReadonlyMap<string, unknown>,
+  state: DurableState,
+  hasContinuations = false,
+): void {
   const owners = new Map<object, string>();
   const refuseIfOwned = (value: object, field: string): void => {
     const owner = owners.get(value);
@@ -35,15 +41,15 @@ export function guardAliases(className: string, fields: ReadonlyMap<string, unkn
   }
   if (owners.size === 0) return;
 
-  const closures: string[] = [];
+  let hasClosures = hasContinuations;
   for (const [field, root] of fields) {
     if (state.names.includes(field)) continue;
     walkReferences(root, (value) => {
-      if (mayCapture(value)) closures.push(field);
+      hasClosures ||= mayCapture(value);
       refuseIfOwned(value, field);
     });
   }
-  if (closures.length === 0) return;
+  if (!hasClosures) return;
   state.copyFields();
   for (const [container, field] of owners) revoke(container, field);
 }

@@ -78,9 +78,10 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);
   walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
-  const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
+  const hasContinuations = options.continuations?.wasUsed === true;
+  const hasClosures = hasContinuations || [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
-  if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state);
+  if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state, hasContinuations);
   if (hasClosures) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);

@@ -33,6 +33,8 @@ export interface Declaration {
   readonly isUnvalidated?: true;
   /** The type only completes the shape of a volatile field, which holds nothing but what the program stores. */
   readonly isVolatile?: boolean;
+  /** The classes that recovery can restore, even where only an earlier version has stored them. */
+  readonly restorable?: readonly string[];
 }
 
 const PRIMITIVES: { readonly [kind in Schema["kind"]]?: number } = {
@@ -170,7 +172,13 @@ function otherKindsOf({ properties, index }: Extract<Schema, { readonly kind: "o
  * Extends the values of a field by those of its declared type, which a restart may restore. The containers that the field
  * starts with absorb the declared members, so that each fixed path keeps a single object.
  */
-export function withDeclared(type: Type, schema: Schema, declaration: Declaration, seen = new Set<HeapObject>()): Type {
+export function withDeclared(
+  type: Type,
+  schema: Schema,
+  declaration: Declaration,
+  seen = new Set<HeapObject>(),
+  choices = type.objects,
+): Type {
   if (schema.kind === "lattice") {
     withDeclared(type, schema.content, declaration, seen);
     return type;
@@ -187,11 +195,17 @@ export function withDeclared(type: Type, schema: Schema, declaration: Declaratio
     (schema.kind === "object" && schema.class === undefined && object.kind === "record");
   // The constructor has chosen one of several objects, such as an argument or its default.
   if (others.length > 0 && type.objects.every((one) => one.origin === "constructor" && fits(one)))
-    return type.objects.map((one) => withDeclared(pointerTo(one), schema, declaration, seen)).reduce(union, type);
+    return type.objects
+      .map((one) => withDeclared(pointerTo(one), schema, declaration, seen, choices))
+      .reduce(union, type);
   const ofClass = only && classOf(only);
   if (isAlone && ofClass !== undefined && ofClass !== schema && !seen.has(only)) {
-    // Recovery restores no other class than those that the program itself has stored.
-    const rest = alternatives.filter((one) => one.kind !== "object" || one.class === undefined);
+    const initial = choices.flatMap(classNamesOf);
+    const mayReplace = (name: string): boolean =>
+      declaration.restorable?.includes(name) === true && !initial.includes(name);
+    const rest = alternatives.filter(
+      (one) => one.kind !== "object" || one.class === undefined || mayReplace(one.class),
+    );
     return union(
       withDeclared(type, ofClass, declaration, seen),
       declaredType({ kind: "union", members: rest }, declaration),

@@ -202,7 +202,7 @@ export function constructRole(
   const callbacks = timers.flatMap(({ operands }) => operands);
   if (uncounted !== undefined) escape(run, callbacks, [], { ...uncounted, reported: false });
   instance.starts ??= uncounted;
-  instance.timers = uncounted === undefined ? timers : [];
+  [instance.timers, instance.uncountedTimers] = uncounted === undefined ? [timers, []] : [[], timers];
   for (const { site, scope, sealed } of run.created) {
     const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
     if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");

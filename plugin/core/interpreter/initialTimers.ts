@@ -148,18 +148,43 @@ export function findHiddenState(instance: Instance, durable: readonly string[]):
     object === instance.root || (object.helper !== undefined && !durable.includes(memberOfField(object.helper)));
   const isState = (object: HeapObject): boolean =>
     object.origin === "constructor" && object.kind !== "timeout" && (object.helper !== undefined || isWritten(object));
-  const found = instance.timers?.find(({ operands }) => {
-    const held = new Set(operands.flatMap((value) => (value.kind === "data" ? value.objects : [])));
-    for (const object of held) {
-      if (isInPlace(object) || object.origin === "module") continue;
-      if (isState(object)) return true;
-      for (const next of [...reachable([object], (one) => one === object), ...heldWithoutPath(object)]) held.add(next);
-    }
-    return false;
-  });
+  const found = instance.timers?.find((timer) => capturedByTimer(timer, isInPlace).some(isState));
   const why =
     "a timer of the constructor that has captured an object that changes, or that a restart replaces; instead, start the timer in the role, and reach the object through `this`";
   return found && { why, span: found.span };
+}
+
+/**
+ * Finds the timers that would keep an object which recovery replaces, and whose writes would bypass the log.
+ *
+ * @param durable The objects that the durable fields held when the constructor returned.
+ */
+export function timersWithDurableState(
+  { root, timers = [], uncountedTimers = [] }: Instance,
+  durable: ReadonlySet<HeapObject>,
+): readonly Span[] {
+  // A field that leads to a durable object gets RVN187, and handlers may store durable objects in volatile helpers.
+  const fields = reachable(root === undefined ? [] : [root]);
+  const isInPlace = (object: HeapObject): boolean =>
+    object === root || (fields.has(object) && typeof object.prototype === "object" && !durable.has(object));
+  const isLost = (object: HeapObject): boolean =>
+    durable.has(object) && (isWritten(object) || object.kind === "map" || object.kind === "set");
+  const found = [...timers, ...uncountedTimers].filter((timer) => capturedByTimer(timer, isInPlace).some(isLost));
+  return [...new Set(found.map(({ span }) => span))];
+}
+
+/** Lists the objects that a callback reaches without passing a module, or an object that is in place. */
+function capturedByTimer(
+  { operands }: InitialTimer,
+  isInPlace: (object: HeapObject) => boolean,
+): readonly HeapObject[] {
+  const isCaptured = (object: HeapObject): boolean => !isInPlace(object) && object.origin !== "module";
+  const held = new Set(operands.flatMap((value) => (value.kind === "data" ? value.objects : [])).filter(isCaptured));
+  for (const object of held) {
+    const parts = [...reachable([object], (one) => one === object), ...heldWithoutPath(object)];
+    for (const part of parts.filter(isCaptured)) held.add(part);
+  }
+  return [...held];
 }
 
 /** Notes a function in which no forward can replace a statement. The handlers that have run it must learn of that. */

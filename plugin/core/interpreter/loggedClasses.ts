@@ -38,6 +38,15 @@ export class LoggedClasses {
     );
   }
 
+  /** The classes that the log may know. */
+  get names(): readonly string[] {
+    return this.#fields.flatMap((field) => this.#namesIn(field));
+  }
+
+  #namesIn({ name, classes }: FieldDeclaration): readonly string[] {
+    return [...classes, ...(this.#initial.get(name) ?? []).flatMap(classNamesOf)];
+  }
+
   /** Names an instance in a field whose class the log may not know, so that storing it throws. */
   refusedIn(field: string): string | undefined {
     const [name] = this.#doubtfulIn(field)
@@ -49,9 +58,7 @@ export class LoggedClasses {
   /** Finds the instances that a restart may turn into records, and those whose class only another component might know. */
   lost(span: Span): readonly OpaqueConstruct[] {
     return this.#fields.flatMap(({ name: field }) => {
-      const elsewhere = this.#fields
-        .filter(({ name }) => name !== field)
-        .flatMap(({ name, classes }) => [...classes, ...(this.#initial.get(name) ?? []).flatMap(classNamesOf)]);
+      const elsewhere = this.#fields.filter(({ name }) => name !== field).flatMap((other) => this.#namesIn(other));
       return this.#doubtfulIn(field)
         .filter(
           (one) =>

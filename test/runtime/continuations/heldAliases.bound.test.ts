@@ -322,3 +322,12 @@ describe("a handler that holds many entries", () => {
     expect(Math.max(...counts)).toBeLessThan(5 * FEW_HELD);
   });
 });
+
+it("fails a timer of the constructor that has captured a durable collection, whose writes the log would miss", () => {
+  const stage = new Stage({ onConstruct: ({ stored }) => void setTimeout(() => stored.clear(), 1) });
+  stage.host.start();
+  stage.act(({ stored }) => stored.set("a", { n: 0 }));
+  stage.ring();
+  expect(String(stage.failures[0]?.error)).toMatch(/stored is used under another name/);
+  expect(stage.read(({ stored }) => stored.size)).toBe(1);
+});

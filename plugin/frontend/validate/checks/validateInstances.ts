@@ -33,6 +33,12 @@ export const validateInstances: Validator = (check) => {
       check.report("RVN180", "this function keeps state in a captured variable", span);
     for (const span of analysed.closuresWithDurableState)
       check.report("RVN188", "this stored function may keep a part of a durable field", span);
+    for (const span of analysed.timersWithDurableState) {
+      check.report("RVN188", "this timer keeps the initial value of a durable field", span, {
+        label: "the callback would bypass the log, and would not see the recovered state",
+        help: "start the timer in the role's constructor, and reach the field through the role: `setInterval(() => this.store.sweep(), period)`.",
+      });
+    }
     for (const span of new Set(analysed.comparedConstants))
       check.report("RVN184", "this compares a part of the state with a constant by identity", span);
   }

@@ -245,3 +245,27 @@ it("counts the timers of a constructor as reached once one has fired", async () 
   const { reach } = await verifyGenerated(fixture, checkFixture(fixture), 1500);
   expect(reach?.unreachedHandlers).toEqual([]);
 });
+
+describe("a durable helper", () => {
+  const queue = (start: string): string => `export class Queue {
+    list: number[] = [];
+    constructor() { ${start} }
+    sweep(): void { this.list = this.list.filter((n) => n > 0); }
+  }`;
+  const members = (start: string): string => `@Durable() private readonly queue = new Queue();
+    constructor() { ${start} }
+    @On() add(m: { n: number }): void { this.queue.list.push(m.n); }`;
+
+  it.each([
+    ["its own timer", SWEEP, ""],
+    ["its own timers from a loop", `for (const _ of [1, 2]) ${SWEEP};`, ""],
+    ["a bound method", "", "setInterval(this.queue.sweep.bind(this.queue), 9);"],
+    ["a local", "", "const { list } = this.queue; setInterval(() => list.pop(), 9);"],
+    ["a record", "", "const held = { queue: this.queue }; setInterval(() => held.queue.sweep(), 9);"],
+  ])("must not be captured by %s", (_, inHelper, inRole) => {
+    expect(codesOf(members(inRole), "{ main: {} }", queue(inHelper))).toEqual(["RVN188"]);
+  });
+
+  it("may be reached through the role", () =>
+    expectVerified(members("setInterval(() => this.queue.sweep(), 5000);"), "{ main: {} }", queue("")));
+});

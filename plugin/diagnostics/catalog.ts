@@ -37,7 +37,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this is not deterministic",
-    help: "use a recorded input, such as `Date.now()` or `Math.random()`, or pass the value to the constructor.",
+    help: "use a recorded input, such as `Date.now()` or `Math.random()`, or pass the value to the constructor, in a parameter without a default.",
   },
   RVN103: {
     name: "input-or-output",

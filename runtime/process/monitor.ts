@@ -80,7 +80,7 @@ const METRICS: { readonly [name: string]: Metric } = {
 
 /** @throws Error when the port is unavailable. */
 export async function startMonitor(address: Address, security: Security, process: () => NodeProcess): Promise<Monitor> {
-  const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics } = await import("prom-client"); // clients never load it
+  const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics, register } = await import("prom-client"); // clients never load it
   const registry = new Registry();
   const registers = [registry];
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
@@ -112,6 +112,11 @@ export async function startMonitor(address: Address, security: Security, process
     else if (path === "/readyz") response.writeHead(503).end("not ready\n");
     else if (path !== "/metrics") response.writeHead(404).end();
     else {
+      // The protocol's sinks may register metrics at any time.
+      for (const { name } of register.getMetricsAsArray()) {
+        const metric = register.getSingleMetric(name);
+        if (metric !== undefined && registry.getSingleMetric(name) === undefined) registry.registerMetric(metric);
+      }
       registry.metrics().then(
         (text) => response.writeHead(200, { "content-type": registry.contentType }).end(text),
         () => response.writeHead(500).end(),

@@ -13,19 +13,29 @@ export interface BundleSources {
   readonly rewrittenPath: string | undefined;
   readonly schema: ProtocolSchema | undefined;
   readonly tsconfig: string | undefined;
+  /** The packages to omit. */
+  readonly external?: readonly string[] | undefined;
 }
 
 export interface Bundle {
   readonly text: string;
   /** A digest of the code. */
   readonly build: string;
+  /** The bundled packages that ask for their own location, and so may need files that the bundle lacks. */
+  readonly locating: readonly string[];
 }
 
 const MAIN = join(dirname(childMainPath), "..", "..", "deploy", `bundleMain${extname(childMainPath)}`);
 const PLACEHOLDER = "riven-build-digest";
 
 /** @throws Error with the source location when a module cannot be compiled. */
-export async function createBundle({ modulePath, rewrittenPath, schema, tsconfig }: BundleSources): Promise<Bundle> {
+export async function createBundle({
+  modulePath,
+  rewrittenPath,
+  schema,
+  tsconfig,
+  external,
+}: BundleSources): Promise<Bundle> {
   const quote = (value: unknown): string => JSON.stringify(value);
   const entry = `import { runBundle } from ${quote(MAIN)};
     import system from ${quote(modulePath)};
@@ -35,7 +45,8 @@ export async function createBundle({ modulePath, rewrittenPath, schema, tsconfig
   const directory = temporaryDirectory("riven-bundle-");
   try {
     const outfile = join(directory.path, "bundle.mjs");
-    await bundleModules({
+    const inputs = await bundleModules({
+      external,
       entry,
       outfile,
       tsconfig,
@@ -44,8 +55,19 @@ export async function createBundle({ modulePath, rewrittenPath, schema, tsconfig
     });
     const text = readFileSync(outfile, "utf8");
     const build = digest(text);
-    return { text: `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`, build };
+    return { text: `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`, build, locating: listLocating(inputs) };
   } finally {
     directory.release();
   }
+}
+
+function listLocating(files: readonly string[]): readonly string[] {
+  const names = files.flatMap((file) => {
+    const name = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(file.replaceAll("\\", "/"))?.[1];
+    const isForeign = name !== undefined && name !== "riven";
+    return isForeign && /\b__dirname\b|\bimport\.meta\.(?:url|dirname)\b/.test(readFileSync(file, "utf8"))
+      ? [name]
+      : [];
+  });
+  return [...new Set(names)];
 }

@@ -36,10 +36,6 @@ export interface RepartitionResult extends ExchangeResult {
   readonly moves: readonly ComponentMove[];
 }
 
-const SEPARATED =
-  "entries under different keys share an object, and each partition gets its own copy. " +
-  "If handlers change that object, keep one partition, or replace the links with riven migrate.";
-
 export interface ComponentMove {
   /** `Role/id#component` */
   readonly component: string;
@@ -48,6 +44,8 @@ export interface ComponentMove {
   /** The number of entries of partitioned fields on each new partition. */
   readonly entries: readonly number[];
   readonly journalRecords: number;
+  /** Set if entries that now belong to different partitions held the same object. */
+  readonly copiesSharedObjects?: boolean;
 }
 
 /**
@@ -88,9 +86,16 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
         const state = mergeComponent(before.replicates, partitions);
         const own = route.logsForwardsTo === undefined ? undefined : continueNumbering(data, stored, address);
         const entries = stageComponent(exchange, address, route, state, own);
-        if (separatesAliases(route, state)) progress?.(`warning: ${name}: ${SEPARATED}`);
+        const copies = separatesAliases(route, state) && { copiesSharedObjects: true };
         const journalRecords = state.journals.length;
-        moves.push({ component: name, from: before.partitions, to: after.partitions, entries, journalRecords });
+        moves.push({
+          component: name,
+          from: before.partitions,
+          to: after.partitions,
+          entries,
+          journalRecords,
+          ...copies,
+        });
       });
     }
     return { layout: misplaced.length === 0 ? undefined : { ...stored, components }, result: { moves } };

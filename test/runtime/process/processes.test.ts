@@ -1,4 +1,5 @@
 /** Runs clusters over TLS on loopback. `npm run test:faults` does the same with real processes and network faults. */
+import { Gauge } from "prom-client";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
@@ -57,8 +58,10 @@ describe("a partitioned, durable node", () => {
     expect(await initCluster(cluster.operator)).toEqual([]);
     await expectCounts(await cluster.connect(counter.Client), 1);
     expect((await cluster.get(FIRST, "/readyz")).status).toBe(200);
+    new Gauge({ name: "of_the_author", help: "A metric of the default registry." }).set(7);
     const { text } = await cluster.get(FIRST, "/metrics");
     for (const line of [
+      /^of_the_author 7$/m,
       /^riven_activations_total\{handler="increment"\} [1-7]$/m,
       /^riven_process_incarnation 1$/m,
       /^riven_sync_seconds_count [1-9]/m,

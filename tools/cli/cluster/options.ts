@@ -76,6 +76,7 @@ export function bundleProgram(
   folder: string,
   io: Io,
   { system, rewritten, compileHotPath }: LoadedSystem,
+  external?: readonly string[],
 ): Promise<Bundle> {
   const path = existingFolder(folder, io.cwd);
   compileHotPath?.();
@@ -84,5 +85,6 @@ export function bundleProgram(
     rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
     schema: system.schema,
     tsconfig: nearestConfig(path),
+    external,
   });
 }

@@ -13,24 +13,41 @@ export function declareBundle(program: Command, run: Run): void {
     .argument("[folder]", "the protocol's folder", ".")
     .option("--out <file>", "file to write; its name must end in .mjs", "deploy/bundle.mjs")
     .option("--base", "omit the rewrite")
-    .addHelpText("after", "\nExamples:\n  riven bundle counter\n  riven bundle counter --out releases/v2.mjs")
-    .action((folder: string, options: { readonly out: string; readonly base?: true }, command: Command) =>
-      run(command, (context) =>
-        outcomeOf(context, async () => {
-          const { io } = context;
-          if (!options.out.endsWith(".mjs"))
-            throw new Error(`The bundle is an ES module, so ${options.out} must end in .mjs.`);
-          context.progress("Reading the protocol ...");
-          const loaded = await loadProgram(folder, io, options.base);
-          context.progress("Bundling ...");
-          const { text, build } = await bundleProgram(folder, io, loaded);
-          writeWhole(resolve(io.cwd, options.out), text);
-          const bytes = Buffer.byteLength(text);
-          return {
-            text: `Wrote ${options.out}: ${(bytes / 1000).toFixed(0)} kB, build ${build}.`,
-            result: { written: options.out, bytes, build },
-          };
-        }),
-      ),
+    .option("--external <packages>", "comma-separated packages to load from node_modules at run time")
+    .addHelpText(
+      "after",
+      "\nExamples:\n  riven bundle counter\n  riven bundle counter --out releases/v2.mjs\n  riven bundle counter --external pino",
+    )
+    .action(
+      (
+        folder: string,
+        options: { readonly out: string; readonly base?: true; readonly external?: string },
+        command: Command,
+      ) =>
+        run(command, (context) =>
+          outcomeOf(context, async () => {
+            const { io } = context;
+            if (!options.out.endsWith(".mjs"))
+              throw new Error(`The bundle is an ES module, so ${options.out} must end in .mjs.`);
+            context.progress("Reading the protocol ...");
+            const loaded = await loadProgram(folder, io, options.base);
+            context.progress("Bundling ...");
+            const { text, build, locating } = await bundleProgram(folder, io, loaded, options.external?.split(","));
+            writeWhole(resolve(io.cwd, options.out), text);
+            const bytes = Buffer.byteLength(text);
+            return {
+              text: `Wrote ${options.out}: ${(bytes / 1000).toFixed(0)} kB, build ${build}.${warnOf(locating)}`,
+              result: { written: options.out, bytes, build, ...(locating.length > 0 && { locating }) },
+            };
+          }),
+        ),
     );
+}
+
+function warnOf(packages: readonly string[]): string {
+  if (packages.length === 0) return "";
+  return (
+    `\nwarning: ${packages.join(", ")} may load files that the bundle lacks, as pino does for a transport.` +
+    `\nhelp: if the bundle cannot find a file, add --external ${packages.join()}, and install those packages beside it.`
+  );
 }

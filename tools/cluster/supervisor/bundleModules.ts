@@ -31,6 +31,8 @@ export interface BundleOptions {
    * modules only relative to this directory.
    */
   readonly standaloneRoot?: string;
+  /** The packages that a standalone bundle omits. It loads them from a `node_modules` folder beside or above itself. */
+  readonly external?: readonly string[] | undefined;
 }
 
 /**
@@ -144,7 +146,10 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig, compiled }: Bundl
  * Keeps installed packages external. They may load adjacent files, and Riven must be the same copy that the system
  * imports.
  */
-const installedPackages = (inputs: Set<string>, { withPackages = false, standaloneRoot }: BundleOptions): Plugin => ({
+const installedPackages = (
+  inputs: Set<string>,
+  { withPackages = false, standaloneRoot, external = [] }: BundleOptions,
+): Plugin => ({
   name: "installed-packages",
   setup(builder) {
     builder.onResolve(
@@ -161,6 +166,10 @@ const installedPackages = (inputs: Set<string>, { withPackages = false, standalo
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
           return existsSync(source) ? { ...found, path: source } : found;
         }
+        if (external.some((name) => `${path}/`.startsWith(`${name}/`)))
+          return kind === "require-call" || isEsModule(found.path)
+            ? { path, external: true }
+            : { path, namespace: COMMONJS };
         // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a default import means.
         if (standaloneRoot !== undefined) return undefined;
         if (withPackages && !found.path.startsWith(RIVEN) && path !== "riven" && !path.startsWith("riven/"))

@@ -16,14 +16,18 @@ beforeAll(() => {
     "node_modules/dual/index.js": 'import all from "./all.cjs"; export const { answer } = all;',
     "node_modules/dual/all.cjs": "exports.__esModule = true; exports.answer = 42;",
     "usesDual.ts": 'import { answer } from "dual"; console.log(answer);',
+    "node_modules/files/package.json": "{}",
+    "node_modules/files/answer.txt": "42",
+    "node_modules/files/index.js": 'module.exports = require("fs").readFileSync(__dirname + "/answer.txt", "utf8");',
+    "usesFiles.ts": 'import answer from "files"; import "dual"; console.log(answer);',
     "usesMissing.ts": 'require("optional-peer");',
   });
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function bundle(file: string): Promise<unknown> {
+function bundle(file: string, external?: readonly string[]): Promise<unknown> {
   const entry = `import ${JSON.stringify(join(folder, file))};`;
-  return bundleModules({ entry, outfile, tsconfig: undefined, standaloneRoot: folder });
+  return bundleModules({ entry, outfile, tsconfig: undefined, standaloneRoot: folder, external });
 }
 
 it("bundles a package whose optional peer is not installed", async () => {
@@ -38,4 +42,12 @@ it("gives an ES module of a package the default import that Node would", async (
 
 it("refuses a missing package that the project itself loads", async () => {
   await expect(bundle("usesMissing.ts")).rejects.toThrow('Could not resolve "optional-peer"');
+});
+
+it.each([
+  [[], ""],
+  [["files", "dual"], "42\n"],
+])("finds the files of a package only if it is external: %j", async (external, output) => {
+  await bundle("usesFiles.ts", external);
+  expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe(output);
 });

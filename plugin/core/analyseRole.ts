@@ -252,10 +252,7 @@ export function prepare(
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       closuresWithDurableState: closuresWithDurableState(instance, durable),
-      timersWithDurableState: timersWithDurableState(
-        instance,
-        new Set(durable.flatMap((field) => initialObjects.get(field) ?? [])),
-      ),
+      timersWithDurableState: timersWithDurableState(instance, durable),
       initialAliases: aliases,
       comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
       ...(recovery.observation && { observesRestart: recovery.observation }),

@@ -108,7 +108,7 @@ export interface AnalysedRole {
   /** The functions that keep state where the runtime cannot observe it. */
   readonly closuresWithState: readonly Span[];
   readonly closuresWithDurableState: readonly Span[];
-  /** The timers of the constructor that have captured an initial object of a durable field. */
+  /** The timers and `async` calls of the constructor that may reach a durable object without passing the role. */
   readonly timersWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];

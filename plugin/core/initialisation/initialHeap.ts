@@ -193,16 +193,23 @@ export function constructRole(
     }),
   );
   const [root, other] = publish(run, result, undefined).objects;
-  const timers = collectTimers(run, (value, name) => {
+  const keep = (value: Value, name: string): Value => {
     const binding = run.binding(value);
     settle(run, binding, name);
     return binding.value ?? run.undefined;
-  });
+  };
+  const timers = collectTimers(run, keep);
   const uncounted = findUncounted(run, timers);
   const callbacks = timers.flatMap(({ operands }) => operands);
   if (uncounted !== undefined) escape(run, callbacks, [], { ...uncounted, reported: false });
   instance.starts ??= uncounted;
-  [instance.timers, instance.uncountedTimers] = uncounted === undefined ? [timers, []] : [[], timers];
+  instance.timers = uncounted === undefined ? timers : [];
+  const calls = run.events.flatMap((event, i) =>
+    event.kind === "continues" && event.operands !== undefined
+      ? [{ span: event.span, operands: event.operands.map((one, j) => keep(one, `call ${String(i)} ${String(j)}`)) }]
+      : [],
+  );
+  instance.started = [...timers, ...calls];
   for (const { site, scope, sealed } of run.created) {
     const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
     if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");

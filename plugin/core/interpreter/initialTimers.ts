@@ -23,6 +23,7 @@ import { touch } from "../memory/state.ts";
 import { unanalysedCodeUses } from "../memory/unanalysed/unanalysedCode.ts";
 import { handleOf, suspend } from "../operations/continuations.ts";
 import { attempt } from "./attempt.ts";
+import { heldBy } from "./instances.ts";
 
 /** A handler that runs the callback of one of some timers. */
 export interface TimerHandler {
@@ -155,27 +156,29 @@ export function findHiddenState(instance: Instance, durable: readonly string[]):
 }
 
 /**
- * Finds the timers that would keep an object which recovery replaces, and whose writes would bypass the log.
- *
- * @param durable The objects that the durable fields held when the constructor returned.
+ * Finds the timers and `async` calls of the constructor that reach durable objects without a view. Their writes would bypass the
+ * log, and they would keep the objects that recovery replaces.
  */
-export function timersWithDurableState(
-  { root, timers = [], uncountedTimers = [] }: Instance,
-  durable: ReadonlySet<HeapObject>,
-): readonly Span[] {
-  // A field that leads to a durable object gets RVN187, and handlers may store durable objects in volatile helpers.
-  const fields = reachable(root === undefined ? [] : [root]);
+export function timersWithDurableState(instance: Instance, fields: readonly string[]): readonly Span[] {
+  const { root, started = [] } = instance;
+  const durable = new Set(fields.flatMap((field) => heldBy(instance, field)));
+  if (root === undefined || durable.size === 0) return [];
+  const state = reachable([root]);
+  // The runtime anchors the volatile instances. A field that starts with a durable object gets RVN187.
   const isInPlace = (object: HeapObject): boolean =>
-    object === root || (fields.has(object) && typeof object.prototype === "object" && !durable.has(object));
-  const isLost = (object: HeapObject): boolean =>
-    durable.has(object) && (isWritten(object) || object.kind === "map" || object.kind === "set");
-  const found = [...timers, ...uncountedTimers].filter((timer) => capturedByTimer(timer, isInPlace).some(isLost));
-  return [...new Set(found.map(({ span }) => span))];
+    object === root || (state.has(object) && typeof object.prototype === "object" && !durable.has(object));
+  const isLost = (object: HeapObject): boolean => {
+    const isUnknown = object.escape !== undefined && object.kind !== "foreign";
+    // The heap does not describe what an escaped collection holds.
+    if (isUnknown && state.has(object) && ["map", "set", "array"].includes(object.kind)) return true;
+    return durable.has(object) && (isUnknown || isWritten(object));
+  };
+  return [...new Set(started.filter((one) => capturedByTimer(one, isInPlace).some(isLost)).map(({ span }) => span))];
 }
 
 /** Lists the objects that a callback reaches without passing a module, or an object that is in place. */
 function capturedByTimer(
-  { operands }: InitialTimer,
+  { operands }: Pick<InitialTimer, "operands">,
   isInPlace: (object: HeapObject) => boolean,
 ): readonly HeapObject[] {
   const isCaptured = (object: HeapObject): boolean => !isInPlace(object) && object.origin !== "module";

@@ -88,8 +88,8 @@ export interface Instance {
   starts?: OpaqueConstruct | undefined;
   /** The timers of the constructor, in the order in which it starts them. */
   timers?: readonly InitialTimer[];
-  /** The same timers if they cannot be numbered, and so are no handlers. */
-  uncountedTimers?: readonly InitialTimer[];
+  /** The timers and the `async` calls of the constructor, whether or not they are handlers. */
+  started?: readonly Pick<InitialTimer, "operands" | "span">[];
   /** A handler is opaque, and may change any object in the state. */
   isOpaque?: boolean;
   /** The roles to which the constructor has created references. */

@@ -34,9 +34,9 @@ export const validateInstances: Validator = (check) => {
     for (const span of analysed.closuresWithDurableState)
       check.report("RVN188", "this stored function may keep a part of a durable field", span);
     for (const span of analysed.timersWithDurableState) {
-      check.report("RVN188", "this timer keeps the initial value of a durable field", span, {
-        label: "the callback would bypass the log, and would not see the recovered state",
-        help: "start the timer in the role's constructor, and reach the field through the role: `setInterval(() => this.store.sweep(), period)`.",
+      check.report("RVN188", "the code that starts here may reach durable state without passing the role", span, {
+        label: "its writes would bypass the log, and it would not see the recovered state",
+        help: "start it in the role, and reach each field through the role's `this`, as in `setInterval(() => this.store.sweep(), period)`.",
       });
     }
     for (const span of new Set(analysed.comparedConstants))

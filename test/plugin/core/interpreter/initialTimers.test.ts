@@ -261,6 +261,8 @@ describe("a durable helper", () => {
     ["its own timers from a loop", `for (const _ of [1, 2]) ${SWEEP};`, ""],
     ["a bound method", "", "setInterval(this.queue.sweep.bind(this.queue), 9);"],
     ["a local", "", "const { list } = this.queue; setInterval(() => list.pop(), 9);"],
+    ["its own async loop", "void (async () => { await null; this.sweep(); })();", ""],
+    ["an async call", "", "void (async (list: number[]) => { await null; list.pop(); })(this.queue.list);"],
     ["a record", "", "const held = { queue: this.queue }; setInterval(() => held.queue.sweep(), 9);"],
   ])("must not be captured by %s", (_, inHelper, inRole) => {
     expect(codesOf(members(inRole), "{ main: {} }", queue(inHelper))).toEqual(["RVN188"]);
@@ -268,4 +270,17 @@ describe("a durable helper", () => {
 
   it("may be reached through the role", () =>
     expectVerified(members("setInterval(() => this.queue.sweep(), 5000);"), "{ main: {} }", queue("")));
+});
+
+it.each([
+  ["const { queue } = this; setInterval(() => { for (const job of queue) job.n++; }, 9);", true],
+  ["void this.drain(this.queue);", true],
+  ["void this.drain();", false],
+])("decides whether `%s` reaches durable entries through a captured volatile list", (start, isRefused) => {
+  const members = `@Durable() private readonly jobs = new Map<string, { n: number }>();
+    private readonly queue: { n: number }[] = [];
+    constructor() { ${start} }
+    async drain(queue?: { n: number }[]): Promise<void> { await null; for (const job of queue ?? this.queue) job.n++; }
+    @On() add(m: { key: string }): void { const job = { n: 0 }; this.jobs.set(m.key, job); this.queue.push(job); }`;
+  expect(codesOf(members, "{ main: {} }").includes("RVN188")).toBe(isRefused);
 });

@@ -25,6 +25,7 @@ export class Origin implements Holder {
   mayRevive = false;
   revival: Holder["revival"];
   held: Holder["held"] = [];
+  idle: Holder["idle"];
   taken: Holder["taken"];
   leader: Holder["leader"];
   followers: Holder["followers"];
@@ -105,6 +106,8 @@ export class Continuations {
   isUsed = false;
   /** True once any activation has. */
   wasUsed = false;
+  /** True once an activation has created a timer, or has left a reaction pending. */
+  wasSuspended = false;
   /** True if the running activation has run a continuation of an earlier one, which cannot be undone. */
   hasResumed = false;
 
@@ -276,6 +279,7 @@ export class Continuations {
       const unhandled = findUnhandled();
       if (unhandled !== undefined) this.#failures.push(unhandled.error);
     }
+    this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
     this.wasUsed ||= this.isUsed;
     const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
     this.#reset();
@@ -319,6 +323,7 @@ export class Continuations {
 
   #switchTo(origin: Origin): void {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
+    const previous = this.#origin;
     this.#origin = origin;
     origin.restore?.();
     this.#options.observer?.onResume?.(origin.bornIn === this.#activation ? undefined : origin.handler);
@@ -328,7 +333,7 @@ export class Continuations {
       this.#noteRun(origin);
       this.visit(origin);
     }
-    this.held?.switchTo(origin, resumes);
+    this.held?.switchTo(origin, resumes, previous);
   }
 
   #noteRun(origin: Origin): void {

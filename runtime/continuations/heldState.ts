@@ -9,7 +9,7 @@
  */
 import type { StateTracker } from "../state/membraneTracker.ts";
 import { replaceKeys } from "../state/membraneSettle.ts";
-import { keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
+import { isImmutable, keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
 import { forgetNameLists } from "../state/trackedRecord.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
@@ -20,6 +20,7 @@ import { contentOf, isCollection, put, Replaced, type Content } from "./heldCont
 import { isAlive, isContainer, isObject, leaderOf, merge, Weak, type Holder } from "./holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { SharedValues } from "./sharedValues.ts";
+import { Turns } from "./turns.ts";
 
 interface Pin {
   /** The object by which continuations know the container, which may be the container itself. */
@@ -69,6 +70,8 @@ export class HeldState {
 
   readonly #idle = new IdleContainers((child, container, key) => this.#lendChild(child, container, key));
   #hasIdle = false;
+  /** Defined from the first switch of an activation, which can then only commit. */
+  #turns: Turns | undefined;
   readonly #log: ContainerLog | undefined;
 
   constructor(tracker: StateTracker, log?: ContainerLog) {
@@ -79,6 +82,7 @@ export class HeldState {
 
   /** Returns the object by which a continuation knows a container, if one may hold it. */
   lend(container: object): object | undefined {
+    if (this.#turns !== undefined && this.#tracker.lent.get(container) === container) this.#turns.noteUse(container);
     const pin = this.#pins.get(container);
     if (pin === undefined) return undefined;
     if (pin.owner !== undefined) this.#disown(container);
@@ -96,12 +100,14 @@ export class HeldState {
    *
    * @param resumes False if the holder has run in this activation already.
    */
-  switchTo(holder: Holder, resumes: boolean): void {
+  switchTo(holder: Holder, resumes: boolean, previous?: Holder): void {
+    (this.#turns ??= this.#startTurns(previous)).switchTo(holder);
     this.#revived = holder.revival === undefined ? undefined : holder;
     if (resumes) this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
     if (resumes && holder.revival !== undefined) this.#revive(holder);
     if (!this.#shared.takeBack(holder) && !resumes) return;
     const leader = leaderOf(holder);
+    this.#idle.resume(leader, this.#hasRevived);
     const seen = new Set<object>();
     leader.held = leader.held.filter((reference) => {
       const container = reference.deref();
@@ -110,10 +116,34 @@ export class HeldState {
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
     const { tracksPaths, lent, fresh } = this.#tracker;
-    const areIdle = seen.size > FEW_HELD && !tracksPaths && !this.#hasRevived;
-    const due = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
-    this.#hasIdle ||= areIdle;
-    for (const container of areIdle ? this.#idle.add(due) : due) this.#watch(container);
+    if ((leader.idle !== undefined || seen.size > FEW_HELD) && !tracksPaths && !this.#hasRevived) {
+      this.#hasIdle = true;
+      const unused = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
+      leader.held = [];
+      for (const container of this.#idle.add(leader, unused).keys()) seen.delete(container);
+      for (const container of seen) list(container, [leader]);
+    }
+    for (const container of seen) this.#watch(container);
+  }
+
+  /** @param first The holder that has used everything so far. A handler without promises and timers has none. */
+  #startTurns(first: Holder = { pending: 0, held: [] }): Turns {
+    const tracker = this.#tracker;
+    const turns = new Turns((container) => {
+      if (tracker.lent.get(container) === container || tracker.fresh.has(container)) return "open";
+      return this.#isState(container) || isImmutable(container) ? "closed" : "new";
+    });
+    turns.switchTo(first);
+    for (const container of this.#listOpen()) turns.noteUse(container);
+    tracker.held = this;
+    return (tracker.turns = turns);
+  }
+
+  /** Lists the containers that the activation has stored, or has been lent without a view. */
+  #listOpen(): readonly object[] {
+    const open = [...this.#tracker.fresh].filter(isContainer);
+    this.#tracker.lent.forEach((container, view) => view === container && open.push(container));
+    return open;
   }
 
   #revive(holder: Holder): void {
@@ -191,14 +221,13 @@ export class HeldState {
 
   /** Lends the idle containers that have been changed or stored again, so that the commit does not take them for new ones. */
   #lendUsed(): void {
-    const { fresh, lent } = this.#tracker;
-    const found = new Set([...fresh, ...this.#idle.listChanged()].filter(isContainer));
-    lent.forEach((container, view) => view === container && found.add(container));
+    const { fresh } = this.#tracker;
+    const found = new Set([...this.#listOpen(), ...(this.#turns?.passed ?? []), ...this.#idle.listChanged()]);
     for (const container of found) for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
-    const created = [...fresh].filter((container) => !this.#idle.has(container));
+    const created = [...fresh].filter((container) => !this.#idle.isOpen(container));
     fresh.clear();
     for (const container of created) fresh.add(container);
-    for (const container of found) if (this.#idle.has(container)) this.#watch(container);
+    for (const container of found) if (this.#idle.isOpen(container)) this.#watch(container);
   }
 
   #disown(container: object): void {
@@ -210,14 +239,21 @@ export class HeldState {
   keepFor(ran: readonly Holder[]): void {
     const holders = ran.some((one) => one.leader !== undefined) ? [...new Set(ran.map(leaderOf))] : ran;
     const tracker = this.#tracker;
+    const turns = this.#turns;
+    this.#turns = tracker.turns = undefined;
     const alive = holders.filter(isAlive);
+    // A worker that requests only wake would otherwise collect all of their entries.
+    const worker = tracker.bytes.size === 0 ? alive.find(({ idle }) => idle !== undefined) : undefined;
+    if (worker !== undefined) turns?.switchTo(undefined);
+    const unknown = worker && turns?.unknownTo(worker);
+    const others = alive.filter((one) => one !== worker);
+    // A dead holder must not keep its idle containers in memory.
+    for (const one of holders) if (!isAlive(one)) this.#idle.resume(one, true);
     const dormant = holders.filter((one) => !isAlive(one) && one.mayRevive === true);
-    // A holder that cannot resume needs no list.
-    const listing = [...alive, ...dormant];
-    const owner = !this.#needsChanges && alive.length === 1 ? alive[0] : undefined;
     const hasRevived = this.#hasRevived;
     [this.#revived, this.#hasRevived] = [undefined, false];
     const stored = new Set(tracker.fresh);
+    if (turns !== undefined) for (const one of turns.passed) if (tracker.lent.get(one) === undefined) stored.add(one);
     const pin = (container: object, view: object): void => {
       const known = this.#pins.get(container);
       // Other continuations know the view, and the revived holder has listed the container already.
@@ -226,14 +262,17 @@ export class HeldState {
       if (current.view !== view) retire(current, current.holders.splice(0));
       current.view = view;
       if (view !== container) return;
-      addHolders(current, alive);
+      const knowing = unknown?.has(container) === true ? others : alive;
+      const owner = !this.#needsChanges && knowing.length === 1 ? knowing[0] : undefined;
+      addHolders(current, knowing);
       retire(current, dormant);
       const isOwned =
         owner !== undefined &&
         current.holders.every((one) => leaderOf(one) === owner || !isAlive(one)) &&
         !this.#holdsViews(container);
       current.owner = isOwned ? owner : undefined;
-      list(container, isOwned ? dormant : listing);
+      list(container, dormant);
+      if (!isOwned) list(container, knowing);
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;
@@ -291,6 +330,7 @@ export class HeldState {
         if (tracker.lent.get(container) !== undefined || viewOf(container) !== undefined) continue;
         if (!needsAnchor(container)) this.#createPin(container, container).holders.push(...holders);
       } else if (container === root && known.owner !== undefined) {
+        this.#turns?.noteUse(container, known.owner);
         [holders, known.owner] = [[known.owner], undefined];
       } else continue;
       if (!needsAnchor(container)) list(container, holders);
@@ -301,6 +341,7 @@ export class HeldState {
   /** Saves the content of a container, and replaces its children with what a handler would receive for them. */
   #watch(container: object): void {
     const tracker = this.#tracker;
+    this.#turns?.noteUse(container);
     if (ArrayBuffer.isView(container)) return void tracker.lendBytes(container);
     if (tracker.lent.get(container) !== undefined || tracker.fresh.has(container)) return;
     tracker.lent.remember(container, container);
@@ -319,11 +360,13 @@ export class HeldState {
 
   #lendChildren(container: object): void {
     const lend = (child: unknown, key?: unknown): unknown => this.#lendChild(child, container, key);
-    const earlier = this.#hasIdle ? this.#idle.remove(container) : undefined;
+    const [holder, earlier] = this.#idle.remove(container) ?? [];
     if (earlier !== undefined) {
       // The container has its views already, and its holder may have changed it.
       this.#watched.set(container, earlier);
-      return earlier.forEach(lend);
+      earlier.forEach(lend);
+      this.#turns?.noteUse(container, holder);
+      return void this.#turns?.search([container]);
     }
     // A view stays a key afterwards, because each replacement restarts the suspended loops over the collection.
     if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => lend(keyOf(key)));

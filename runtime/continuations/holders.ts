@@ -8,6 +8,22 @@ export interface Reference {
   deref(): object | undefined;
 }
 
+/** Alternating keys and values. */
+export type Entries = readonly unknown[];
+
+/** A held container with a copy of its content; see idleContainers.ts. */
+export interface Idle {
+  readonly container: object;
+  readonly holder: Holder;
+  readonly stored: Entries;
+  /** The same content, with the views that it has while it is open. */
+  shown: Entries;
+  /** True for a record without accessors. */
+  readonly isPlain: boolean;
+  /** It is open in an activation that runs its holder, and stale once it has been lent. */
+  status: "open" | "closed" | "stale";
+}
+
 /** A suspended activation. */
 export interface Holder {
   /** The number of reactions and timers that will run its code. Its locals are dead at 0, unless it revives. */
@@ -21,6 +37,7 @@ export interface Holder {
   revival?: "due" | "resumed" | undefined;
   /** The containers of the state that its locals may refer to without views. */
   held: Reference[];
+  idle?: Idle[] | undefined;
   /** The containers outside the state that it may know, and that another holder has taken since it last ran. */
   taken?: Reference[] | undefined;
   /** The holder that stands for this one since a {@link merge}. */
@@ -54,8 +71,9 @@ export function merge(one: Holder, other: Holder): void {
   if (a === b) return;
   leader.mayRevive = true;
   leader.held = [...a.held, ...b.held];
+  if ((a.idle ?? b.idle) !== undefined) leader.idle = [...(a.idle ?? []), ...(b.idle ?? [])];
   leader.taken = [...(a.taken ?? []), ...(b.taken ?? [])];
-  Object.assign(follower, { leader, held: [], taken: undefined, followers: undefined });
+  Object.assign(follower, { leader, held: [], idle: undefined, taken: undefined, followers: undefined });
 }
 
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */

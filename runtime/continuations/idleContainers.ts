@@ -1,93 +1,123 @@
 /**
- * A worker or an interval holds every entry that it has ever stored, and rarely uses one again. Such *idle* containers are
- * compared without being lent. That is much cheaper, and keeps the other handlers of the activation from holding them too.
+ * A worker or an interval holds every entry that it has ever stored, and rarely uses one again. Such *idle* containers keep a copy
+ * of their content between activations, and are compared without being lent. That is much cheaper, and keeps the other handlers of
+ * the activation from holding them too.
  */
-import { isImmutable } from "../state/membraneViews.ts";
+import { isImmutable, isPlainRecord } from "../state/membraneViews.ts";
+import { mayCapture } from "../state/walkReferences.ts";
 import { forEachEntry, put, type Content } from "./heldContent.ts";
-import { isObject } from "./holders.ts";
-
-/** Alternating keys and values. */
-type Entries = readonly unknown[];
-
-interface Saved {
-  readonly stored: Entries;
-  /** The same, with views. */
-  shown: Entries;
-}
+import { isObject, Weak, type Entries, type Holder, type Idle } from "./holders.ts";
 
 export class IdleContainers {
-  readonly #saved = new Map<object, Saved>();
+  readonly #latest = new WeakMap<object, Idle>();
+  #open: Idle[] = [];
 
   /** @param lend Returns what a handler would receive for a child. */
   constructor(private readonly lend: (child: object, container: object, key: unknown) => unknown) {}
 
   /**
-   * Saves the containers of one holder, and gives views to their other children.
+   * Opens the idle containers of a holder. Those that other code has used become ordinary held containers again.
    *
-   * @returns the containers that must be lent instead.
+   * @param areStale True if other code may have used any of them through views.
    */
-  add(containers: readonly object[]): readonly object[] {
-    const declined: object[] = [];
-    const added = new Map<object, Saved>();
-    for (const container of containers) {
-      const stored = this.#saved.has(container) || ArrayBuffer.isView(container) ? undefined : entriesOf(container);
-      if (stored === undefined || stored.some((key, at) => at % 2 === 0 && isObject(key))) declined.push(container);
-      else added.set(container, { stored, shown: stored });
-    }
-    for (const [container, saved] of added) this.#saved.set(container, saved);
-    for (const [container, saved] of added) {
-      const { stored } = saved;
-      let hasViews = false;
-      for (let at = 0; at < stored.length; at += 2) {
-        const child = stored[at + 1];
-        if (!isObject(child) || added.has(child) || isImmutable(child)) continue;
-        const view = this.lend(child, container, stored[at]);
-        if (view !== child) put(container, stored[at], view);
-        hasViews ||= view !== child;
+  resume(holder: Holder, areStale: boolean): void {
+    holder.idle &&= holder.idle.filter((idle) => {
+      if (idle.status === "open") return true;
+      if (areStale || idle.status === "stale") {
+        holder.held.push(new Weak(idle.container));
+        return false;
       }
-      if (hasViews) saved.shown = entriesOf(container);
+      idle.status = "open";
+      if (idle.shown !== idle.stored) putAll(idle.container, idle.shown);
+      this.#open.push(idle);
+      return true;
+    });
+  }
+
+  /**
+   * Makes further containers of a holder idle, and gives views to their other children.
+   *
+   * @returns the containers that have become idle.
+   */
+  add(holder: Holder, containers: readonly object[]): ReadonlyMap<object, unknown> {
+    const added = new Map<object, Idle>();
+    for (const container of containers) {
+      if (this.isOpen(container) || ArrayBuffer.isView(container)) continue;
+      const stored = entriesOf(container);
+      if (stored.some((key, at) => at % 2 === 0 && isObject(key))) continue;
+      const isPlain = isPlainRecord(container) && !mayCapture(container);
+      const idle: Idle = { container, holder, stored, shown: stored, isPlain, status: "open" };
+      this.remove(container);
+      for (const index of [this.#latest, added]) index.set(container, idle);
+      for (const list of [this.#open, (holder.idle ??= [])]) list.push(idle);
     }
-    return declined;
+    for (const [container, idle] of added) {
+      const { stored } = idle;
+      const shown = stored.map((child, at) =>
+        isObject(child) && !added.has(child) && !isImmutable(child)
+          ? this.lend(child, container, stored[at - 1])
+          : child,
+      );
+      if (!areSame(shown, stored)) putAll(container, (idle.shown = shown));
+    }
+    return added;
   }
 
-  /** Stops treating a container as idle, and returns its earlier content. */
-  remove(container: object): Content | undefined {
-    const saved = this.#saved.get(container);
-    this.#saved.delete(container);
-    return saved && toContent(saved.stored);
+  /** Stops treating a container as idle. Returns its holder and its earlier content if it was open. */
+  remove(container: object): readonly [Holder, Content] | undefined {
+    const idle = this.#latest.get(container);
+    if (idle === undefined) return undefined;
+    const { status, holder, stored } = idle;
+    idle.status = "stale";
+    this.#latest.delete(container);
+    return status === "open" ? [holder, toContent(stored)] : undefined;
   }
 
-  has(container: object): boolean {
-    return this.#saved.has(container);
+  isOpen(container: object): boolean {
+    return this.#latest.get(container)?.status === "open";
   }
 
   listChanged(): readonly object[] {
-    const changed: object[] = [];
-    this.#saved.forEach(({ shown }, container) => {
-      const now = entriesOf(container);
-      if (now.length !== shown.length || now.some((part, at) => !Object.is(part, shown[at]))) changed.push(container);
-    });
-    return changed;
+    return this.#open.filter((idle) => idle.status === "open" && !isUnchanged(idle)).map(({ container }) => container);
   }
 
   /**
    * Ends the activation. The changed containers must have been removed.
    *
-   * @param keepsViews Decides whether a container stays as its holder needs it.
+   * @param handOver Decides whether a container needs no further comparison. It then keeps its views.
    */
-  close(keepsViews: (container: object) => boolean): void {
-    this.#saved.forEach(({ stored, shown }, container) => {
-      if (keepsViews(container) || shown === stored) return;
-      for (const [key, child] of toContent(stored)) put(container, key, child);
-    });
-    this.#saved.clear();
+  close(handOver: (container: object) => boolean): void {
+    for (const idle of this.#open) {
+      if (idle.status !== "open") continue;
+      idle.status = "closed";
+      if (handOver(idle.container)) this.remove(idle.container);
+      else if (idle.shown !== idle.stored) putAll(idle.container, idle.stored);
+    }
+    this.#open = [];
   }
+}
+
+function isUnchanged({ container, shown, isPlain }: Idle): boolean {
+  if (!isPlain) return areSame(entriesOf(container), shown);
+  let at = 0;
+  for (const name in container)
+    if (name !== shown[at++] || !Object.is((container as Record<string, unknown>)[name], shown[at++])) return false;
+  return at === shown.length;
+}
+
+function areSame(a: Entries, b: Entries): boolean {
+  return a.length === b.length && a.every((part, at) => Object.is(part, b[at]));
 }
 
 function entriesOf(container: object): Entries {
   const entries: unknown[] = [];
   forEachEntry(container, (value, key) => entries.push(key, value));
   return entries;
+}
+
+function putAll(container: object, entries: Entries): void {
+  for (let at = 0; at < entries.length; at += 2)
+    if (isObject(entries[at + 1])) put(container, entries[at], entries[at + 1]);
 }
 
 function toContent(entries: Entries): Content {

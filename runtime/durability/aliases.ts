@@ -13,7 +13,8 @@ import { isMutable, mayCapture, walkReferences } from "../state/walkReferences.t
  * constructor has left one behind, the durable fields get copies and the initial containers are revoked.
  *
  * @param fields The own properties of the instance, read before the membrane replaced them with accessors.
- * @param hasContinuations True if the constructor has created a timer or a promise.
+ * @param hasContinuations True if the constructor has left a timer or a reaction pending. Most such roles capture nothing, and an
+ *   initial container may be a constant of a module, so only writes fail then.
  * @throws Error when a mutable container is reachable from a durable field and by any other path.
  */
 export function guardAliases(
@@ -41,7 +42,7 @@ export function guardAliases(
   }
   if (owners.size === 0) return;
 
-  let hasClosures = hasContinuations;
+  let hasClosures = false as boolean;
   for (const [field, root] of fields) {
     if (state.names.includes(field)) continue;
     walkReferences(root, (value) => {
@@ -49,25 +50,28 @@ export function guardAliases(
       refuseIfOwned(value, field);
     });
   }
-  if (!hasClosures) return;
+  if (!hasClosures && !hasContinuations) return;
   state.copyFields();
-  for (const [container, field] of owners) revoke(container, field);
+  for (const [container, field] of owners) revoke(container, field, hasClosures);
 }
 
 /**
- * Makes every use of a Map or a Set throw, and every write to a record or an array. Bytes cannot be protected. A client may see
+ * Makes every write throw, and optionally every read of a Map or a Set. Bytes cannot be protected. A client may see
  * the error, so it does not name the class, which differs between a role and its components.
  */
-function revoke(container: object, field: string): void {
+function revoke(container: object, field: string, refusesReads: boolean): void {
   if (ArrayBuffer.isView(container)) return;
-  if (container instanceof Map || container instanceof Set) {
+  if ((container instanceof Map || container instanceof Set) && Object.isExtensible(container)) {
     const get = (): never => {
       throw new TypeError(
         `The initial value of the durable field ${field} is used under another name, which bypasses the log. ` +
           `Use this.${field} instead of a captured reference.`,
       );
     };
-    for (const name of Reflect.ownKeys(Object.getPrototypeOf(container) as object)) {
+    const names = refusesReads
+      ? Reflect.ownKeys(Object.getPrototypeOf(container) as object)
+      : ["add", "set", "delete", "clear"];
+    for (const name of names) {
       if (name !== "constructor" && name !== Symbol.toStringTag) Object.defineProperty(container, name, { get });
     }
   }

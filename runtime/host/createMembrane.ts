@@ -35,7 +35,8 @@ export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
   readonly guard?: StateGuard | undefined;
   /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
-  readonly continuations?: { held: HeldState | undefined; readonly wasUsed?: boolean } | undefined;
+  readonly continuations?:
+    { held: HeldState | undefined; readonly wasUsed?: boolean; readonly wasSuspended?: boolean } | undefined;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
@@ -78,10 +79,10 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);
   walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
-  const hasContinuations = options.continuations?.wasUsed === true;
-  const hasClosures = hasContinuations || [...initial.values()].some(holdsFunction);
+  const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
-  if (durable !== undefined) guardAliases(instance.constructor.name, initial, durable.state, hasContinuations);
+  if (durable !== undefined)
+    guardAliases(instance.constructor.name, initial, durable.state, options.continuations?.wasSuspended);
   if (hasClosures) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);

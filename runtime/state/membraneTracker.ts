@@ -98,6 +98,8 @@ export class StateTracker implements WatchedState {
   hasFixedProperties = false;
   /** Knows the containers that the locals of continuations may hold, once there are any. */
   held: { lend(container: object): object | undefined } | undefined = undefined;
+  /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
+  turns: { noteUse(container: object): void } | undefined = undefined;
   /**
    * True while the instance's code logs its own writes. Handlers then receive the containers themselves, except for those
    * whose keys the guard checks.
@@ -203,7 +205,7 @@ export class StateTracker implements WatchedState {
     if (typeof value !== "object" || value === null) return value;
     if (this.isCompiled && place === undefined) return value;
     if (this.tracksPaths) this.noteHolder(value, holder, key);
-    if (this.fresh.size !== 0 && this.fresh.has(value)) return value;
+    if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
     const held = this.held?.lend(value);
     if (held !== undefined) return held;
@@ -214,10 +216,15 @@ export class StateTracker implements WatchedState {
 
   /** Returns the handler's view of a container of the state that it has not reached through a holder. */
   lendAgain(value: object): unknown {
-    if (this.fresh.has(value)) return value;
+    if (this.fresh.has(value)) return this.lendFresh(value);
     return (
       this.held?.lend(value) ?? quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, value, undefined)
     );
+  }
+
+  private lendFresh(value: object): object {
+    this.turns?.noteUse(value);
+    return value;
   }
 
   /** Lends a container whose view reports to `place`. Such a record is never opened, which would hide its reads. */
@@ -264,7 +271,7 @@ export class StateTracker implements WatchedState {
     }
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
     if (this.tracksPaths) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
-    this.fresh.add(value);
+    this.fresh.add(this.lendFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
     return value;

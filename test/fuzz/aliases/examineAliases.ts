@@ -27,8 +27,8 @@ type Mode = (typeof MODES)[number];
 export async function examineAliases(seed: number): Promise<{ readonly kind: string; readonly why?: string }> {
   const random = new Random(seed);
   const mode = random.pick(MODES);
-  const plain = random.chance(0.6) ? generateEvents(random, mode) : generateSharing(random);
-  const crowding = random.pick([0, 0.5, 1]);
+  const plain = random.chance(0.5) ? generateEvents(random, mode) : generateSharing(random);
+  const crowding = random.pick([0, 0, 0.3, 1]);
   const crowd = (step: Step): Step[] =>
     ["sleep", "wait"].includes(step.name) && random.chance(crowding) ? [{ ...step, name: "crowd" }, step] : [step];
   const events = plain.map(({ kind, steps }) => ({ kind, steps: steps.flatMap(crowd) }));
@@ -61,49 +61,48 @@ function generateEvents(random: Random, mode: Mode): readonly Event[] {
     ];
     if (random.chance(0.5)) steps.push(step("printAll"));
     // A rollback restores a deleted entry by inserting it again, which a suspended loop can notice. The reference says so.
-    const mayRepeat = names.includes("loop") && steps.some(({ name }) => name === "unlink" || name === "clear");
+    const mayRepeat = names.includes("loop") && steps.some(({ name }) => ["unlink", "take", "clear"].includes(name));
     return { kind: !mayRepeat && random.chance(0.2) ? "failure" : "message", steps };
   });
 }
 
-/** Lets several handlers receive one value, and then exchange objects through it for a while before they store any. */
+/** Lets several handlers exchange objects through one container, which a promise or a volatile field gives them. */
 function generateSharing(random: Random): readonly Event[] {
-  const creators: Step["name"][] = ["record", "wrap", "array", "map", "frozen", "instance"];
-  const names: Step["name"][] = ["record", "link", "link", "child", "child", "unlink", "change", "storeDurable"];
-  names.push(
-    ...random.some<Step["name"]>([...creators, "store", "load", "loadDurable", "resolve", "renew", "clear"], 3),
-  );
-  // Local 0 usually keeps the shared value, and local 1 a part of it.
+  const others: Step["name"][] = [
+    "wrap",
+    "array",
+    "map",
+    "frozen",
+    "instance",
+    "loadDurable",
+    "resolve",
+    "clear",
+    "child",
+  ];
+  const names: Step["name"][] = ["record", "link", "link", "take", "take", "storeDurable", ...random.some(others, 2)];
+  const isStored = random.chance(0.5);
+  // Local 0 usually keeps the shared container, and local 1 a part of it.
   const step = (name: Step["name"]): Step => {
-    const a = ["wait", "link", "unlink", "clear"].includes(name) === random.chance(0.9) ? 0 : 1;
+    const a = ["wait", "link", "clear", "load", "store"].includes(name) === random.chance(0.95) ? 0 : 1;
     return { name, a, b: 1 - a, key: 0 };
   };
-  const block = (): Step[] => Array.from({ length: random.between(0, 3) }, () => step(random.pick(names)));
-  const later = (): Step[] => [
-    step(random.chance(0.8) ? "sleep" : "wait"),
-    step("change"),
-    ...block(),
-    step("printAll"),
+  const block = (): Step[] => [
+    ...Array.from({ length: random.between(0, 2) }, () => step(random.pick(names))),
+    ...(isStored && random.chance(0.5) ? [step("signal")] : []),
   ];
+  const later = (): Step[] => [step(random.chance(0.6) ? "sleep" : "wait"), step("change"), ...block(), step("print")];
   const handler = (first: Step): Event => ({
     kind: "message",
     steps: [first, ...block(), ...Array.from({ length: random.between(0, 6) }, later).flat()],
   });
-  const others = Array.from({ length: 20 }, (): Event => {
-    if (random.chance(0.2)) return handler(step("wait"));
-    const kind = random.pick([
-      "oldest",
-      "oldest",
-      "oldest",
-      "newest",
-      "newest",
-      "message",
-      "failure",
-      "merge",
-    ] as const);
+  const rest = Array.from({ length: 24 }, (_, index): Event => {
+    if (random.chance(2 / (index + 2))) return handler(step(isStored ? "load" : "wait"));
+    const kind = random.pick<Event["kind"]>(
+      random.chance(0.7) ? ["oldest", "newest"] : ["message", "failure", "merge"],
+    );
     return { kind, steps: kind === "message" || kind === "failure" ? [step("loadDurable"), ...block()] : [] };
   });
-  return [handler({ ...step("resolve"), a: 0 }), handler(step("wait")), ...others];
+  return [handler({ ...step(isStored ? "store" : "resolve"), a: 0 }), ...rest];
 }
 
 function isTimer(kind: Event["kind"]): boolean {

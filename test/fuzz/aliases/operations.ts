@@ -92,6 +92,12 @@ export const OPERATIONS = {
     return value;
   },
   resolve: (a, _, key, { gates }) => gates[Number(key.slice(1))]?.resolve(a),
+  signal: (_a, _b, _, { gates }) => gates.splice(0, 1, createGate())[0]?.resolve(undefined),
+  take: (_, b, key): unknown => {
+    const part = OPERATIONS.child(b, b, key);
+    OPERATIONS.unlink(b, b, key);
+    return part;
+  },
   renew: (_a, _b, key, { gates }) => void (gates[Number(key.slice(1))] = createGate()),
   compare: (a, b, _, { log }) => log.push(String(Array.isArray(a) && a !== b ? a.indexOf(b) : a === b)),
   print: (a, b, _, { log }) => log.push(printGraph([a, b])),

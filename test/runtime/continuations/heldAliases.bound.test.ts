@@ -331,3 +331,53 @@ it("fails a timer of the constructor that has captured a durable collection, who
   expect(String(stage.failures[0]?.error)).toMatch(/stored is used under another name/);
   expect(stage.read(({ stored }) => stored.size)).toBe(1);
 });
+
+it("lets code read a constant in the initial value of a durable field, although the constructor has started a timer", () => {
+  const tags = new Set(["admin"]);
+  const onConstruct = ({ stored }: Actor): void =>
+    void [stored.set("a", { n: 0, tags }), setInterval(() => undefined, 1)];
+  for (const stage of [new Stage({ onConstruct }), new Stage({ onConstruct })])
+    expect(stage.read(({ stored }) => [tags.has("admin"), stored.get("a")?.tags?.size])).toEqual([true, 1]);
+});
+
+it.each([0, 2 * FEW_HELD])(
+  "logs a write to a job that a worker with %d entries took from its queue at once, and stored later",
+  (length) => {
+    const stage = new Stage();
+    stage.act(async ({ entries, stored, waiting }) => {
+      const queue: Entry[] = [];
+      entries.set("lane", { n: 0, extra: queue });
+      stored.set("earlier", { n: 0, extra: Array.from({ length }, () => ({})) });
+      await new Promise((resolve) => waiting.set("worker", { resolve }));
+      const job = queue.shift() as Entry;
+      await sleep();
+      stored.set("a", job);
+    });
+    stage.act(async ({ entries, waiting }) => {
+      const job = { n: 0 };
+      (entries.get("lane")?.extra as Entry[]).push(job);
+      waiting.get("worker")?.resolve(undefined);
+      await sleep();
+      job.n++;
+    });
+    stage.ring(1);
+    stage.ring();
+    expect(stage.restart().read(({ stored }) => stored.get("a"))).toEqual({ n: 1 });
+  },
+);
+
+it("does not compare the durable entries of all requests that have only woken a worker", () => {
+  const stage = new Stage();
+  let reads = 0;
+  stage.act(async ({ waiting }) => {
+    for (;;) await new Promise((resolve) => waiting.set("worker", { resolve }));
+  });
+  for (let n = 0; n < 10 * FEW_HELD; n++) {
+    reads = 0;
+    stage.act(({ stored, waiting }) => {
+      stored.set(String(n), new Proxy({ n }, { ownKeys: (entry) => (reads++, Reflect.ownKeys(entry)) }));
+      waiting.get("worker")?.resolve(n);
+    });
+  }
+  expect(reads).toBeLessThan(3 * FEW_HELD);
+});

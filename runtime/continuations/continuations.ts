@@ -22,7 +22,8 @@ export interface TimerClock {
 /** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
 export class Origin implements Holder {
   pending = 0;
-  mayRevive = false;
+  /** The number of its timers that have not been cleared. */
+  timers = 0;
   revival: Holder["revival"];
   held: Holder["held"] = [];
   idle: Holder["idle"];
@@ -44,6 +45,10 @@ export class Origin implements Holder {
     readonly drawTest?: DrawTest,
   ) {
     this.visitedIn = bornIn;
+  }
+
+  get mayRevive(): boolean {
+    return this.timers > 0 || this.leader !== undefined || this.followers !== undefined;
   }
 }
 
@@ -68,6 +73,8 @@ export interface ContinuationsOptions {
   readonly onContinue: () => void;
   /** Receives a misuse that happened outside any activation. */
   readonly onStray: (error: Error) => void;
+  /** Receives advice, at most once for each handler. */
+  readonly onSlow?: ((line: string) => void) | undefined;
 }
 
 /** The handler with which an activation starts. */
@@ -81,6 +88,12 @@ const CELLS = "#continuations";
 /** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
 export const INITIAL_PROMISES = "#constructor";
 const NO_FAILURES: readonly unknown[] = [];
+/** A handler gets advice once this many of its activations have each compared more containers than `SLOW_WORK`. */
+const SLOW_ACTIVATIONS = 20;
+const SLOW_WORK = 500;
+const SLOW_ADVICE =
+  "is slow, because it compares many objects of the state that a timer or a suspended handler may hold. " +
+  'Use @After or @Every instead of the timer, or let a worker end when it is idle. See "The cost of held state" in docs/reference/continuations.md.';
 
 let current: Continuations | undefined;
 
@@ -113,6 +126,7 @@ export class Continuations {
 
   readonly #options: ContinuationsOptions;
   readonly #alarms = new Map<string, Alarm>();
+  readonly #slowActivations = new Map<string, number>();
   #outer: Continuations | undefined;
   #activation = 0;
   #start: Start = { message: "" };
@@ -274,6 +288,7 @@ export class Continuations {
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
+    this.#adviseIfSlow();
     if (this.#clockChanges.length > 0) this.postponeTimers()();
     for (const findUnhandled of this.#rejections) {
       const unhandled = findUnhandled();
@@ -302,6 +317,18 @@ export class Continuations {
     for (const origin of this.#ran) origin.pending--;
     for (const undo of this.#undo.reverse()) undo();
     this.#reset();
+  }
+
+  #adviseIfSlow(): void {
+    const { held } = this;
+    if (held === undefined) return;
+    const isSlow = held.work > SLOW_WORK;
+    held.work = 0;
+    if (!isSlow) return;
+    const { message } = this.#start;
+    const count = (this.#slowActivations.get(message) ?? 0) + 1;
+    this.#slowActivations.set(message, count);
+    if (count === SLOW_ACTIVATIONS) this.#options.onSlow?.(`${message} ${SLOW_ADVICE}`);
   }
 
   #reset(): void {

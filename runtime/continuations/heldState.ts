@@ -16,24 +16,12 @@ import { needsAnchor } from "../state/anchoredInstance.ts";
 import { childrenOf } from "../state/walkReferences.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
-import { contentOf, isCollection, put, Replaced, type Content } from "./heldContent.ts";
-import { isAlive, isContainer, isObject, leaderOf, merge, Weak, type Holder } from "./holders.ts";
+import { contentOf, forEachEntry, isCollection, put, Replaced, type Content } from "./heldContent.ts";
+import { isAlive, isContainer, isObject, leaderOf, merge, type Holder } from "./holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
+import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
 import { Turns } from "./turns.ts";
-
-interface Pin {
-  /** The object by which continuations know the container, which may be the container itself. */
-  view: object;
-  /** Oldest first. It may repeat a holder, and list dead ones. */
-  holders: Holder[];
-  /** The length at which `holders` is pruned. Every pending timer may hold one record, so most changes must not visit them all. */
-  limit: number;
-  /** The holders that know the container itself and are no longer listed, but may revive. */
-  dormant?: WeakSet<Holder>;
-  /** The only holder, while it may use the container unwatched. Otherwise a loop would compare all its results in each iteration. */
-  owner?: Holder | undefined;
-}
 
 /** The part of the durable state that held containers need. */
 export interface ContainerLog {
@@ -44,13 +32,17 @@ export interface ContainerLog {
   onAdded: ((container: object) => void) | undefined;
 }
 
-const MIN_LIMIT = 8;
 /** The containers of a holder with more than these count as idle. */
 export const FEW_HELD = 32;
 /** Two holders are merged if they share more idle containers, of which neither could become the owner. */
 const FEW_SHARED = 1024;
 
+/** Comparing a lent container takes about as long as comparing this many idle ones. */
+const IDLE_PER_LENT = 20;
+
 export class HeldState {
+  /** The most work of an activation since this was reset, in lent containers that it has compared. */
+  work = 0;
   readonly #tracker: StateTracker;
   readonly #pins = new WeakMap<object, Pin>();
   /** The containers that the running activation may change unseen, with their earlier content. */
@@ -121,7 +113,7 @@ export class HeldState {
       const unused = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
       leader.held = [];
       for (const container of this.#idle.add(leader, unused).keys()) seen.delete(container);
-      for (const container of seen) list(container, [leader]);
+      for (const container of seen) list(container, this.#pins.get(container), [leader]);
     }
     for (const container of seen) this.#watch(container);
   }
@@ -157,7 +149,7 @@ export class HeldState {
       const pin = container && this.#pins.get(container);
       if (container === undefined || pin === undefined) continue;
       retire(pin, [holder]);
-      list(container, [holder]);
+      list(container, pin, [holder]);
     }
   }
 
@@ -179,18 +171,20 @@ export class HeldState {
     if (this.#watched.size === 0) return;
     const tracker = this.#tracker;
     const watched = [...this.#watched];
+    this.work = Math.max(this.work, watched.length);
     this.#watched.clear();
     const changes = watched.flatMap(([container, before]) => {
-      const [after, order] = [contentOf(container), before.keys()];
-      let isSame = after.size === before.size;
-      for (const [key, value] of after) {
+      const order = before.keys();
+      let isSame = true as boolean;
+      forEachEntry(container, (value, key) => {
         const held = withoutView(before.get(key));
         const isKept = Object.is(withoutView(value), held);
         const raw = isKept ? held : tracker.adopt(value, container, key as CellStep);
         if (!Object.is(raw, value)) put(container, key, raw);
-        isSame &&= isKept && Object.is(order.next().value, key);
-      }
-      return isSame ? [] : [new Replaced(container, before)];
+        const next = order.next();
+        isSame &&= isKept && next.done !== true && Object.is(next.value, key);
+      });
+      return isSame && order.next().done === true ? [] : [new Replaced(container, before)];
     });
     for (const change of changes) tracker.record(change);
     if (tracker.observer === undefined) return;
@@ -214,7 +208,7 @@ export class HeldState {
       else if (pairs.set(other, (pairs.get(other) ?? 0) + 1).get(other) === FEW_SHARED) merge(owner, other);
       return other === undefined;
     };
-    this.#idle.close(handOver);
+    this.work = Math.max(this.work, this.#idle.close(handOver) / IDLE_PER_LENT);
     if (this.#log === undefined) return;
     this.#log.onAdded ??= (container) => this.#disown(container);
   }
@@ -271,8 +265,8 @@ export class HeldState {
         current.holders.every((one) => leaderOf(one) === owner || !isAlive(one)) &&
         !this.#holdsViews(container);
       current.owner = isOwned ? owner : undefined;
-      list(container, dormant);
-      if (!isOwned) list(container, knowing);
+      list(container, current, dormant);
+      if (!isOwned) list(container, current, knowing);
     };
     for (const container of stored) {
       if (!isContainer(container)) continue;
@@ -314,7 +308,7 @@ export class HeldState {
   /** The first holders of a container are those to which promises have passed it. */
   #createPin(container: object, view: object): Pin {
     const pin = { view, holders: [...this.#shared.release(container)], limit: MIN_LIMIT };
-    if (view === container) list(container, pin.holders);
+    if (view === container) list(container, pin, pin.holders);
     this.#pins.set(container, pin);
     this.#tracker.held = this;
     return pin;
@@ -333,7 +327,7 @@ export class HeldState {
         this.#turns?.noteUse(container, known.owner);
         [holders, known.owner] = [[known.owner], undefined];
       } else continue;
-      if (!needsAnchor(container)) list(container, holders);
+      if (!needsAnchor(container)) list(container, known, holders);
       for (const child of childrenOf(container)) if (isContainer(child)) found.add(child);
     }
   }
@@ -381,28 +375,4 @@ export class HeldState {
 
 function withoutView(value: unknown): unknown {
   return isObject(value) ? (rawOf(value) ?? value) : value;
-}
-
-/** Also forgets dead holders. Only a commit may do that, because a rollback revives the holder of a cleared timer. */
-function addHolders(pin: Pin, added: readonly Holder[]): void {
-  retire(pin, pin.holders.splice(pin.holders.findLastIndex(isAlive) + 1));
-  for (const holder of added) pin.holders.push(holder);
-  if (pin.holders.length < pin.limit) return;
-  retire(
-    pin,
-    pin.holders.filter((holder) => !isAlive(holder)),
-  );
-  pin.holders = [...new Set(pin.holders.filter(isAlive))];
-  pin.limit = Math.max(MIN_LIMIT, 2 * pin.holders.length);
-}
-
-/** Remembers those of the unlisted holders that may revive. */
-function retire(pin: Pin, holders: readonly Holder[]): void {
-  for (const holder of holders) if (holder.mayRevive === true) (pin.dormant ??= new WeakSet()).add(holder);
-}
-
-/** Makes some holders watch a container when they resume. */
-function list(container: object, holders: readonly Holder[]): void {
-  if (!ArrayBuffer.isView(container) && Object.isFrozen(container)) return;
-  for (const holder of holders) leaderOf(holder).held.push(new Weak(container));
 }

@@ -28,8 +28,8 @@ export interface Idle {
 export interface Holder {
   /** The number of reactions and timers that will run its code. Its locals are dead at 0, unless it revives. */
   readonly pending: number;
-  /** True if it has created a timer, whose `refresh` runs the callback again even after it has fired. */
-  mayRevive?: boolean;
+  /** True if it has a timer that is not cleared, whose `refresh` runs the callback again even after it has fired. */
+  readonly mayRevive?: boolean;
   /**
    * Set once it has revived. Handlers may have received views of its containers in the meantime, and an activation must not
    * receive a container in both forms. So the holder counts as dead until it resumes.
@@ -69,7 +69,6 @@ export function merge(one: Holder, other: Holder): void {
   const [leader, follower] = a.followers === undefined ? [b, a] : [a, b];
   leader.followers = [...new Set([one, other, a, b, ...(a.followers ?? []), ...(b.followers ?? [])])].filter(willRun);
   if (a === b) return;
-  leader.mayRevive = true;
   leader.held = [...a.held, ...b.held];
   if ((a.idle ?? b.idle) !== undefined) leader.idle = [...(a.idle ?? []), ...(b.idle ?? [])];
   leader.taken = [...(a.taken ?? []), ...(b.taken ?? [])];

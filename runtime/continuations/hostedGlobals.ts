@@ -26,7 +26,7 @@ class Timeout {
     if (typeof callback !== "function") throw new TypeError('The "callback" argument must be of type function.');
     const host = this.#host;
     const { origin } = host;
-    origin.mayRevive = true;
+    origin.timers++;
     const milliseconds = Number(delay) >= 1 && Number(delay) <= LONGEST_DELAY ? Math.trunc(Number(delay)) : 1;
     const ring = (): void => {
       if (repeats) host.arm(this.#alarm);
@@ -44,7 +44,11 @@ class Timeout {
 
   close(): this {
     const host = this.#requireHost();
-    if (!this.#isCleared) host.onRollback(() => (this.#isCleared = false));
+    const { origin } = this.#alarm;
+    if (!this.#isCleared) {
+      const timers = origin.timers--;
+      host.onRollback(() => ([this.#isCleared, origin.timers] = [false, timers]));
+    }
     this.#isCleared = true;
     host.isUsed = true;
     if (!this.#isIdle) host.disarm(this.#alarm);

@@ -10,7 +10,7 @@ import { isObject, Weak, type Entries, type Holder, type Idle } from "./holders.
 
 export class IdleContainers {
   readonly #latest = new WeakMap<object, Idle>();
-  #open: Idle[] = [];
+  readonly #open: Idle[] = [];
 
   /** @param lend Returns what a handler would receive for a child. */
   constructor(private readonly lend: (child: object, container: object, key: unknown) => unknown) {}
@@ -85,15 +85,16 @@ export class IdleContainers {
    * Ends the activation. The changed containers must have been removed.
    *
    * @param handOver Decides whether a container needs no further comparison. It then keeps its views.
+   * @returns the number of containers that were open.
    */
-  close(handOver: (container: object) => boolean): void {
+  close(handOver: (container: object) => boolean): number {
     for (const idle of this.#open) {
       if (idle.status !== "open") continue;
       idle.status = "closed";
       if (handOver(idle.container)) this.remove(idle.container);
       else if (idle.shown !== idle.stored) putAll(idle.container, idle.stored);
     }
-    this.#open = [];
+    return this.#open.splice(0).length;
   }
 }
 

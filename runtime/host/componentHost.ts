@@ -476,6 +476,7 @@ export class ComponentHost {
         };
       },
       onContinue: () => this.#durability?.continued(),
+      onSlow: this.#options.onSlow,
       onStray: (error) => this.#activations.fail("a continuation", error, false),
     });
   }

@@ -222,6 +222,7 @@ export class NodeRuntime implements Backlog {
       onViolation: this.#options.onStorageFailure ?? throwLater,
       onCrash: this.#options.onStorageFailure ?? throwLater,
       onDeadLetter: (letter) => this.#logProblem(describeDeadLetter(letter)),
+      onSlow: (line) => this.#options.log(`${printInstance(instance)}: ${line}`),
       onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),
       clock,

@@ -381,3 +381,19 @@ it("does not compare the durable entries of all requests that have only woken a 
   }
   expect(reads).toBeLessThan(3 * FEW_HELD);
 });
+
+it.each([
+  [10, 0],
+  [1000, 1],
+])("gives a debounce over a list of %d objects %d pieces of advice", (length, count) => {
+  const lines: string[] = [];
+  const stage = new Stage({ onSlow: (line) => lines.push(line) });
+  for (let n = 0; n < 50; n++) {
+    stage.act((node) => {
+      node.stored.set("a", node.stored.get("a") ?? { n, extra: Array.from({ length }, () => ({})) });
+      clearTimeout(node.timer);
+      node.timer = setTimeout(() => undefined, 1);
+    });
+  }
+  expect(lines).toEqual(Array(count).fill(expect.stringMatching(/^act is slow.*@After/)));
+});

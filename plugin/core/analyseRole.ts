@@ -253,6 +253,7 @@ export function prepare(
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       closuresWithDurableState: closuresWithDurableState(instance, durable),
       timersWithDurableState: timersWithDurableState(instance, durable),
+      callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
       initialAliases: aliases,
       comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
       ...(recovery.observation && { observesRestart: recovery.observation }),

@@ -108,8 +108,10 @@ export interface AnalysedRole {
   /** The functions that keep state where the runtime cannot observe it. */
   readonly closuresWithState: readonly Span[];
   readonly closuresWithDurableState: readonly Span[];
-  /** The timers and `async` calls of the constructor that may reach a durable object without passing the role. */
+  /** The timers of the constructor that may reach a durable object without passing the role. */
   readonly timersWithDurableState: readonly Span[];
+  /** The `async` calls of the constructor, if a field is durable. They are not analysed, so their locals may keep any initial object. */
+  readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
   readonly observesRestart?: RestartObservation;

@@ -73,7 +73,7 @@ export interface ContinuationsOptions {
   readonly onContinue: () => void;
   /** Receives a misuse that happened outside any activation. */
   readonly onStray: (error: Error) => void;
-  /** Receives advice, at most once for each handler. */
+  /** Receives a warning, at most once for each handler. */
   readonly onSlow?: ((line: string) => void) | undefined;
 }
 
@@ -88,10 +88,10 @@ const CELLS = "#continuations";
 /** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
 export const INITIAL_PROMISES = "#constructor";
 const NO_FAILURES: readonly unknown[] = [];
-/** A handler gets advice once this many of its activations have each compared more containers than `SLOW_WORK`. */
+/** A handler gets a warning once this many of its activations have each compared more containers than `SLOW_WORK`. */
 const SLOW_ACTIVATIONS = 20;
 const SLOW_WORK = 500;
-const SLOW_ADVICE =
+const SLOW_WARNING =
   "is slow, because it compares many objects of the state that a timer or a suspended handler may hold. " +
   'Use @After or @Every instead of the timer, or let a worker end when it is idle. See "The cost of held state" in docs/reference/continuations.md.';
 
@@ -288,7 +288,7 @@ export class Continuations {
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
-    this.#adviseIfSlow();
+    this.#warnIfSlow();
     if (this.#clockChanges.length > 0) this.postponeTimers()();
     for (const findUnhandled of this.#rejections) {
       const unhandled = findUnhandled();
@@ -319,7 +319,7 @@ export class Continuations {
     this.#reset();
   }
 
-  #adviseIfSlow(): void {
+  #warnIfSlow(): void {
     const { held } = this;
     if (held === undefined) return;
     const isSlow = held.work > SLOW_WORK;
@@ -328,7 +328,7 @@ export class Continuations {
     const { message } = this.#start;
     const count = (this.#slowActivations.get(message) ?? 0) + 1;
     this.#slowActivations.set(message, count);
-    if (count === SLOW_ACTIVATIONS) this.#options.onSlow?.(`${message} ${SLOW_ADVICE}`);
+    if (count === SLOW_ACTIVATIONS) this.#options.onSlow?.(`${message} ${SLOW_WARNING}`);
   }
 
   #reset(): void {

@@ -44,7 +44,7 @@ export interface ComponentHostOptions {
   readonly emit: Emit;
   readonly onFailure: (failure: ActivationFailure) => void;
   readonly onDeadLetter: (letter: DeadLetter) => void;
-  /** Receives advice for a handler that keeps comparing much held state. */
+  /** Receives a warning for a handler that keeps comparing much held state. */
   readonly onSlow?: ((line: string) => void) | undefined;
   /**
    * Is called once, when the instance stops because a handler touched state that it does not own.

@@ -148,6 +148,8 @@ export function constructRole(
     for (const object of prototype?.objects ?? []) object.flags.add("received");
     return prototype;
   };
+  // A later pass does not see the calls on an object that an earlier one has let escape.
+  const calls = new Set<Span>();
   const { run, result } = untilStable(world, () => {
     const own = new Activation(world, instance, "constructor", "new", span);
     // Each pass must allocate at the same sites, or the heap would never stop growing.
@@ -180,6 +182,8 @@ export function constructRole(
     own.role = { target: target.objects[0], class: constructs };
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
+    for (const one of own.events)
+      if (one.kind === "continues" && (one.timer ?? one.stored) === undefined) calls.add(one.span);
     const other = own.events.find((event) => event.kind === "continues" && event.timer === undefined);
     instance.starts ??= other && { why: startedBy("constructor"), span: other.span };
     return { run: own, result: constructed };
@@ -193,23 +197,17 @@ export function constructRole(
     }),
   );
   const [root, other] = publish(run, result, undefined).objects;
-  const keep = (value: Value, name: string): Value => {
+  const timers = collectTimers(run, (value, name) => {
     const binding = run.binding(value);
     settle(run, binding, name);
     return binding.value ?? run.undefined;
-  };
-  const timers = collectTimers(run, keep);
+  });
   const uncounted = findUncounted(run, timers);
   const callbacks = timers.flatMap(({ operands }) => operands);
   if (uncounted !== undefined) escape(run, callbacks, [], { ...uncounted, reported: false });
   instance.starts ??= uncounted;
   instance.timers = uncounted === undefined ? timers : [];
-  const calls = run.events.flatMap((event, i) =>
-    event.kind === "continues" && event.operands !== undefined
-      ? [{ span: event.span, operands: event.operands.map((one, j) => keep(one, `call ${String(i)} ${String(j)}`)) }]
-      : [],
-  );
-  instance.started = [...timers, ...calls];
+  instance.started = { timers, calls: [...calls] };
   for (const { site, scope, sealed } of run.created) {
     const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
     if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");

@@ -29,7 +29,7 @@ export function callAsync(
   const callee = run.local("function", run.site("function", "async"));
   callee.object.closure = closure;
   if (run.phase !== "handler") {
-    suspend(run, [callee, ...operands]);
+    suspend(run);
     return unanalysed(run, startedBy(run.phase), [callee, ...operands]);
   }
   detach(run, [callee, ...operands]);

@@ -156,29 +156,31 @@ export function findHiddenState(instance: Instance, durable: readonly string[]):
 }
 
 /**
- * Finds the timers and `async` calls of the constructor that reach durable objects without a view. Their writes would bypass the
+ * Finds the timers of the constructor that reach durable objects without a view. Their writes would bypass the
  * log, and they would keep the objects that recovery replaces.
  */
 export function timersWithDurableState(instance: Instance, fields: readonly string[]): readonly Span[] {
-  const { root, started = [] } = instance;
+  const { root, started } = instance;
   const durable = new Set(fields.flatMap((field) => heldBy(instance, field)));
-  if (root === undefined || durable.size === 0) return [];
+  if (root === undefined || started === undefined || durable.size === 0) return [];
   const state = reachable([root]);
   // The runtime anchors the volatile instances. A field that starts with a durable object gets RVN187.
   const isInPlace = (object: HeapObject): boolean =>
     object === root || (state.has(object) && typeof object.prototype === "object" && !durable.has(object));
   const isLost = (object: HeapObject): boolean => {
-    const isUnknown = object.escape !== undefined && object.kind !== "foreign";
+    const isUnknown = object.escape !== undefined;
     // The heap does not describe what an escaped collection holds.
     if (isUnknown && state.has(object) && ["map", "set", "array"].includes(object.kind)) return true;
     return durable.has(object) && (isUnknown || isWritten(object));
   };
-  return [...new Set(started.filter((one) => capturedByTimer(one, isInPlace).some(isLost)).map(({ span }) => span))];
+  return [
+    ...new Set(started.timers.filter((one) => capturedByTimer(one, isInPlace).some(isLost)).map(({ span }) => span)),
+  ];
 }
 
 /** Lists the objects that a callback reaches without passing a module, or an object that is in place. */
 function capturedByTimer(
-  { operands }: Pick<InitialTimer, "operands">,
+  { operands }: InitialTimer,
   isInPlace: (object: HeapObject) => boolean,
 ): readonly HeapObject[] {
   const isCaptured = (object: HeapObject): boolean => !isInPlace(object) && object.origin !== "module";

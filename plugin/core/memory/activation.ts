@@ -89,7 +89,7 @@ export interface Instance {
   /** The timers of the constructor, in the order in which it starts them. */
   timers?: readonly InitialTimer[];
   /** The timers and the `async` calls of the constructor, whether or not they are handlers. */
-  started?: readonly Pick<InitialTimer, "operands" | "span">[];
+  started?: { readonly timers: readonly InitialTimer[]; readonly calls: readonly Span[] };
   /** A handler is opaque, and may change any object in the state. */
   isOpaque?: boolean;
   /** The roles to which the constructor has created references. */

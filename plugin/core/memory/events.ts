@@ -75,13 +75,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
-  /** A timer has been started, a request sent, or a function stored. `operands` are those of an `async` call during initialisation. */
-  | {
-      readonly kind: "continues";
-      readonly stored?: StoredFunction;
-      readonly timer?: InitialTimer;
-      readonly operands?: readonly Value[];
-    }
+  /** A timer has been started, a request sent, or a function stored. */
+  | { readonly kind: "continues"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
   /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
   | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
   | {

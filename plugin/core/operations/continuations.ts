@@ -30,9 +30,9 @@ export function promise(run: Activation, values = NOTHING): Data {
 }
 
 /** Records that the activation leaves something behind that a later message or timer resumes. */
-export function suspend(run: Activation, operands?: readonly Value[]): void {
+export function suspend(run: Activation): void {
   run.inexact(CONTINUATION);
-  run.record({ kind: "continues", ...(operands && { operands }) });
+  run.record({ kind: "continues" });
 }
 
 /** Implements `await`. */

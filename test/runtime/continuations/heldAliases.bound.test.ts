@@ -279,7 +279,11 @@ it("logs the write of a refreshed timer to a promise's value that was stored aft
 describe("a handler that holds many entries", () => {
   let comparisons = 0;
   const counted = (entry: Entry): Entry => new Proxy(entry, { ownKeys: () => (comparisons++, Reflect.ownKeys(entry)) });
-  const countDuring = (run: () => void): number => ((comparisons = 0), run(), comparisons);
+  const countDuring = (run: () => void): number => {
+    comparisons = 0;
+    run();
+    return comparisons;
+  };
 
   it.each([true, false])("stops comparing those that it has replaced (volatile: %s)", (isVolatile) => {
     const stage = new Stage({ isVolatile });
@@ -334,8 +338,10 @@ it("fails a timer of the constructor that has captured a durable collection, who
 
 it("lets code read a constant in the initial value of a durable field, although the constructor has started a timer", () => {
   const tags = new Set(["admin"]);
-  const onConstruct = ({ stored }: Actor): void =>
-    void [stored.set("a", { n: 0, tags }), setInterval(() => undefined, 1)];
+  const onConstruct = ({ stored }: Actor): void => {
+    stored.set("a", { n: 0, tags });
+    setInterval(() => undefined, 1);
+  };
   for (const stage of [new Stage({ onConstruct }), new Stage({ onConstruct })])
     expect(stage.read(({ stored }) => [tags.has("admin"), stored.get("a")?.tags?.size])).toEqual([true, 1]);
 });
@@ -385,7 +391,7 @@ it("does not compare the durable entries of all requests that have only woken a 
 it.each([
   [10, 0],
   [1000, 1],
-])("gives a debounce over a list of %d objects %d pieces of advice", (length, count) => {
+])("gives a debounce over a list of %d objects %d warnings", (length, count) => {
   const lines: string[] = [];
   const stage = new Stage({ onSlow: (line) => lines.push(line) });
   for (let n = 0; n < 50; n++) {

@@ -74,6 +74,7 @@ function checkPayloadAndSender(method: MethodDeclaration, check: Check): void {
       "RVN112",
       `the handler \`${name}\` has ${String(parameters.length)} parameters, but at most 2 are allowed`,
       third,
+      method.isAbstract() ? { help: "take the arguments as one object; an external role cannot list parameters." } : {},
     );
   }
   for (const parameter of parameters.slice(0, 2)) checkParameter(parameter, name, check);

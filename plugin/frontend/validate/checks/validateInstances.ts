@@ -34,9 +34,15 @@ export const validateInstances: Validator = (check) => {
     for (const span of analysed.closuresWithDurableState)
       check.report("RVN188", "this stored function may keep a part of a durable field", span);
     for (const span of analysed.timersWithDurableState) {
-      check.report("RVN188", "the code that starts here may reach durable state without passing the role", span, {
+      check.report("RVN188", "this timer may reach durable state without passing the role", span, {
         label: "its writes would bypass the log, and it would not see the recovered state",
         help: "start it in the role, and reach each field through the role's `this`, as in `setInterval(() => this.store.sweep(), period)`.",
+      });
+    }
+    for (const span of analysed.callsWithDurableState) {
+      check.report("RVN188", "this asynchronous code starts before the durable state is recovered", span, {
+        label: "a write through one of its locals could bypass the log",
+        help: "start it in an `@OnStart()` method of the role, and also in an `@OnRecover()` method.",
       });
     }
     for (const span of new Set(analysed.comparedConstants))

@@ -250,6 +250,7 @@ describe("a durable helper", () => {
   const queue = (start: string): string => `export class Queue {
     list: number[] = [];
     constructor() { ${start} }
+    async loop(): Promise<void> { await null; this.sweep(); }
     sweep(): void { this.list = this.list.filter((n) => n > 0); }
   }`;
   const members = (start: string): string => `@Durable() private readonly queue = new Queue();
@@ -261,7 +262,8 @@ describe("a durable helper", () => {
     ["its own timers from a loop", `for (const _ of [1, 2]) ${SWEEP};`, ""],
     ["a bound method", "", "setInterval(this.queue.sweep.bind(this.queue), 9);"],
     ["a local", "", "const { list } = this.queue; setInterval(() => list.pop(), 9);"],
-    ["its own async loop", "void (async () => { await null; this.sweep(); })();", ""],
+    ["its own timer, after unanalysed code", `Reflect.ownKeys(this); new Proxy(this, {}); ${SWEEP};`, ""],
+    ["its own async loop", "void this.loop();", ""],
     ["an async call", "", "void (async (list: number[]) => { await null; list.pop(); })(this.queue.list);"],
     ["a record", "", "const held = { queue: this.queue }; setInterval(() => held.queue.sweep(), 9);"],
   ])("must not be captured by %s", (_, inHelper, inRole) => {
@@ -275,7 +277,8 @@ describe("a durable helper", () => {
 it.each([
   ["const { queue } = this; setInterval(() => { for (const job of queue) job.n++; }, 9);", true],
   ["void this.drain(this.queue);", true],
-  ["void this.drain();", false],
+  ["void this.drain();", true],
+  ["setInterval(() => void this.drain(), 9);", false],
 ])("decides whether `%s` reaches durable entries through a captured volatile list", (start, isRefused) => {
   const members = `@Durable() private readonly jobs = new Map<string, { n: number }>();
     private readonly queue: { n: number }[] = [];

@@ -122,7 +122,7 @@ export function prepare(
         key: `${key} field ${name}`,
         origin: "restored",
         isVolatile: !isDurable,
-        restorable: isDurable ? stored.names : [],
+        mayRestore: (className: string) => isDurable && stored.mayRestore(className),
         open: false,
         span: role.span,
         prototypeOf: world.prototypeOf,

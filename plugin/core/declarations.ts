@@ -68,8 +68,8 @@ export interface FieldDeclaration {
   /** The names of the timers, if the field holds timers. */
   readonly timers: () => readonly string[];
   readonly isDurable: boolean;
-  /** The names of the classes that `@Durable` lists. */
-  readonly classes: readonly string[];
+  /** The names of the classes that `@Durable` lists. `undefined` stands for any others. */
+  readonly classes: readonly (string | undefined)[];
 }
 
 export interface HandlerDeclaration extends Message {

@@ -33,8 +33,8 @@ export interface Declaration {
   readonly isUnvalidated?: true;
   /** The type only completes the shape of a volatile field, which holds nothing but what the program stores. */
   readonly isVolatile?: boolean;
-  /** The classes that recovery can restore, even where only an earlier version has stored them. */
-  readonly restorable?: readonly string[];
+  /** Tests whether recovery can restore a class, which only an earlier version may have stored. */
+  readonly mayRestore?: (className: string) => boolean;
 }
 
 const PRIMITIVES: { readonly [kind in Schema["kind"]]?: number } = {
@@ -201,8 +201,7 @@ export function withDeclared(
   const ofClass = only && classOf(only);
   if (isAlone && ofClass !== undefined && ofClass !== schema && !seen.has(only)) {
     const initial = choices.flatMap(classNamesOf);
-    const mayReplace = (name: string): boolean =>
-      declaration.restorable?.includes(name) === true && !initial.includes(name);
+    const mayReplace = (name: string): boolean => declaration.mayRestore?.(name) === true && !initial.includes(name);
     const rest = alternatives.filter(
       (one) => one.kind !== "object" || one.class === undefined || mayReplace(one.class),
     );

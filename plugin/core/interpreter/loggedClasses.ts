@@ -31,20 +31,20 @@ export class LoggedClasses {
       this.#fields.map(({ name, classes }) => [
         name,
         [
-          ...classes.flatMap((one) => onlyPrototype(heap, one)),
+          ...classes.flatMap((one) => (one === undefined ? [] : onlyPrototype(heap, one))),
           ...certainPrototypes(instance.root?.properties.get(name) ?? NOTHING, new Set()),
         ],
       ]),
     );
   }
 
-  /** The classes that the log may know. */
-  get names(): readonly string[] {
-    return this.#fields.flatMap((field) => this.#namesIn(field));
+  mayRestore(className: string): boolean {
+    return this.#fields.some((field) => this.#mayKnow(field, className));
   }
 
-  #namesIn({ name, classes }: FieldDeclaration): readonly string[] {
-    return [...classes, ...(this.#initial.get(name) ?? []).flatMap(classNamesOf)];
+  #mayKnow({ name, classes }: FieldDeclaration, className: string): boolean {
+    const known = [...classes, ...(this.#initial.get(name) ?? []).flatMap(classNamesOf)];
+    return known.includes(className) || known.includes(undefined);
   }
 
   /** Names an instance in a field whose class the log may not know, so that storing it throws. */
@@ -58,12 +58,13 @@ export class LoggedClasses {
   /** Finds the instances that a restart may turn into records, and those whose class only another component might know. */
   lost(span: Span): readonly OpaqueConstruct[] {
     return this.#fields.flatMap(({ name: field }) => {
-      const elsewhere = this.#fields.filter(({ name }) => name !== field).flatMap((other) => this.#namesIn(other));
+      const elsewhere = this.#fields.filter(({ name }) => name !== field);
       return this.#doubtfulIn(field)
         .filter(
           (one) =>
             (mayBeDataInstance(one) && isClassObserved(one)) ||
-            (!isDataInstance(one) && classNamesOf(one).some((name) => elsewhere.includes(name))),
+            (!isDataInstance(one) &&
+              classNamesOf(one).some((name) => elsewhere.some((other) => this.#mayKnow(other, name)))),
         )
         .flatMap(classNamesOf)
         .map((name) => ({

@@ -5,22 +5,24 @@ import { isWrapper } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 import type { FieldDeclaration } from "./readFields.ts";
 
-/** Names the classes that the options of a field certainly return: those that `{ classes: () => [A, B] }` names. */
-export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker): readonly string[] {
+/** Names the classes that the options of a field return: those that `{ classes: () => [A, B] }` names. `undefined` stands for any others. */
+export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker): readonly (string | undefined)[] {
   const [options] = decoratorOf(field, "Durable")?.node.getArguments() ?? [];
+  if (options === undefined) return [];
   const unwrap = (node: ts.Node): ts.Node => (isWrapper(node) ? unwrap(node.expression) : node);
-  const literal = options && unwrap(options.compilerNode);
+  const literal = unwrap(options.compilerNode);
   const [only, other] = literal !== undefined && ts.isObjectLiteralExpression(literal) ? literal.properties : [];
-  if (only === undefined || other !== undefined) return [];
+  if (only === undefined || other !== undefined) return [undefined];
   const result = resultOf(ts.isPropertyAssignment(only) ? unwrap(only.initializer) : only);
   const list = result && unwrap(result);
-  return (list !== undefined && ts.isArrayLiteralExpression(list) ? list.elements : []).flatMap((element) => {
+  if (list === undefined || !ts.isArrayLiteralExpression(list)) return [undefined];
+  return list.elements.map((element) => {
     const named = checker.getSymbolAtLocation(element);
     const isAlias = named !== undefined && (named.flags & ts.SymbolFlags.Alias) !== 0;
     const declaration = (isAlias ? checker.getAliasedSymbol(named) : named)?.valueDeclaration;
     const value = declaration && isConstant(declaration) ? declaration.initializer : declaration;
     const symbol = value && ts.isClassLike(value) ? checker.getTypeAtLocation(value).getSymbol() : undefined;
-    return symbol === undefined ? [] : declaredName(symbol);
+    return symbol && declaredName(symbol);
   });
 }
 

@@ -13,5 +13,5 @@ it("analyses a listed class that only an earlier version can have stored in a du
       '{ main: { by: "key", into: 3 } }',
       top,
     );
-  expect([check("Keyed"), check("Keyed, Total")]).toEqual([[], ["RVN301"]]);
+  expect(["Keyed", "Keyed, Total", "Keyed, ...[Total]"].map(check)).toEqual([[], ["RVN301"], ["RVN301"]]);
 });

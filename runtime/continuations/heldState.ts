@@ -9,7 +9,7 @@
  */
 import type { StateTracker } from "../state/membraneTracker.ts";
 import { replaceKeys } from "../state/membraneSettle.ts";
-import { isImmutable, keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
+import { keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
 import { forgetNameLists } from "../state/trackedRecord.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
@@ -121,11 +121,7 @@ export class HeldState {
   /** @param first The holder that has used everything so far. A handler without promises and timers has none. */
   #startTurns(first: Holder = { pending: 0, held: [] }): Turns {
     const tracker = this.#tracker;
-    const turns = new Turns((container) => {
-      if (tracker.lent.get(container) === container || tracker.fresh.has(container)) return "open";
-      return this.#isState(container) || isImmutable(container) ? "closed" : "new";
-    });
-    turns.switchTo(first);
+    const turns = new Turns(first, (container) => this.#hasView(container));
     for (const container of this.#listOpen()) turns.noteUse(container);
     tracker.held = this;
     return (tracker.turns = turns);
@@ -238,8 +234,7 @@ export class HeldState {
     const alive = holders.filter(isAlive);
     // A worker that requests only wake would otherwise collect all of their entries.
     const worker = tracker.bytes.size === 0 ? alive.find(({ idle }) => idle !== undefined) : undefined;
-    if (worker !== undefined) turns?.switchTo(undefined);
-    const unknown = worker && turns?.unknownTo(worker);
+    const ofWorker = worker && turns?.knownTo(worker);
     const others = alive.filter((one) => one !== worker);
     // A dead holder must not keep its idle containers in memory.
     for (const one of holders) if (!isAlive(one)) this.#idle.resume(one, true);
@@ -256,7 +251,7 @@ export class HeldState {
       if (current.view !== view) retire(current, current.holders.splice(0));
       current.view = view;
       if (view !== container) return;
-      const knowing = unknown?.has(container) === true ? others : alive;
+      const knowing = ofWorker?.has(container) === false ? others : alive;
       const owner = !this.#needsChanges && knowing.length === 1 ? knowing[0] : undefined;
       addHolders(current, knowing);
       retire(current, dormant);
@@ -287,12 +282,14 @@ export class HeldState {
 
   /** Tests whether code must receive some child of a container in another form than the state holds. */
   #holdsViews(container: object): boolean {
-    for (const child of childrenOf(container)) {
-      if (!isObject(child)) continue;
-      const other = rawOf(child) ?? this.#tracker.lent.get(child) ?? viewOf(child) ?? this.#pins.get(child)?.view;
-      if ((other !== undefined && other !== child) || needsAnchor(child)) return true;
-    }
+    for (const child of childrenOf(container))
+      if (isObject(child) && (rawOf(child) !== undefined || this.#hasView(child) || needsAnchor(child))) return true;
     return false;
+  }
+
+  #hasView(container: object): boolean {
+    const form = this.#tracker.lent.get(container) ?? viewOf(container) ?? this.#pins.get(container)?.view;
+    return form !== undefined && form !== container;
   }
 
   #isState(container: object): boolean {
@@ -324,7 +321,7 @@ export class HeldState {
         if (tracker.lent.get(container) !== undefined || viewOf(container) !== undefined) continue;
         if (!needsAnchor(container)) this.#createPin(container, container).holders.push(...holders);
       } else if (container === root && known.owner !== undefined) {
-        this.#turns?.noteUse(container, known.owner);
+        if (this.#turns?.hasRun(known.owner) === true) this.#turns.noteUse(container, known.owner);
         [holders, known.owner] = [[known.owner], undefined];
       } else continue;
       if (!needsAnchor(container)) list(container, known, holders);
@@ -359,8 +356,7 @@ export class HeldState {
       // The container has its views already, and its holder may have changed it.
       this.#watched.set(container, earlier);
       earlier.forEach(lend);
-      this.#turns?.noteUse(container, holder);
-      return void this.#turns?.search([container]);
+      return this.#turns?.noteUse(container, holder);
     }
     // A view stays a key afterwards, because each replacement restarts the suspended loops over the collection.
     if (isCollection(container) && !isFrozenCollection(container)) replaceKeys(container, (key) => lend(keyOf(key)));

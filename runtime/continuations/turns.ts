@@ -1,53 +1,79 @@
 /**
- * Follows the holders that take turns in one activation. One of them may put a new object into a container without a view, and
+ * Follows the holders that take turns in one activation. One of them may put an object into a container without a view, and
  * the next may take it out again, as with a queue. No comparison would then show that both know the object.
+ *
+ * As with shared values, a container is searched only when it passes from one holder to another.
  */
 import { childrenOf } from "../state/walkReferences.ts";
 import { isContainer, leaderOf, type Holder } from "./holders.ts";
 
+interface Usage {
+  readonly known: Set<object>;
+  /** The known containers that other holders have used since this one's last turn. */
+  readonly taken: object[];
+}
+
 export class Turns {
-  /** The new objects that a container of the state has held between two turns. */
+  /** The containers that have passed between holders. */
   readonly passed = new Set<object>();
-  /** The containers that each holder may have changed unseen. */
-  readonly #used = new Map<Holder, Set<object>>();
-  /** Those that have held another container between two turns. No object can have passed through the rest. */
-  readonly #parents = new Set<object>();
-  #current: Holder | undefined;
+  readonly #usages = new Map<Holder, Usage>();
+  readonly #last = new Map<object, Usage>();
+  #current: Usage;
 
-  /** @param classify Tells a new object from a container that the activation uses without a view, and from other state. */
-  constructor(private readonly classify: (container: object) => "new" | "open" | "closed") {}
-
-  /** Ends the turn of the running holder. */
-  switchTo(holder: Holder | undefined): void {
-    const used = this.#current && this.#used.get(leaderOf(this.#current));
-    if (used !== undefined) for (const container of this.search(used)) used.add(container);
-    this.#current = holder;
+  /** @param hasView Tests for a container that no running code knows as itself. */
+  constructor(
+    first: Holder,
+    private readonly hasView: (container: object) => boolean,
+  ) {
+    this.#current = this.#usageOf(first);
   }
 
-  noteUse(container: object, holder = this.#current): void {
-    if (holder === undefined) return;
-    const leader = leaderOf(holder);
-    this.#used.set(leader, (this.#used.get(leader) ?? new Set<object>()).add(container));
+  switchTo(holder: Holder): void {
+    this.#current = this.#usageOf(holder);
+    for (const container of this.#current.taken.splice(0)) this.noteUse(container);
   }
 
-  /** Returns what only other holders have used, unless they may have passed objects to this one. Call it after the last turn. */
-  unknownTo(holder: Holder): ReadonlySet<object> | undefined {
-    const list = (isOwn: boolean): readonly object[] =>
-      [...this.#used].flatMap(([one, used]) => ((leaderOf(one) === holder) === isOwn ? [...used] : []));
-    const others = new Set(list(false));
-    return list(true).some((one) => others.delete(one) && this.#parents.has(one)) ? undefined : others;
-  }
-
-  /** Adds the new objects inside some containers to {@link passed}, and returns everything that it has searched. */
-  search(roots: Iterable<object>): ReadonlySet<object> {
-    const found = new Set(roots);
-    for (const container of found) {
-      const kind = isContainer(container) ? this.classify(container) : "closed";
-      if (kind === "new") this.passed.add(container);
-      const children = kind === "closed" ? [] : [...childrenOf(container)].filter(isContainer);
-      if (children.length > 0) this.#parents.add(container);
-      for (const child of children) found.add(child);
+  /**
+   * Records that the running code has a container, and so everything inside it.
+   *
+   * @param from A holder that may have changed the container without being lent it.
+   */
+  noteUse(root: object, from?: Holder): void {
+    const current = this.#current;
+    if (from !== undefined) this.#last.set(root, this.#usageOf(from));
+    const pending: (readonly [object, Usage])[] = [[root, current]];
+    for (const [container, creator] of pending) {
+      const previous = this.#last.get(container) ?? creator;
+      this.#last.set(container, current);
+      current.known.add(container);
+      if (previous === current) continue;
+      this.passed.add(container);
+      previous.known.add(container);
+      previous.taken.push(container);
+      for (const child of this.#childrenOf(container)) pending.push([child, previous]);
     }
+  }
+
+  hasRun(holder: Holder): boolean {
+    return this.#usages.has(leaderOf(holder));
+  }
+
+  /** Returns the containers of this activation that a holder may know. */
+  knownTo(holder: Holder): ReadonlySet<object> {
+    const found = new Set(
+      [...this.#usages].flatMap(([one, { known }]) => (leaderOf(one) === holder ? [...known] : [])),
+    );
+    for (const container of found) for (const child of this.#childrenOf(container)) found.add(child);
     return found;
+  }
+
+  #childrenOf(container: object): readonly object[] {
+    return [...childrenOf(container)].filter(isContainer).filter((child) => !this.hasView(child));
+  }
+
+  #usageOf(holder: Holder): Usage {
+    const usage = this.#usages.get(leaderOf(holder)) ?? { known: new Set(), taken: [] };
+    this.#usages.set(leaderOf(holder), usage);
+    return usage;
   }
 }

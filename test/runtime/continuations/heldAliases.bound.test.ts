@@ -403,3 +403,37 @@ it.each([
   }
   expect(lines).toEqual(Array(count).fill(expect.stringMatching(/^act is slow.*@After/)));
 });
+
+it("logs the writes of a worker to idle entries that another handler has passed through a queue", () => {
+  const [stage, length] = [new Stage(), 2 * FEW_HELD];
+  stage.act(async ({ entries, waiting }) => {
+    await new Promise((resolve) => waiting.set("worker", { resolve }));
+    const jobs = (entries.get("lane")?.extra as Entry[]).splice(0);
+    await sleep();
+    for (const job of jobs) job.n++;
+  });
+  stage.act(async ({ entries, stored, waiting }) => {
+    const jobs = Array.from({ length }, () => ({ n: 0 }));
+    jobs.forEach((job, n) => stored.set(String(n), job));
+    await sleep();
+    entries.set("lane", { n: 0, extra: [...jobs] });
+    waiting.get("worker")?.resolve(undefined);
+  });
+  stage.ring();
+  stage.ring();
+  expect(stage.restart().read(({ stored }) => [...stored.values()])).toEqual(Array(length).fill({ n: 1 }));
+});
+
+it("does not search the earlier entries of a flush whenever it has answered a request", () => {
+  const [stage, count] = [new Stage(), 300];
+  let reads = 0;
+  for (let n = 0; n < count; n++)
+    stage.act(async ({ waiting }) => await new Promise((resolve) => waiting.set(String(n), { resolve })));
+  stage.act(async ({ stored, waiting }) => {
+    for (const [key, { resolve }] of waiting) {
+      stored.set(key, new Proxy({ n: 0 }, { ownKeys: (entry) => (reads++, Reflect.ownKeys(entry)) }));
+      resolve(await Promise.resolve(key));
+    }
+  });
+  expect(reads / count).toBeLessThan(20);
+});

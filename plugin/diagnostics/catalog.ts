@@ -58,7 +58,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "this exists once per process, not once per node",
-    help: "use a private instance field, or a module constant if the value never changes.",
+    help: "use a private instance field, or a module constant if the value never changes. Remove the `getInstance` of a singleton, because each node creates its own objects.",
   },
   RVN108: {
     name: "module-state",

@@ -191,6 +191,8 @@ export interface HeapObject {
 /** `reported` is set if a handler is already opaque for this reason. */
 export interface Escape extends OpaqueConstruct {
   readonly reported: boolean;
+  /** The earlier escape that explains this one better. */
+  readonly causedBy?: OpaqueConstruct | undefined;
   /** The code replaces no member of a class that it receives. */
   readonly keepsClasses?: true;
   /** The value is one of Node's own promises or schedulers, which would run code outside an activation. */

@@ -224,8 +224,9 @@ export function constructRole(
     // Unanalysed code in a base class makes the instance unknown.
     const unknown = [root, other].find((one) => one?.escape !== undefined)?.escape;
     const first = run.events.find((event) => event.kind === "opaque" && event.construct.why === unknown?.why);
+    const ofClass = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;
     instance.unconstructed =
-      (declared?.kind === "data" ? declared.objects[0]?.escape : undefined) ??
+      (ofClass && { ...ofClass, ...ofClass.causedBy }) ??
       (first?.kind === "opaque" ? { ...first.construct, reported: false } : undefined);
   }
   return { run, initial };

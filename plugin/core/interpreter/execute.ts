@@ -319,7 +319,9 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const unknown = run.meetUnknown(why, run.span, site.decorated?.span, { isBuiltIn: true });
       // A decorator may replace its class with any other.
       if (run.phase !== "module" || site.decorated !== undefined) return unknown;
-      return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, ownsPrototype: true });
+      const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
+      const causedBy = parts.flatMap((one) => one.escape ?? []).find((one) => one.why !== why);
+      return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, ownsPrototype: true, causedBy });
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));

@@ -87,7 +87,8 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
   else if (binding === undefined || (binding.value === undefined && !initializes)) {
     unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
   } else if (binding.settled === true) {
-    const why = `an assignment to ${slot.name}, which outlives the activation and is no field`;
+    const help = slot.global === undefined ? "" : `; instead, ${MODULE_VARIABLE_HELP}`;
+    const why = `an assignment to ${slot.name}, which outlives the activation and is no field${help}`;
     if (slot.global !== undefined || run.instance.root === undefined) noteModified(run, binding);
     if (binding.escape === undefined && !run.speculates) {
       binding.escape = { why, span: run.span, reported: false };
@@ -140,3 +141,5 @@ export function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
   usages.set(code, uses);
   return uses;
 }
+
+const MODULE_VARIABLE_HELP = "keep the value in a field, or remove this singleton and its accessor";

@@ -34,7 +34,11 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   performance: { code: "RVN102", because: clock },
   "crypto.getRandomValues": DRAWS,
   "crypto.subtle": { code: "RVN102", because: later },
-  process: { code: "RVN102", because: machine },
+  process: {
+    code: "RVN102",
+    because: machine,
+    help: "read the value in `run.ts`, and pass it to the constructor in a parameter without a default. If it configures a logger, wrap the logger in `sink`.",
+  },
   "process.hrtime": { code: "RVN102", because: machine, help: "use `performance.now()`." },
   "process.stdout": PRINTS,
   "process.stderr": PRINTS,

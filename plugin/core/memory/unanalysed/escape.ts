@@ -54,7 +54,9 @@ export function markReachable(
       called.add(object);
       // `new.target` stands for the class of the role, through which code could replace a method or change a static member.
       if (object === run.role?.target) {
-        run.instance.leaked ??= { why: ROLE_CLASS, span: run.span };
+        // An unknown class receives itself as `new.target`. The code that has made it unknown is the cause.
+        const unknown = typeOf(run.role.class).objects.find(({ kind }) => kind === "foreign")?.escape;
+        run.instance.leaked ??= unknown?.causedBy ?? { why: ROLE_CLASS, span: run.span };
         expose(typeOf(run.role.class));
       }
       if (run.phase === "constructor" && isRoleName(object) && cause.isSink !== true)

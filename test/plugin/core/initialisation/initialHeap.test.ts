@@ -1,4 +1,6 @@
 import { findRole } from "../../../../plugin/model/protocol.ts";
+import { checkFixture } from "../../../support/fixtures.ts";
+import { serverFixture } from "../../../support/serverFixture.ts";
 import { analysed, protocolOf } from "../analysed.ts";
 
 const SEEN = "private readonly seen = new Set<string>();";
@@ -73,4 +75,13 @@ describe("modules", () => {
   ])("may not have a table that %s", (_, code) => {
     expect(blockersOf(LOOKUP, `${TABLE} ${code}`)).not.toEqual([]);
   });
+});
+
+it("blames the assignment of a singleton for the role that it makes opaque", () => {
+  const top = "let instance: Server | undefined; export function get(): Server { return (instance ??= new Server()); }";
+  const members = `${SEEN} @Ask() add(m: { key: string }): void { this.seen.add(m.key); }`;
+  const { errors } = checkFixture(serverFixture(members, '{ main: { by: "key", into: 3 } }', top));
+  expect(errors.map(({ label, help }) => [label, help].join())).toEqual([
+    expect.stringMatching(/analyse an assignment to instance.*remove this singleton/),
+  ]);
 });

@@ -17,7 +17,7 @@ import { childrenOf } from "../state/walkReferences.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { contentOf, forEachEntry, isCollection, put, Replaced, type Content } from "./heldContent.ts";
-import { isAlive, isContainer, isObject, leaderOf, merge, type Holder } from "./holders.ts";
+import { FEW_SHARED, isAlive, isContainer, isObject, leaderOf, merge, type Holder } from "./holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
@@ -34,9 +34,6 @@ export interface ContainerLog {
 
 /** The containers of a holder with more than these count as idle. */
 export const FEW_HELD = 32;
-/** Two holders are merged if they share more idle containers, of which neither could become the owner. */
-const FEW_SHARED = 1024;
-
 /** Comparing a lent container takes about as long as comparing this many idle ones. */
 const IDLE_PER_LENT = 20;
 
@@ -98,12 +95,13 @@ export class HeldState {
     if (resumes) this.#tracker.opensRecords = false; // a timer that scans a collection would otherwise hold all of its entries
     if (resumes && holder.revival !== undefined) this.#revive(holder);
     if (!this.#shared.takeBack(holder) && !resumes) return;
+    this.#idle.resume(leaderOf(holder), this.#hasRevived);
+    if (this.#hasIdle && !this.#hasRevived) this.#joinOpeners(holder, this.#turns);
     const leader = leaderOf(holder);
-    this.#idle.resume(leader, this.#hasRevived);
     const seen = new Set<object>();
     leader.held = leader.held.filter((reference) => {
       const container = reference.deref();
-      if (container === undefined || seen.has(container)) return false;
+      if (container === undefined || seen.has(container) || this.#idle.openedBy(container) === leader) return false;
       const owner = this.#pins.get(container)?.owner;
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
@@ -116,6 +114,13 @@ export class HeldState {
       for (const container of seen) list(container, this.#pins.get(container), [leader]);
     }
     for (const container of seen) this.#watch(container);
+  }
+
+  /** Merges a holder with those that have opened many of its containers, which would otherwise be lent whenever both run. */
+  #joinOpeners(holder: Holder, turns: Turns): void {
+    const held = new Set(leaderOf(holder).held.flatMap((reference) => reference.deref() ?? []));
+    const openers = [...held].flatMap((container) => this.#idle.openedBy(container) ?? []);
+    if (openers.length > FEW_SHARED) for (const opener of new Set(openers)) turns.merge(opener);
   }
 
   /** @param first The holder that has used everything so far. A handler without promises and timers has none. */
@@ -173,6 +178,7 @@ export class HeldState {
       const order = before.keys();
       let isSame = true as boolean;
       forEachEntry(container, (value, key) => {
+        if (isContainer(key) && !before.has(key)) tracker.adopt(key, container, undefined);
         const held = withoutView(before.get(key));
         const isKept = Object.is(withoutView(value), held);
         const raw = isKept ? held : tracker.adopt(value, container, key as CellStep);

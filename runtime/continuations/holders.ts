@@ -63,6 +63,9 @@ export function leaderOf(holder: Holder): Holder {
   return holder.leader === undefined ? holder : (holder.leader = leaderOf(holder.leader));
 }
 
+/** Holders that keep sharing more containers than these are merged, because each would otherwise search them all in each turn. */
+export const FEW_SHARED = 256;
+
 /** Makes two holders count as one, which holds whatever either of them does. That is always safe. */
 export function merge(one: Holder, other: Holder): void {
   const [a, b] = [leaderOf(one), leaderOf(other)];

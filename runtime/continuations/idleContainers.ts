@@ -6,7 +6,7 @@
 import { isImmutable, isPlainRecord } from "../state/membraneViews.ts";
 import { mayCapture } from "../state/walkReferences.ts";
 import { forEachEntry, put, type Content } from "./heldContent.ts";
-import { isObject, Weak, type Entries, type Holder, type Idle } from "./holders.ts";
+import { isObject, leaderOf, Weak, type Entries, type Holder, type Idle } from "./holders.ts";
 
 export class IdleContainers {
   readonly #latest = new WeakMap<object, Idle>();
@@ -74,7 +74,12 @@ export class IdleContainers {
   }
 
   isOpen(container: object): boolean {
-    return this.#latest.get(container)?.status === "open";
+    return this.openedBy(container) !== undefined;
+  }
+
+  openedBy(container: object): Holder | undefined {
+    const idle = this.#latest.get(container);
+    return idle?.status === "open" ? leaderOf(idle.holder) : undefined;
   }
 
   listChanged(): readonly object[] {

@@ -5,7 +5,7 @@
  * As with shared values, a container is searched only when it passes from one holder to another.
  */
 import { childrenOf } from "../state/walkReferences.ts";
-import { isContainer, leaderOf, type Holder } from "./holders.ts";
+import { FEW_SHARED, isContainer, leaderOf, merge, type Holder } from "./holders.ts";
 
 interface Usage {
   readonly known: Set<object>;
@@ -17,20 +17,31 @@ export class Turns {
   /** The containers that have passed between holders. */
   readonly passed = new Set<object>();
   readonly #usages = new Map<Holder, Usage>();
-  readonly #last = new Map<object, Usage>();
-  #current: Usage;
+  readonly #last = new Map<object, Holder>();
+  #current: Holder;
 
   /** @param hasView Tests for a container that no running code knows as itself. */
   constructor(
     first: Holder,
     private readonly hasView: (container: object) => boolean,
   ) {
-    this.#current = this.#usageOf(first);
+    this.#usageOf((this.#current = first));
   }
 
   switchTo(holder: Holder): void {
-    this.#current = this.#usageOf(holder);
-    for (const container of this.#current.taken.splice(0)) this.noteUse(container);
+    const taken = this.#usageOf((this.#current = holder)).taken.splice(0);
+    const takers =
+      taken.length > FEW_SHARED ? new Set(taken.flatMap((container) => this.#last.get(container) ?? [])) : [];
+    for (const container of taken) this.noteUse(container);
+    for (const taker of takers) this.merge(taker);
+  }
+
+  /** Merges another holder that has run with the running one. */
+  merge(other: Holder): void {
+    const before = [this.#current, other].map(leaderOf);
+    merge(this.#current, other);
+    for (const holder of before) this.#usageOf(holder);
+    this.switchTo(this.#current);
   }
 
   /**
@@ -39,18 +50,19 @@ export class Turns {
    * @param from A holder that may have changed the container without being lent it.
    */
   noteUse(root: object, from?: Holder): void {
-    const current = this.#current;
-    if (from !== undefined) this.#last.set(root, this.#usageOf(from));
-    const pending: (readonly [object, Usage])[] = [[root, current]];
+    const current = this.#usageOf(this.#current);
+    if (from !== undefined) this.#last.set(root, from);
+    const pending: (readonly [object, Holder])[] = [[root, this.#current]];
     for (const [container, creator] of pending) {
-      const previous = this.#last.get(container) ?? creator;
-      this.#last.set(container, current);
+      const holder = this.#last.get(container) ?? creator;
+      const previous = this.#usageOf(holder);
+      this.#last.set(container, this.#current);
       current.known.add(container);
       if (previous === current) continue;
       this.passed.add(container);
       previous.known.add(container);
       previous.taken.push(container);
-      for (const child of this.#childrenOf(container)) pending.push([child, previous]);
+      for (const child of this.#childrenOf(container)) pending.push([child, holder]);
     }
   }
 
@@ -74,6 +86,11 @@ export class Turns {
   #usageOf(holder: Holder): Usage {
     const usage = this.#usages.get(leaderOf(holder)) ?? { known: new Set(), taken: [] };
     this.#usages.set(leaderOf(holder), usage);
+    const beforeMerge = this.#usages.get(holder);
+    if (beforeMerge === undefined || beforeMerge === usage) return usage;
+    this.#usages.delete(holder);
+    for (const container of beforeMerge.known) usage.known.add(container);
+    for (const container of beforeMerge.taken) usage.taken.push(container);
     return usage;
   }
 }

@@ -1,6 +1,7 @@
 /** Locals and promises that hold parts of the state. test/fuzz/aliases generates further histories. */
 import { GrowMap, GrowSet } from "../../../decorators/index.ts";
 import { FEW_HELD } from "../../../runtime/continuations/heldState.ts";
+import { FEW_SHARED } from "../../../runtime/continuations/holders.ts";
 import { MAX_GROWTHS } from "../../../runtime/continuations/sharedValues.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
@@ -436,4 +437,60 @@ it("does not search the earlier entries of a flush whenever it has answered a re
     }
   });
   expect(reads / count).toBeLessThan(20);
+});
+
+describe.each([true, false])("a worker in a component that is volatile: %s", (isVolatile) => {
+  let reads = 0;
+  const start = (): Stage => {
+    const stage = new Stage({ isVolatile });
+    stage.act(async ({ entries, waiting }) => {
+      for (;;) {
+        await new Promise((resolve) => waiting.set("worker", { resolve }));
+        (entries.get("job")?.extra as () => void)();
+      }
+    });
+    return stage;
+  };
+  const submit = ({ entries, waiting }: Actor): Promise<unknown> =>
+    new Promise((extra) => {
+      entries.set("job", new Proxy({ n: 0, extra }, { ownKeys: (job) => (reads++, Reflect.ownKeys(job)) }));
+      waiting.get("worker")?.resolve(undefined);
+    });
+
+  it("forgets the finished jobs of an interval", () => {
+    const stage = start();
+    stage.act((node) => void setInterval(() => void submit(node), 1));
+    for (let n = 0; n < 2 * FEW_SHARED; n++) {
+      reads = 0;
+      stage.ring();
+    }
+    expect(reads).toBeLessThan(FEW_SHARED / 4);
+  });
+
+  it("does not search all earlier jobs of a handler with which it alternates", () => {
+    const stage = start();
+    stage.act(async (node, say) => {
+      for (let n = 0; n < 2 * FEW_SHARED; n++) {
+        reads = 0;
+        await submit(node);
+      }
+      say(reads);
+    });
+    expect(stage.said[0]).toBeLessThan(FEW_SHARED / 4);
+  });
+});
+
+it("finds an object again that a handler has added to a held set", () => {
+  const stage = new Stage();
+  for (let n = 0; n < 3; n++) {
+    stage.act(async ({ entries }, say) => {
+      if (n === 0) entries.set("a", { n, extra: new Set() });
+      const [members, token] = [entries.get("a")?.extra as Set<object>, { n }];
+      members.add(token);
+      await sleep();
+      say(members.delete(token));
+    });
+  }
+  while (stage.clock.pending.length > 0) stage.ring();
+  expect(stage.said).toEqual([true, true, true]);
 });

@@ -11,7 +11,7 @@ export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker):
   if (options === undefined) return [];
   const unwrap = (node: ts.Node): ts.Node => (isWrapper(node) ? unwrap(node.expression) : node);
   const literal = unwrap(options.compilerNode);
-  const [only, other] = literal !== undefined && ts.isObjectLiteralExpression(literal) ? literal.properties : [];
+  const [only, other] = ts.isObjectLiteralExpression(literal) ? literal.properties : [];
   if (only === undefined || other !== undefined) return [undefined];
   const result = resultOf(ts.isPropertyAssignment(only) ? unwrap(only.initializer) : only);
   const list = result && unwrap(result);

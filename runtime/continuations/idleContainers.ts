@@ -23,7 +23,9 @@ export class IdleContainers {
   resume(holder: Holder, areStale: boolean): void {
     holder.idle &&= holder.idle.filter((idle) => {
       if (idle.status === "open") return true;
-      if (areStale || idle.status === "stale") {
+      // A stored function may have changed a volatile container without being lent it. The views would overwrite that change.
+      const isOutdated = idle.shown !== idle.stored && !hasEntries(idle, idle.stored);
+      if (areStale || idle.status === "stale" || isOutdated) {
         holder.held.push(new Weak(idle.container));
         return false;
       }
@@ -83,7 +85,9 @@ export class IdleContainers {
   }
 
   listChanged(): readonly object[] {
-    return this.#open.filter((idle) => idle.status === "open" && !isUnchanged(idle)).map(({ container }) => container);
+    return this.#open
+      .filter((idle) => idle.status === "open" && !hasEntries(idle, idle.shown))
+      .map(({ container }) => container);
   }
 
   /**
@@ -103,12 +107,12 @@ export class IdleContainers {
   }
 }
 
-function isUnchanged({ container, shown, isPlain }: Idle): boolean {
-  if (!isPlain) return areSame(entriesOf(container), shown);
+function hasEntries({ container, isPlain }: Idle, entries: Entries): boolean {
+  if (!isPlain) return areSame(entriesOf(container), entries);
   let at = 0;
   for (const name in container)
-    if (name !== shown[at++] || !Object.is((container as Record<string, unknown>)[name], shown[at++])) return false;
-  return at === shown.length;
+    if (name !== entries[at++] || !Object.is((container as Record<string, unknown>)[name], entries[at++])) return false;
+  return at === entries.length;
 }
 
 function areSame(a: Entries, b: Entries): boolean {

@@ -494,3 +494,19 @@ it("finds an object again that a handler has added to a held set", () => {
   while (stage.clock.pending.length > 0) stage.ring();
   expect(stage.said).toEqual([true, true, true]);
 });
+
+it("keeps the write of a stored function to an idle entry that refers to older state", () => {
+  const stage = new Stage();
+  stage.act(({ entries }) => entries.set("older", { n: 0, list: [] }));
+  stage.act(({ entries, waiting }) => {
+    const jobs = Array.from({ length: 2 * FEW_HELD }, () => ({ older: entries.get("older") ?? null }));
+    entries.set("jobs", { n: 0, extra: jobs });
+    waiting.set("cancel", { resolve: () => jobs.forEach((job) => (job.older = null)) });
+    setInterval(() => undefined, 1);
+  });
+  stage.act(async ({ entries }) => [entries.get("jobs"), await new Promise(() => undefined)]);
+  stage.ring();
+  stage.act(({ waiting }) => waiting.get("cancel")?.resolve(undefined));
+  stage.ring();
+  expect(stage.read(({ entries }) => entries.get("jobs")?.extra)).toEqual(Array(2 * FEW_HELD).fill({ older: null }));
+});

@@ -8,6 +8,7 @@ const LOADERS: Readonly<Record<string, Loader>> = { ".ts": "ts", ".mts": "ts", "
 export function transpile(code: string, file: string, options: BuildOptions = {}): { code: string; map: string } {
   const tsconfig = nearestConfig(dirname(file));
   const { outputFiles } = buildSync({
+    platform: "neutral", // the default would replace `process.env.NODE_ENV` with "development"
     ...options,
     stdin: { contents: code, sourcefile: file, resolveDir: dirname(file), loader: LOADERS[extname(file)] ?? "jsx" },
     ...(tsconfig !== undefined && { tsconfig }),

@@ -115,6 +115,7 @@ export function bindModule(text: string, file: string, { buildSync, tsconfig }: 
         ...(tsconfig !== undefined && { tsconfig }),
         outfile: `${file}.js`,
         write: false,
+        platform: "neutral", // the default would replace `process.env.NODE_ENV` with "development"
         define: DEFINE,
         supported: { "async-await": !lowers },
         banner: { js: (isStrict ? '"use strict"; ' : "") + PRELUDE },

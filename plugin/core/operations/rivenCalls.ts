@@ -203,7 +203,9 @@ function bind(
   argument: Value,
 ): Value {
   if (run.phase !== "constructor" || run.scope !== undefined)
-    return run.giveUp(`${kind}() outside a field initialiser`);
+    return run.giveUp(
+      `${kind}() outside a field initialiser, which throws once the node has been constructed; instead, keep the result of ${kind}() in a readonly field`,
+    );
   const site = run.site("handle");
   if (kind === "self" || kind === "journal" || kind === "timers") site.handle = { kind };
   else {

@@ -252,7 +252,10 @@ export function prepare(
       classes: heldClasses(instance, initialObjects),
       closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
       closuresWithDurableState: closuresWithDurableState(instance, durable),
-      timersWithDurableState: timersWithDurableState(instance, durable),
+      timersWithDurableState: timersWithDurableState(
+        instance,
+        [...initialObjects].filter(([field]) => durable.includes(field)),
+      ),
       callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
       initialAliases: aliases,
       comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),

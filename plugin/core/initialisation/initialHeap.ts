@@ -207,7 +207,10 @@ export function constructRole(
   if (uncounted !== undefined) escape(run, callbacks, [], { ...uncounted, reported: false });
   instance.starts ??= uncounted;
   instance.timers = uncounted === undefined ? timers : [];
-  instance.started = { timers, calls: [...calls] };
+  const escaped = [...heap.all()].filter(
+    (one) => one.origin === "constructor" && one.escape !== undefined && !finished.has(one),
+  );
+  instance.started = { timers, calls: [...calls], escaped };
   for (const { site, scope, sealed } of run.created) {
     const isOnly = site.kind === "record" && run.created.filter((one) => one.site === site).length === 1;
     if (isOnly && scope === undefined && sealed !== true && !site.flags.has("copied")) site.flags.add("single");

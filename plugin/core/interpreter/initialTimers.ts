@@ -158,24 +158,35 @@ export function findHiddenState(instance: Instance, durable: readonly string[]):
 /**
  * Finds the timers of the constructor that reach durable objects without a view. Their writes would bypass the
  * log, and they would keep the objects that recovery replaces.
+ *
+ * @param initial The objects that each durable field held when the constructor returned.
  */
-export function timersWithDurableState(instance: Instance, fields: readonly string[]): readonly Span[] {
+export function timersWithDurableState(
+  instance: Instance,
+  initial: readonly (readonly [string, readonly HeapObject[]])[],
+): readonly Span[] {
   const { root, started } = instance;
-  const durable = new Set(fields.flatMap((field) => heldBy(instance, field)));
+  const durable = new Set(initial.flatMap(([field]) => heldBy(instance, field)));
   if (root === undefined || started === undefined || durable.size === 0) return [];
   const state = reachable([root]);
-  // The runtime anchors the volatile instances. A field that starts with a durable object gets RVN187.
+  const replaced = new Set(initial.flatMap(([, objects]) => objects));
+  // The runtime anchors the volatile instances that are extensible. A field that starts with a durable object gets RVN187.
+  const mayBeSealed = (object: HeapObject): boolean => object.flags.has("frozen") || started.escaped.includes(object);
   const isInPlace = (object: HeapObject): boolean =>
-    object === root || (state.has(object) && typeof object.prototype === "object" && !durable.has(object));
+    object === root ||
+    (state.has(object) && typeof object.prototype === "object" && !durable.has(object) && !mayBeSealed(object));
   const isLost = (object: HeapObject): boolean => {
     const isUnknown = object.escape !== undefined;
     // The heap does not describe what an escaped collection holds.
     if (isUnknown && state.has(object) && ["map", "set", "array"].includes(object.kind)) return true;
-    return durable.has(object) && (isUnknown || isWritten(object));
+    return replaced.has(object) || (durable.has(object) && (isUnknown || isWritten(object)));
   };
-  return [
-    ...new Set(started.timers.filter((one) => capturedByTimer(one, isInPlace).some(isLost)).map(({ span }) => span)),
-  ];
+  const losesState = (timer: InitialTimer): boolean => {
+    const captured = capturedByTimer(timer, isInPlace);
+    // An unknown value, such as a generator, may lead to anything that unanalysed code has received.
+    return captured.some(isLost) || (captured.some(({ kind }) => kind === "foreign") && started.escaped.some(isLost));
+  };
+  return [...new Set(started.timers.filter(losesState).map(({ span }) => span))];
 }
 
 /** Lists the objects that a callback reaches without passing a module, or an object that is in place. */

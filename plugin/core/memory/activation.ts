@@ -89,7 +89,12 @@ export interface Instance {
   /** The timers of the constructor, in the order in which it starts them. */
   timers?: readonly InitialTimer[];
   /** The timers and the `async` calls of the constructor, whether or not they are handlers. */
-  started?: { readonly timers: readonly InitialTimer[]; readonly calls: readonly Span[] };
+  started?: {
+    readonly timers: readonly InitialTimer[];
+    readonly calls: readonly Span[];
+    /** The objects that the constructor has given to unanalysed code. */
+    readonly escaped: readonly HeapObject[];
+  };
   /** A handler is opaque, and may change any object in the state. */
   isOpaque?: boolean;
   /** The roles to which the constructor has created references. */

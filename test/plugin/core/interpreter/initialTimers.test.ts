@@ -277,6 +277,11 @@ describe("a durable helper", () => {
 it.each([
   ["const { queue } = this; setInterval(() => { for (const job of queue) job.n++; }, 9);", true],
   ["void this.drain(this.queue);", true],
+  [
+    "const all = (function* (q) { yield* q; })(this.queue); setInterval(() => { for (const job of all) job.n++; }, 9);",
+    true,
+  ],
+  ["const all = (function* () { yield 1; })(); setInterval(() => void all.next(), 9);", false],
   ["void this.drain();", true],
   ["setInterval(() => void this.drain(), 9);", false],
 ])("decides whether `%s` reaches durable entries through a captured volatile list", (start, isRefused) => {
@@ -286,4 +291,10 @@ it.each([
     async drain(queue?: { n: number }[]): Promise<void> { await null; for (const job of queue ?? this.queue) job.n++; }
     @On() add(m: { key: string }): void { const job = { n: 0 }; this.jobs.set(m.key, job); this.queue.push(job); }`;
   expect(codesOf(members, "{ main: {} }").includes("RVN188")).toBe(isRefused);
+});
+
+it("refuses a timer that keeps the initial value of a durable constant", () => {
+  const members = `@Durable() private readonly node = { id: Math.random() };
+    constructor() { const { node } = this; setInterval(() => console.log(node.id), 9); }`;
+  expect(codesOf(HITS + members, "{ main: {} }")).toEqual(["RVN188"]);
 });

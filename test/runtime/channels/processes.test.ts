@@ -5,6 +5,7 @@ import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts"
 import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 import { longOnly } from "../../support/tier.ts";
+import { measureProgress, progressOf } from "../../support/cluster/measureProgress.ts";
 
 const log: string[] = [];
 const quick: LaunchOptions = {
@@ -25,9 +26,7 @@ describe("processes with channels between them", () => {
   afterAll(() => running.stop());
 
   async function expectProgress(): Promise<void> {
-    running.beginWindow();
-    await running.elapse(0.6);
-    const result = await running.endWindow();
+    const result = await progressOf(running, ({ processes }) => processes.some((one) => one.held));
     expect(result.commands).toBeGreaterThan(0);
     expect(result.processes.map(({ failures, deadLetters }) => failures + deadLetters)).toEqual([0, 0, 0]);
     expect(result.processes.find(({ name }) => name === "Hub/hub#main.0")?.held).toBeGreaterThan(0);
@@ -48,7 +47,9 @@ describe("a run", () => {
   const short = { clients: 2, inflight: 4, warmUpSeconds: 0, seconds: 0.1 };
 
   it("reports the number of held and parked messages", async () => {
-    const result = await runInMemory(hub, { ...short, rewritten: rewrittenHub("acknowledged") });
+    const result = await measureProgress((seconds) =>
+      runInMemory(hub, { ...short, seconds, rewritten: rewrittenHub("acknowledged") }),
+    );
     expect(result.processes[0]?.held).toBeGreaterThanOrEqual(result.commands);
     expect(printRunResult(result)).toMatch(/waited +\d+ messages held for acknowledgements, \d+ parked for an entry/);
   });

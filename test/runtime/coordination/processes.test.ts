@@ -11,6 +11,7 @@ import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts"
 import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { register, rewrittenRegister } from "./register.ts";
 import { longOnly } from "../../support/tier.ts";
+import { measureProgress, progressOf } from "../../support/cluster/measureProgress.ts";
 
 const data = mkdtempSync(join(tmpdir(), "riven-register-"));
 const log: string[] = [];
@@ -45,9 +46,10 @@ describe("partitions and their coordinator, as processes", () => {
   });
 
   async function expectProgress(): Promise<void> {
-    running.beginWindow();
-    await running.elapse(0.7);
-    const result = await running.endWindow();
+    const result = await progressOf(
+      running,
+      ({ processes }) => processes.some((one) => one.rounds) && processes.some((one) => one.fragments),
+    );
     expect(result.commands).toBeGreaterThan(0);
     expect(result.processes.map(({ failures, deadLetters }) => failures + deadLetters)).toEqual([0, 0, 0, 0, 0]);
     const coordinator = result.processes.find(({ name }) => name === "Register/register#coordinator.0");
@@ -83,10 +85,14 @@ describe("partitions and their coordinator, as processes", () => {
 describe("a run", () => {
   it.each([1, 4])("in memory with %i partitions counts rounds and fragments", async (partitions) => {
     const rewritten = rewrittenRegister({ durable: true, timer: true });
-    const result = await runInMemory(register, { rewritten, partitions, clients: 2, warmUpSeconds: 0, seconds: 0.3 });
+    const fragments = partitions === 1 ? 0 : partitions;
+    const result = await measureProgress(
+      (seconds) => runInMemory(register, { rewritten, partitions, clients: 2, warmUpSeconds: 0, seconds }),
+      ({ processes }) => processes.every((one) => (one.rounds ?? 0) > 0 && (one.fragments ?? 0) >= fragments),
+    );
     expect(result.commands).toBeGreaterThan(0);
     expect(printRunResult(result)).toMatch(/^barriers {3}[1-9][0-9]* rounds/m);
     expect(result.processes).toMatchObject([{ failures: 0, deadLetters: 0, rounds: expect.any(Number) as number }]);
-    expect(result.processes[0]?.fragments ?? 0).toBeGreaterThanOrEqual(partitions === 1 ? 0 : partitions);
+    expect(result.processes[0]?.fragments ?? 0).toBeGreaterThanOrEqual(fragments);
   });
 });

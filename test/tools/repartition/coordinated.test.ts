@@ -13,6 +13,7 @@ import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
 import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import { Editor, Register, register, rewrittenRegister } from "../../runtime/coordination/register.ts";
+import { measureProgress } from "../../support/cluster/measureProgress.ts";
 
 const { routing } = rewrittenRegister({ durable: true, partitions: 2 });
 const rewritten = { components: { Register: { main: Register } }, routing };
@@ -78,14 +79,9 @@ it("does not rerun the start handler after repartitioning", async () => {
 it("retains every entry across repartitioning", async () => {
   const data = mkdtempSync(join(tmpdir(), "riven-coordinated-"));
   const run = async (partitions: number): Promise<void> => {
-    const result = await runInMemory(register, {
-      rewritten,
-      partitions,
-      data,
-      seconds: 0.2,
-      warmUpSeconds: 0,
-      clients: 1,
-    });
+    const result = await measureProgress((seconds) =>
+      runInMemory(register, { rewritten, partitions, data, seconds, warmUpSeconds: 0, clients: 1 }),
+    );
     expect(result.processes.map(({ failures, deadLetters }) => [failures, deadLetters])).toEqual([[0, 0]]);
   };
   const entries = (partitions: number): readonly ReadonlyMap<string, unknown>[] =>

@@ -2,13 +2,16 @@ import { LoadMeter, mergeMeasurements } from "../../../../tools/cluster/clients/
 import { printRunResult } from "../../../../tools/cluster/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
 import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
+import { measureProgress } from "../../../support/cluster/measureProgress.ts";
 
 const quick = { clients: 3, inflight: 5, warmUpSeconds: 0.05, seconds: 0.2 };
 
 describe("runInMemory", () => {
   it("runs a system as written, and measures it", async () => {
     const lines: string[] = [];
-    const result = await runInMemory(banking, { ...quick, log: (line) => lines.push(line) });
+    const result = await measureProgress((seconds) =>
+      runInMemory(banking, { ...quick, seconds, log: (line) => lines.push(line) }),
+    );
     expect(lines).toEqual([]);
     expect(result).toMatchObject({
       system: "banking",
@@ -29,7 +32,9 @@ describe("runInMemory", () => {
   });
 
   it("runs a rewritten system", async () => {
-    const result = await runInMemory(banking, { ...quick, rewritten: rewrittenBanking, partitions: 2 });
+    const result = await measureProgress((seconds) =>
+      runInMemory(banking, { ...quick, seconds, rewritten: rewrittenBanking, partitions: 2 }),
+    );
     expect(result).toMatchObject({ rewritten: true, processes: [{ failures: 0, deadLetters: 0 }] });
     expect(result.topology).toContainEqual({ component: "Bank.clerk", instances: 2 });
     expect(result.commands).toBeGreaterThan(0);

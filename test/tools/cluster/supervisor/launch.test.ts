@@ -7,6 +7,7 @@ import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
 import { until } from "../../../runtime/transport/network.ts";
 import crashing from "./crashing.run.ts";
 import { itLong, longOnly } from "../../../support/tier.ts";
+import { measureProgress } from "../../../support/cluster/measureProgress.ts";
 
 const modulePath = join(__dirname, "banking.run.ts");
 const quick = { clients: 2, inflight: 4, warmUpSeconds: 0.1, seconds: 0.3 };
@@ -35,7 +36,9 @@ afterEach(() => {
 describe("launch", () => {
   it("runs each instance in a process, and measures them", async () => {
     const log: string[] = [];
-    const result = await launch(banking, { ...quick, modulePath, log: (line) => log.push(line) });
+    const result = await measureProgress((seconds) =>
+      launch(banking, { ...quick, seconds, modulePath, log: (line) => log.push(line) }),
+    );
     expect(log).toEqual([]);
     expect(result).toMatchObject({ system: "banking", transport: "tcp", rewritten: false, protocolProcesses: 3 });
     expect(result.processes.map(({ name, kind }) => `${kind} ${name}`)).toEqual([
@@ -52,14 +55,17 @@ describe("launch", () => {
   });
 
   it("runs a rewritten system, with clients in several processes", async () => {
-    const result = await launch(banking, {
-      ...quick,
-      modulePath,
-      rewritten: rewrittenBanking,
-      rewrittenPath: join(__dirname, "banking.rewritten.ts"),
-      partitions: 2,
-      clientProcesses: 2,
-    });
+    const result = await measureProgress((seconds) =>
+      launch(banking, {
+        ...quick,
+        seconds,
+        modulePath,
+        rewritten: rewrittenBanking,
+        rewrittenPath: join(__dirname, "banking.rewritten.ts"),
+        partitions: 2,
+        clientProcesses: 2,
+      }),
+    );
     expect(result.processes.map(({ name }) => name)).toEqual([
       "Bank/bank#main.0",
       "Bank/bank#clerk.0",

@@ -8,6 +8,7 @@ import { RunningSystem } from "../../../../tools/cluster/supervisor/runningSyste
 import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
 import { until } from "../../../runtime/transport/network.ts";
 import { partitionedSaving, saving } from "../../../runtime/durability/vault.ts";
+import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
 
 const folders: string[] = [];
 afterAll(() => {
@@ -38,6 +39,9 @@ const bankRun: LaunchOptions = {
   partitions: 2,
 };
 
+const save = (options: Partial<LaunchOptions>): Promise<RunResult> =>
+  measureProgress((seconds) => launch(saving, { ...quick, ...options, seconds }));
+
 /** The driver throws when an acknowledged write has been lost. */
 function expectNothingForgotten({ processes, commands }: RunResult): void {
   expect(processes.map(({ failures }) => failures)).toEqual(processes.map(() => 0));
@@ -47,12 +51,10 @@ function expectNothingForgotten({ processes, commands }: RunResult): void {
 describe("a system with durable state", () => {
   it("loses no acknowledged write across repeated kills", async () => {
     const data = folder();
-    let restarts = 0;
-    const result = await launch(saving, {
-      ...quick,
+    const result = await save({
       data,
       injectFaults: async (running) => {
-        for (; restarts < 5; restarts++) {
+        for (let restarts = 0; restarts < 5; restarts++) {
           await running.elapse(0.05 + 0.03 * restarts);
           await running.restart("Vault/vault#main.0");
         }
@@ -64,15 +66,14 @@ describe("a system with durable state", () => {
     expect(saved).toBeGreaterThanOrEqual(result.commands);
 
     // The next run recovers all of the state.
-    const next = await launch(saving, { ...quick, data });
+    const next = await save({ data });
     expect(next.commands).toBeGreaterThan(0);
     expect(readJournal(data, vault, "ledger").length).toBeGreaterThan(saved);
   });
 
   it("stores its data in a temporary directory by default", async () => {
     let data = "";
-    const result = await launch(saving, {
-      ...quick,
+    const result = await save({
       injectFaults: (running) => {
         data = running.data;
         expect(existsSync(data)).toBe(true);
@@ -90,7 +91,7 @@ describe("a system with durable state", () => {
       rewrittenPath: join(__dirname, "saving.rewritten.ts"),
       data,
     };
-    expectNothingForgotten(await launch(saving, { ...quick, ...rewritten }));
+    expectNothingForgotten(await save(rewritten));
     await expect(launch(saving, { ...quick, ...rewritten, partitions: 3 })).rejects.toThrow(
       `The data in ${data} does not fit this run: Vault/vault#main stored its state in 2 partitions, and now has 3 partitions. ` +
         "Nothing was changed. Run the version that wrote it, or move the state: " +
@@ -98,7 +99,7 @@ describe("a system with durable state", () => {
     );
     await expect(launch(saving, { ...quick, data })).rejects.toThrow(/in 2 partitions, and now has one partition/);
     await expect(launch(banking, { ...bankRun, data })).rejects.toThrow(/belongs to the system saving/);
-    expectNothingForgotten(await launch(saving, { ...quick, ...rewritten }));
+    expectNothingForgotten(await save(rewritten));
   });
 });
 
@@ -112,9 +113,7 @@ describe("a running system", () => {
 
   it("restarts a stateless instance alone, and continues", async () => {
     expect(await running.restart("Bank/bank#clerk.1")).toEqual(["Bank/bank#clerk.1"]);
-    running.beginWindow();
-    await running.elapse(0.8);
-    expect((await running.endWindow()).commands).toBeGreaterThan(0);
+    expect((await progressOf(running)).commands).toBeGreaterThan(0);
   });
 
   it("restarts the whole node when an instance had volatile state, and continues", async () => {
@@ -123,9 +122,7 @@ describe("a running system", () => {
       "Bank/bank#clerk.0",
       "Bank/bank#clerk.1",
     ]);
-    running.beginWindow();
-    await running.elapse(0.8);
-    const { commands, processes } = await running.endWindow();
+    const { commands, processes } = await progressOf(running);
     expect(commands).toBeGreaterThan(0);
     expect(processes).toHaveLength(6);
   });
@@ -134,9 +131,7 @@ describe("a running system", () => {
     await running.kill("Auditor/auditor-1#main.0");
     await running.kill("Auditor/auditor-1#main.0");
     expect(running.alive).toEqual(running.processes.filter((name) => name !== "Auditor/auditor-1#main.0"));
-    running.beginWindow();
-    await running.elapse(0.3);
-    expect((await running.endWindow()).commands).toBeGreaterThan(0);
+    expect((await progressOf(running)).commands).toBeGreaterThan(0);
     await running.restart("Auditor/auditor-1#main.0");
     expect(running.alive).toEqual(running.processes);
   });
@@ -145,11 +140,7 @@ describe("a running system", () => {
     const [name, before] = ["Bank/bank#main.0", running.pids];
     process.kill(before.get(name) ?? NaN, "SIGKILL");
     await until(() => ![undefined, before.get(name)].includes(running.pids.get(name)));
-    await until(async () => {
-      running.beginWindow();
-      await running.elapse(0.2);
-      return (await running.endWindow()).commands > 0;
-    });
+    await until(async () => (await progressOf(running)).commands > 0);
     expect(running.pids.get("Bank/bank#clerk.0")).toBe(before.get("Bank/bank#clerk.0"));
   });
 

@@ -473,6 +473,13 @@ const entries = {
     label: "a write in this function would bypass the log",
     help: "capture or pass only the key, and let the function look the entry up through `this`.",
   },
+  RVN189: {
+    name: "binding-in-a-handler",
+    severity: "error",
+    group: "language",
+    label: "this call throws once the node has been constructed",
+    help: "keep the result in a readonly field, and use the field here.",
+  },
   RVN190: {
     name: "random-key",
     severity: "error",

@@ -86,5 +86,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
     "a rewrite could change the result, so the role cannot be rewritten.",
   ],
   RVN188: ["the runtime does not see a captured variable, so a restart would lose an acknowledged write."],
+  RVN189: ["the runtime supplies a node's identity, peers, timers and journals only while it constructs the node."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

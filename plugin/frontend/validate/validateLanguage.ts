@@ -21,7 +21,7 @@ import { validateOrder } from "./checks/validateOrder.ts";
 import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
 import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
 import { validateAssumptions } from "./checks/validateAssumptions.ts";
-import { validateReferences } from "./checks/validateReferences.ts";
+import { validateBindings, validateReferences } from "./checks/validateReferences.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
 import { checkNamedParameters } from "./namedParameters.ts";
@@ -48,6 +48,7 @@ const validators: readonly Validator[] = [
   validateInstances,
   validateLattices,
   validateReferences,
+  validateBindings,
   validatePayloadMutation,
   validateOrder,
   validateThreshold,

@@ -141,11 +141,14 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
 /** Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every partition. */
 function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
   // The other rules report state that cannot be replicated. The refusal of the keyed handlers covers their own `@Fifo` order.
+  // A listing whose sort has ties is explained once the keys agree; the other rules would only ask for a sorted list.
   const canReplicate = ({ checks, division }: Prepared): boolean =>
     !checks
       .flatMap(({ blockers }) => blockers.map(({ reason }) => reason))
       .some((one) =>
-        one.kind === "keyed" ? one.write !== undefined : division.replicas.size > 0 && one.kind !== "fifo",
+        one.kind === "keyed"
+          ? one.write !== undefined
+          : division.replicas.size > 0 && one.kind !== "fifo" && one.kind !== "reply-order",
       );
   const prepared = preparedDivisions(step)
     .map((prepare) => prepare())

@@ -1,8 +1,10 @@
 import { Node, SyntaxKind, type Type } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import { isSameSpan } from "../../../model/span.ts";
+import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef } from "../../syntax/riven/rivenTypes.ts";
-import { spanBetween } from "../../syntax/source/spanOf.ts";
-import { checkEach, type Check, type Validator } from "../check.ts";
+import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
+import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 
 const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
   SyntaxKind.EqualsEqualsEqualsToken,
@@ -17,6 +19,20 @@ const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndex
 /** Reports comparisons of `Ref`s (RVN124). Two `Ref`s to one node need not be the same object. */
 export const validateReferences: Validator = (check) => {
   checkEach(check, "compares references", checkNode);
+};
+
+const BINDINGS: ReadonlySet<string | undefined> = new Set(["self", "peer", "peers", "timers", "journal"]);
+
+/** Reports the calls of `self()` and its kin that a handler reaches (RVN189). The analysis gives up at each of them. */
+export const validateBindings: Validator = (check) => {
+  const reached = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque);
+  if (reached.length === 0) return;
+  const nameOf = (node: Node): string | undefined =>
+    Node.isCallExpression(node) ? rivenName(node.getExpression()) : undefined;
+  for (const call of check.find("calls a binding", (node) => BINDINGS.has(nameOf(node)))) {
+    if (reached.some(({ span }) => isSameSpan(span, spanOf(call, check.open.root))))
+      check.report("RVN189", `a handler cannot call \`${String(nameOf(call))}()\``, call);
+  }
 };
 
 function checkNode(node: Node, check: Check): void {

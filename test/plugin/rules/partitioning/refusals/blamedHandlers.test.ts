@@ -24,3 +24,12 @@ it("does not ask to sort a list whose handler also deletes entries", () => {
     }`;
   expect(refusalsOf(members, PLAN)).toEqual(['RVN337 at "this.jobs.delete(id)"']);
 });
+
+it("reports keys that disagree before a sorted listing with ties, also beside a replicated field", () => {
+  const members = `private readonly users = new Map<string, { name: string }>(); private greeting = "";
+    @Ask() configure(m: { greeting: string }): void { this.greeting = m.greeting; }
+    @Ask() add(m: { id: string; name: string }): string { this.users.set(m.id, { name: m.name }); return this.greeting; }
+    @Ask() both(m: { id: string; other: string }): boolean { return this.users.has(m.id) && this.users.has(m.other); }
+    @Ask() all(): { name: string }[] { return [...this.users.values()].sort((a, b) => (a.name < b.name ? -1 : 1)); }`;
+  expect(refusalsOf(members, PLAN)).toEqual([expect.stringContaining("this.users.has(m.other)")]);
+});

@@ -84,7 +84,7 @@ export function memberName(decorator: string, context: MemberContext): string {
 export function ancestorsOf(target: RoleClass): readonly Ancestor[] {
   const ancestors: Ancestor[] = [];
   for (
-    let prototype = target.prototype as object | null;
+    let prototype = (target.prototype as object | undefined) ?? null; // an arrow function or a bound one has none
     prototype !== null && prototype !== Object.prototype;
     prototype = Object.getPrototypeOf(prototype) as object | null
   ) {

@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { buildSync } from "esbuild";
 import { renderDiagnostics, sourceFiles } from "../../plugin/diagnostics/index.ts";
 import { hashFiles, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../../plugin/internal.ts";
@@ -110,15 +111,12 @@ const PROTECT_AMBIENT =
   'Object(globalThis[Symbol.for("riven.ambient")])[Symbol.for("$$jest-protect-from-deletion")] = [];';
 
 function toJavaScript(source: Source, file: string, isModule: boolean): AdaptedModule {
+  // CommonJS has no `import.meta`, and is not strict by itself.
+  const define = { "import.meta.url": JSON.stringify(pathToFileURL(file).href) };
+  const banner = { js: /(?:^|; )(?:import|export) /m.test(source.code) ? '"use strict";' : "" };
   return transpile(textOfSource(source), file, {
-    ...(isModule ? { format: "esm" } : { format: "cjs", ...IMPORT_META_SHIM }),
+    ...(isModule ? { format: "esm" } : { format: "cjs", define, banner }),
     platform: "node",
     target: "node20",
   });
 }
-
-/** CommonJS has no `import.meta`. */
-const IMPORT_META_SHIM = {
-  define: { "import.meta.url": "addressOfModule" },
-  banner: { js: 'const addressOfModule = require("node:url").pathToFileURL(__filename).href;' },
-};

@@ -10,6 +10,6 @@ export const load: LoadHook = async (url, context, next) => {
   // Node passes a CommonJS module without a source to its own loader, where register.ts binds it.
   if (!url.startsWith("file:") || !source || !isProjectModule(fileURLToPath(url))) return loaded;
   const text = typeof source === "string" ? source : new TextDecoder().decode(source);
-  const bound = bindModule(text, fileURLToPath(url), { buildSync });
+  const bound = bindModule(text, fileURLToPath(url), loaded.format?.endsWith("typescript") ? { buildSync } : undefined);
   return bound === undefined ? loaded : { ...loaded, source: withInlineMap(bound) };
 };

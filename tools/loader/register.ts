@@ -17,11 +17,13 @@ import { bindModule, isProjectModule, withInlineMap } from "./bindModule.ts";
 
 register(`./hooks${extname(import.meta.url)}`, import.meta.url);
 
-// Node 20 has no public hook for CommonJS. Every CommonJS loader ends by calling this method with JavaScript.
+// Node 20 has no public hook for CommonJS. Every CommonJS loader ends by calling this method.
 type Compile = (this: unknown, text: string, file: string, ...rest: unknown[]) => unknown;
 const compile = Reflect.get(Module.prototype, "_compile") as Compile;
 const bindAndCompile: Compile = function (text, file, ...rest) {
-  const bound = isProjectModule(file) ? bindModule(text, file, { buildSync }) : undefined;
+  // A version of Node that removes types itself does so in this method, and names the format.
+  const options = String(rest[0]).endsWith("typescript") ? { buildSync } : undefined;
+  const bound = isProjectModule(file) ? bindModule(text, file, options) : undefined;
   return compile.call(this, bound === undefined ? text : withInlineMap(bound), file, ...rest);
 };
 Reflect.set(Module.prototype, "_compile", bindAndCompile);

@@ -1,5 +1,4 @@
 /** Compares the order of promise reactions with V8's, on generated programs that pass through the real loader. */
-import { buildSync } from "esbuild";
 import fc from "fast-check";
 import { quorum } from "../../../decorators/index.ts";
 import { Continuations } from "../../../runtime/continuations/continuations.ts";
@@ -17,6 +16,12 @@ const { statements } = fc.letrec<{ value: string; promise: string; handler: stri
     fc.tuple(...parts).map((texts) => template.replaceAll("@", () => texts.shift() ?? ""));
   const list = fc.array(value, { maxLength: 3 }).map((values) => `[${values.join(", ")}]`);
   const slot = fc.constantFrom("0", "1", "2");
+  const next = "next: async () => ({ done: n++ > 1, value: log(#) })";
+  const iterable = fc.oneof(
+    list,
+    fill(`({ [Symbol.asyncIterator]: (n = 0) => ({ ${next}, async return() { await @; return {}; } }) })`, value),
+  );
+  const jump = fc.constantFrom("break", "continue");
   const depth = { depthIdentifier: "program", maxDepth: 5, depthSize: "medium" } as const;
   const statement = fc.oneof(
     depth,
@@ -27,6 +32,7 @@ const { statements } = fc.letrec<{ value: string; promise: string; handler: stri
     fill("gates[@].reject(#);", slot),
     fill("queueMicrotask(() => log(#));"),
     fill("try { @ } catch (error) { log(#, error); } finally { @ }", body, body),
+    fill("for await (const x of @) { log(#, x); @ if (log(#) % 3 === 0) @; log(#); }", iterable, body, jump),
     fill("if (log(#) % 3 === 0) throw #;"),
     fill("if (log(#) % 3 === 0) return @;", value),
   );
@@ -114,7 +120,7 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
   for (let first = 0; first < numRuns; first += 500) {
     const batch = texts.slice(first, first + 500);
     const source = `programs.push(${batch.join(",\n")});`;
-    const [native, bound] = [load(source), load(bindModule(source, "/programs.js", { buildSync })?.code ?? "")];
+    const [native, bound] = [load(source), load(bindModule(source, "/programs.js")?.code ?? "")];
     const expected = native.map(start);
     await new Promise(setImmediate);
     batch.forEach((text, index) => {

@@ -1,12 +1,13 @@
 "use strict";
 /** Applies Riven's loader in the test loaders, which must compile it first because it is TypeScript. */
-const { readFileSync } = require("node:fs");
+const { readdirSync, readFileSync } = require("node:fs");
 const { join, relative } = require("node:path");
 const { pathToFileURL } = require("node:url");
 
 const root = join(__dirname, "../../..");
 const file = join(root, "tools/loader/bindModule.ts");
-const source = [file, join(root, "decorators/ambient.ts")].map((one) => readFileSync(one, "utf8")).join("");
+const parts = readdirSync(join(root, "tools/loader/binding")).map((name) => join(root, "tools/loader/binding", name));
+const source = [file, ...parts, join(root, "decorators/ambient.ts")].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */
 const BOUND = /^samples[\\/]|^test[\\/]\.tmp[\\/]invariants-|\.bound(\.test)?\.ts$/;

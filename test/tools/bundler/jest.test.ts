@@ -11,12 +11,13 @@ beforeAll(() => (folder = makeProject()));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const program = `
-  import { test } from "@jest/globals";
+  import { expect, test } from "@jest/globals";
   import { appendFileSync } from "node:fs";
   import os from "node:os";
   import { runOwnSystems } from "./ownSystems.ts";
   import { runEcho } from "./application.ts";
   test("echo", async () => {
+    expect(() => (Object.freeze({ n: 1 }).n = 2)).toThrow("read only");
     const own = await runOwnSystems();
     os.ambient = globalThis[Symbol.for("riven.ambient")];
     appendFileSync("ran.jsonl", JSON.stringify({ isModule: typeof require === "undefined", own, ...(await runEcho()) }) + "\\n");

@@ -1,6 +1,10 @@
-import { resolve } from "node:path";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { runInNewContext } from "node:vm";
-import { buildSync } from "esbuild";
+import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
+import { buildSync, transformSync } from "esbuild";
 import { transpile } from "../../../tools/bundler/transpile.ts";
 import { bindModule } from "../../../tools/loader/bindModule.ts";
 
@@ -14,4 +18,91 @@ it.each([
   const context = { process: { env: { NODE_ENV: "staging" } }, report: (value: unknown) => seen.push(value) };
   runInNewContext(compile()?.code ?? "", context);
   expect(seen).toEqual(["staging"]);
+});
+
+const folder = mkdtempSync(join(tmpdir(), "riven-bind-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Runs `main.mjs` in Node, and returns what it has logged. */
+function run(main: string, other: string, prepare: (text: string) => string): string {
+  writeFileSync(join(folder, "main.mjs"), prepare(`const { log } = console; void Date;\n${main}`));
+  writeFileSync(join(folder, "other.mjs"), prepare(other));
+  return execFileSync(process.execPath, [join(folder, "main.mjs")], { encoding: "utf8" });
+}
+
+const PROGRAMS: Record<string, string | readonly [main: string, other: string]> = {
+  "an asynchronous generator's finally block": `async function* rows() { try { yield 1; } finally { await 0; log("released"); } }
+    (async () => { for await (const x of rows()) break; log("after"); })();`,
+  "two consumers of one generator": `const g = (async function* () { for (let i = 0; i < 4; i++) yield await i; })();
+    const work = async () => { for await (const x of g) log(x); }; work(); work();`,
+  "labelled loops": `(async () => { a: b: for await (const x of [1, 2, 3]) for await (const y of [x, 0]) { log(y); if (x < 2) continue a; break b; } })();`,
+  "names, lengths and kinds of functions": `const a = async (x, { y }, z = 1, w) => 0, b = () => 0; async function c(x, ...r) {}
+    class K { async d(x) {} static async e() {} f = async x => 0; } const o = { async g() {}, h: async function () {}, async i() {}, ...{ i() {} } };
+    for (const f of [a, b, c, new K().d.bind(o), K.e, new K().f, o.g, o.h, o.i, async () => 0]) log(f.name, f.length, f[Symbol.toStringTag]);`,
+  parameters: `async function f(o) { var o = o || 2; return o; } const _0 = 5, g = async ({ x }, y = _0) => x + y;
+    function h() { return (async () => (async () => ({ arguments }))())(); }
+    log(await f(1), await g({ x: 1 }), await g().catch((e) => e.name), await h(7));`,
+  super: `class A { m() { return this.n; } } class B extends A { async m() { super.n = 3; return (async () => [super.m?.(), super.x?.()])(); } }
+    log(await new B().m());`,
+  "code without semicolons": `const f = async () => {}
+    [1].forEach((x) => log(x))
+    class K { x = async () => {}
+      *g() {} y = 1
+      async ["z"]() { let n = 1
+        await
+          n
+        console.log(n)
+        if (n) for await (n of [2]) await n
+        else n = 3
+        return n } }
+    log(await new K().z())`,
+  "strings that contain code": 'log(\'require("crypto")\', `\nimport x from "node:crypto";\n`);',
+  "variables with the names of globals": `class Proxy {} class Symbol {} const f = (Date, { setTimeout = 2 }) => { { var Promise = 3; } return { Date, setTimeout, Promise }; };
+    try { throw 4; } catch (crypto) { log(f(1, {}), crypto, { setTimeout }.setTimeout.name, new Date().constructor === Date); }`,
+  "a replaced export of Node": `import crypto, { randomUUID, createHash } from "node:crypto"; import { syncBuiltinESMExports } from "node:module";
+    crypto.randomUUID = crypto.createHash = () => "stub"; syncBuiltinESMExports(); log(randomUUID(), createHash());`,
+  "replaced globals": `for (let i = 0; i < 20000; i++) { const real = Date.now; Date.now = real; }
+    const clone = structuredClone; globalThis.structuredClone = (x) => clone([x]); log(Date.now() > 0, structuredClone(1));`,
+  "a cyclic import": [
+    'import { x } from "./other.mjs"; export async function make() { class K {} return [K.name, Date.now() > 0]; } log(await x);',
+    'import { make } from "./main.mjs"; export const x = make();',
+  ],
+  "re-exports": [
+    'import * as all from "./other.mjs"; log(all.randomInt, all.id().length, all.randomUUID().length, all.util.format(1), all.inspect(2), all.text(3));',
+    `import { inspect, format } from "util"; export { inspect, format as text }; export * as util from "util";
+    export { randomUUID as id, createHash } from "crypto"; export * from "crypto"; export const randomInt = 1;`,
+  ],
+};
+
+it.each(Object.entries(PROGRAMS))("keeps the behaviour of %s outside a host", (_, program) => {
+  const [main, other] = typeof program === "string" ? [program, ""] : program;
+  const expected = run(main, other, (text) => text);
+  expect(expected).not.toBe("");
+  for (const file of ["/module.js", "/module.ts"])
+    expect(run(main, other, (text) => bindModule(text, file, { buildSync })?.code ?? text)).toBe(expected);
+});
+
+it("keeps the lines of a stack trace, and the callers that wait", () => {
+  const main = `// a comment
+
+    async function inner() { await 0; throw new Error(); }
+
+    async function outer() { await inner(); }
+    outer().catch(({ stack }) => log(stack));`;
+  expect(run(main, "", (text) => bindModule(text, "/module.js")?.code ?? text)).toMatch(
+    /at inner.*main\.mjs:4:[^]*at async .*main\.mjs:6:/,
+  );
+});
+
+it("continues the source map of an earlier compiler", () => {
+  const text = "const a: number = Date.now();\nexport const f = async () => [await a, marker];";
+  const compiled = transformSync(text, {
+    loader: "ts",
+    minifyWhitespace: true,
+    sourcemap: "inline",
+    sourcefile: "a.ts",
+  });
+  const { code = "", map = "" } = bindModule(compiled.code, "/a.js") ?? {};
+  const position = originalPositionFor(new TraceMap(map), { line: 1, column: code.indexOf("marker") });
+  expect(position).toMatchObject({ source: "a.ts", line: 2, column: 39 });
 });

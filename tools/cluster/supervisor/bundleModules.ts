@@ -8,7 +8,8 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } 
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
-import { bindModule, isProjectModule, withCheapNames, withInlineMap } from "../../loader/bindModule.ts";
+import { withCheapNames } from "../../loader/binding/keepNames.ts";
+import { bindModule, isProjectModule, withInlineMap } from "../../loader/bindModule.ts";
 import { COMPILED_CODE_PATH, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {

@@ -37,7 +37,7 @@ it.each([
   const bound = bindModule(`${top} globalThis.use = () => ${call}; Date.now();`, "/module.ts", { buildSync });
   const host =
     '{ Date: { now: () => "host" }, Math: { random: () => "host" }, Promise: { resolve: () => "host" }, setTimeout: () => "host" }';
-  const result: unknown = runInNewContext(`${String(bound?.code)}; $riven.scope = ${host}; use()`, {
+  const result: unknown = runInNewContext(`${String(bound?.code)}; $riven().scope = ${host}; use()`, {
     setTimeout: () => 0,
   });
   const codes = codesOf(`@On() use(m: { id: string }): void { ${call}; }`, BY_ID, top);

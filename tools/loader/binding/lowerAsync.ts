@@ -1,0 +1,154 @@
+/**
+ * Turns each `async` function into a plain one that runs its parameters and its body as a generator, which a host can resume
+ * synchronously. `async get({ key }) { … }` becomes `get(_0) { return $riven().__async(this, arguments, function* get$({ key }) { … }, …); }`.
+ * Vitest finds the fixtures of a test in this form, which is that of esbuild.
+ */
+import type { ForOfStatement, Function as FunctionNode, Node } from "@babel/types";
+import type { Edits } from "./edits.ts";
+import { closest, endOf, inferredName, isFunction, isVariable, keyName, startOf, type Path } from "./syntax.ts";
+
+/** Drives the generator outside a host. Each function has its own copy, so that stack traces show where the callers wait. */
+const NATIVE_DRIVER =
+  "async ($) => { while ($.step()) try { $.value = await $.value; } catch (e) { $.fail(e); } return $.value; }";
+
+/** The prototype of the generator's home object. It forwards to the `super` of the original function. */
+const SUPER = "$riven().forward((key) => super[key], (key, value) => { super[key] = value; })";
+
+/** `native` stands for syntax that would change its meaning in a generator. Such a function stays as it is, and a host rejects its promise. */
+type Use = "this" | "super" | "arguments" | "native";
+
+/** Returns the function that edits one node. */
+export function lowerAsync(paths: readonly Path[], edits: Edits): (path: Path) => void {
+  const uses = findUses(paths);
+  const isLowered = (node: Node): node is FunctionNode =>
+    isFunction(node) && node.async === true && node.generator !== true && uses.get(node)?.has("native") !== true;
+  const isInLoweredArrow = (path: Path): boolean =>
+    sharingThis(path).some((node) => node.type === "ArrowFunctionExpression" && isLowered(node));
+  const taken = new Set(paths.map(({ node }) => node.type === "Identifier" && node.name));
+  const fresh = (name: string): string => (taken.has(name) ? fresh(`${name}_`) : name);
+
+  function lower(path: Path, node: FunctionNode): void {
+    const used = uses.get(node) ?? new Set();
+    const own = "key" in node ? node.key : "id" in node ? node.id : undefined;
+    const name = own ? keyName(own) : inferredName(path);
+    const label = /^[a-z_$][\w$]*$/i.test(name ?? "") ? fresh(`${String(name)}$`) : "";
+    const [open, close] = used.has("super")
+      ? [`{ __proto__: ${SUPER}, *"${label}"`, ` }["${label}"]`]
+      : [`function* ${label}`, ""];
+    const names = node.params.map((one, i) => (one.type === "Identifier" ? one.name : fresh(`_${String(i)}`)));
+    const optional = node.params.findIndex(({ type }) => type === "AssignmentPattern" || type === "RestElement");
+    const decorator = "decorators" in node ? node.decorators?.at(-1) : undefined;
+    const keyword = edits.find("async", decorator ? endOf(decorator) : startOf(node));
+
+    mark(path, own ? "" : name);
+    edits.append(node, `${close}, ${NATIVE_DRIVER}); }`);
+    if (node.type !== "ArrowFunctionExpression") {
+      const strict = node.body.directives.some(({ value }) => value.value === "use strict") ? '"use strict"; ' : "";
+      const counted = names.slice(0, optional < 0 ? undefined : optional).join(", ");
+      // A field without a semicolon would continue into a computed key.
+      edits.replace(
+        keyword,
+        keyword + "async".length,
+        node.type === "ClassMethod" && node.computed && keyword === node.start ? ";" : "",
+      );
+      edits.insert(
+        edits.find("(", own ? endOf(own) : keyword),
+        `(${counted}) { ${strict}return $riven().__async(this, arguments, ${open}`,
+      );
+      return;
+    }
+    const passed = names.map((one, i) => (node.params[i]?.type === "RestElement" ? `...${one}` : one));
+    const declared = passed.map((one, i) => (node.params[i]?.type === "AssignmentPattern" ? `${one} = void 0` : one));
+    const kept = used.has("arguments") && !isInLoweredArrow(path) ? "const $rivenArguments = arguments; " : "";
+    const receiver = used.has("this") || used.has("super") ? "this" : "null";
+    const last = node.params.at(-1);
+    const arrow = edits.find("=>", last ? endOf(last) : keyword);
+    const isBare = last !== undefined && edits.find(")", endOf(last), arrow) === arrow;
+    const isBlock = node.body.type === "BlockStatement";
+    const call = `$riven().__async(${receiver}, [${passed.join(", ")}], ${open}${isBare ? "(" : ""}`;
+    edits.replace(keyword, keyword + "async".length, `(${declared.join(", ")}) => { ${kept}return ${call}`);
+    edits.replace(arrow, arrow + "=>".length, (isBare ? ")" : "") + (isBlock ? "" : "{ return ("));
+    if (!isBlock) edits.append(node, "); }");
+  }
+
+  /** Libraries tell an `async` function from one that takes a callback by its prototype. */
+  function mark(path: Path, name: string | undefined): void {
+    const { node } = path;
+    if (node.type === "FunctionDeclaration" && node.id) {
+      const block = closest(path, (one) => !one.node.type.startsWith("Export"));
+      if (block !== undefined) edits.prependTo(block.node, `$riven().mark(${node.id.name}); `);
+    } else if (node.type.endsWith("Expression") && name !== undefined) {
+      // The function is no longer where it would get its name.
+      const key = JSON.stringify(name);
+      if (name === "") edits.wrap(path, "$riven().mark(", ")");
+      else edits.wrap(path, `$riven().mark({ ${key}: `, ` }[${key}])`);
+    }
+  }
+
+  const methodsIn = (members: readonly Node[]): readonly string[] =>
+    members.flatMap((one) => (isLowered(one) && "key" in one ? (keyName(one.key, one.computed) ?? []) : []));
+
+  return (path) => {
+    const { node, parent } = path;
+    if (isLowered(node)) lower(path, node);
+    else if (node.type === "AwaitExpression" || (node.type === "ForOfStatement" && node.await)) {
+      const owner = closest(path, (one) => isFunction(one.node));
+      if (owner === undefined || !isLowered(owner.node)) return;
+      if (node.type === "ForOfStatement") return lowerLoop(path, node, edits);
+      edits.wrap(path, "yield (", ")");
+      edits.replace(startOf(node), startOf(node) + "await".length, "");
+    } else if (useOf(path) === "arguments" && isInLoweredArrow(path)) {
+      const key = parent?.node.type === "ObjectProperty" && parent.node.shorthand ? "arguments: " : "";
+      edits.replace(startOf(node), endOf(node), `${key}$rivenArguments`);
+    } else if (node.type === "ObjectExpression" || node.type === "ClassBody") {
+      const keys = JSON.stringify(methodsIn(node.type === "ClassBody" ? node.body : node.properties));
+      if (keys === "[]") return;
+      if (node.type === "ObjectExpression") edits.wrap(path, `$riven().markMethods(${keys}, `, ")");
+      else edits.insert(startOf(node) + 1, ` static { $riven().markMethods(${keys}, this, this.prototype); }`);
+    }
+  };
+}
+
+/** Turns `for await` into a plain loop over at most one element, which an outer loop repeats. Jumps and labels keep their meaning. */
+function lowerLoop(path: Path, loop: ForOfStatement, edits: Edits): void {
+  let labelled = path;
+  while (labelled.parent?.node.type === "LabeledStatement") labelled = labelled.parent;
+  const keyword = edits.find("await", startOf(loop));
+  edits.insert(startOf(labelled.node), "{ const $rivenLoop = $riven().loop(); try { do { ");
+  edits.replace(keyword, keyword + "await".length, "");
+  edits.insert(startOf(loop.right), " $rivenLoop.source ? $rivenLoop : $rivenLoop.open((");
+  edits.append(loop.right, "))");
+  edits.append(
+    loop,
+    " } while (yield* $rivenLoop.advance()); } catch (e) { $rivenLoop.hasThrown = true; throw e; } finally { yield* $rivenLoop.close(); } }",
+  );
+}
+
+/** Lists the arrow functions around a node, and then the code whose `this` they share. */
+function sharingThis(path: Path): readonly Node[] {
+  const owner = closest(path, ({ node }) => isFunction(node) || /^(?:StaticBlock|Class.*Property)$/.test(node.type));
+  if (owner === undefined) return [];
+  return owner.node.type === "ArrowFunctionExpression" ? [owner.node, ...sharingThis(owner)] : [owner.node];
+}
+
+function useOf(path: Path): Use | undefined {
+  const { node, key } = path;
+  if (node.type === "ThisExpression" || (node.type === "JSXIdentifier" && node.name === "this")) return "this";
+  if (node.type === "Super") return key === "callee" ? "native" : "super";
+  if (node.type === "MetaProperty") return node.meta.name === "new" ? "native" : undefined;
+  if (node.type !== "Identifier" || !isVariable(path)) return undefined;
+  return node.name === "arguments" ? "arguments" : ["yield", "eval"].includes(node.name) ? "native" : undefined;
+}
+
+function findUses(paths: readonly Path[]): ReadonlyMap<Node, ReadonlySet<Use>> {
+  const uses = new Map<Node, Set<Use>>();
+  for (const path of paths) {
+    const { node } = path;
+    const waits = node.type === "VariableDeclaration" && node.kind === "await using";
+    const use = waits ? "native" : useOf(path);
+    if (use === undefined) continue;
+    for (const owner of sharingThis(path).slice(0, waits ? 1 : undefined))
+      uses.set(owner, (uses.get(owner) ?? new Set<Use>()).add(use));
+  }
+  return uses;
+}

@@ -1,0 +1,138 @@
+/** Parses JavaScript, and resolves its names. */
+import { createRequire } from "node:module";
+import type * as parser from "@babel/parser";
+import type { Function as FunctionNode, Node } from "@babel/types";
+
+/** A node with its place in the tree. */
+export interface Path<N extends Node = Node> {
+  readonly node: N;
+  readonly parent: Path | undefined;
+  /** The property of the parent that holds the node. */
+  readonly key: string;
+}
+
+/** Lists the nodes of a module, each before its children. Returns undefined for a module with a syntax error. */
+export function parseModule(code: string): readonly Path[] | undefined {
+  // Most programs that import the runtime never bind a module, and their bundles should not contain a parser.
+  const require = createRequire(import.meta.url);
+  const { parse } = require("@babel/parser") as typeof parser;
+  try {
+    const { program } = parse(code, {
+      sourceType: "unambiguous",
+      attachComment: false,
+      errorRecovery: true, // CommonJS allows a top-level `return`
+      plugins: ["jsx", "decorators", "decoratorAutoAccessors", "deprecatedImportAssert", "sourcePhaseImports"],
+    });
+    return descendants({ node: program, parent: undefined, key: "" });
+  } catch {
+    return undefined;
+  }
+}
+
+function descendants(root: Path): readonly Path[] {
+  const paths = [root];
+  for (const parent of paths) {
+    const fields = parent.node as unknown as Record<string, Node | (Node | null)[] | null | undefined>;
+    for (const key in fields) {
+      const value = fields[key];
+      if (typeof value !== "object") continue;
+      for (const node of Array.isArray(value) ? value : [value])
+        if (node?.type !== undefined) paths.push({ node, parent, key });
+    }
+  }
+  return paths;
+}
+
+export const startOf = (node: Node): number => node.start ?? 0;
+export const endOf = (node: Node): number => node.end ?? 0;
+
+export function isFunction(node: Node): node is FunctionNode {
+  return "params" in node;
+}
+
+/** Finds the innermost ancestor that passes a test. The key and the decorators of a member are evaluated outside that member. */
+export function closest(path: Path, test: (ancestor: Path) => boolean): Path | undefined {
+  for (let child = path; child.parent !== undefined; child = child.parent)
+    if (child.key !== "key" && child.key !== "decorators" && test(child.parent)) return child.parent;
+  return undefined;
+}
+
+/** Tests whether an identifier names a variable, as opposed to a property, a label or an export. */
+export function isVariable({ parent, key }: Path): boolean {
+  const owner = parent?.node;
+  if (owner === undefined || owner.type === "PrivateName" || owner.type.endsWith("Specifier")) return false;
+  if (key === "property" || key === "key") return "computed" in owner && owner.computed === true;
+  return key !== "label" && key !== "meta";
+}
+
+/** Returns the outermost pattern of which a node is a target, or else the node itself. */
+function patternOf(path: Path): Path {
+  const { parent, key } = path;
+  const type = parent?.node.type;
+  const isTarget =
+    type === "ArrayPattern" ||
+    type === "ObjectPattern" ||
+    type === "RestElement" ||
+    (type === "AssignmentPattern" && key === "left") ||
+    (key === "value" && parent?.parent?.node.type === "ObjectPattern");
+  return isTarget && parent !== undefined ? patternOf(parent) : path;
+}
+
+export function isWritten(path: Path): boolean {
+  const { parent, key } = patternOf(path);
+  const owner = parent?.node;
+  if (key === "left") return ["AssignmentExpression", "ForInStatement", "ForOfStatement"].includes(owner?.type ?? "");
+  return owner?.type === "UpdateExpression" || (owner?.type === "UnaryExpression" && owner.operator === "delete");
+}
+
+const BLOCKS = /^(?:Program|BlockStatement|StaticBlock|SwitchStatement|For(?:In|Of)?Statement)$/;
+
+/** Returns the scope in which an identifier declares a variable, if it does. */
+function declaredIn(path: Path): Path | undefined {
+  const { parent, key } = patternOf(path);
+  if (parent === undefined) return undefined;
+  const { type } = parent.node;
+  if (key === "params" || key === "param" || (key === "id" && type.endsWith("Expression"))) return parent;
+  if (key === "id" ? type === "PrivateName" : key !== "local" || type === "ExportSpecifier") return undefined;
+  const list = parent.parent?.node;
+  return list?.type === "VariableDeclaration" && list.kind === "var"
+    ? closest(
+        parent,
+        (one) => one.parent === undefined || one.node.type === "StaticBlock" || isFunction(one.parent.node),
+      )
+    : closest(parent, ({ node }) => BLOCKS.test(node.type));
+}
+
+/** Returns a function that finds the declaration of a name as seen from a node. It gives undefined for a global. */
+export function resolverOf(paths: readonly Path[]): (name: string, from: Path) => Path | undefined {
+  const scopes = new Map<Path | undefined, Map<string, Path>>();
+  for (const path of paths) {
+    if (path.node.type !== "Identifier") continue;
+    const scope = declaredIn(path);
+    if (scope !== undefined)
+      scopes.set(scope, (scopes.get(scope) ?? new Map<string, Path>()).set(path.node.name, path));
+  }
+  return (name, from) => scopes.get(closest(from, (scope) => scopes.get(scope)?.has(name) === true))?.get(name);
+}
+
+/** Returns the name of a property, unless it is computed at run time. */
+export function keyName(key: Node, computed = false): string | undefined {
+  if (key.type === "StringLiteral" || key.type === "NumericLiteral") return String(key.value);
+  if (key.type === "TemplateLiteral")
+    return key.quasis.length === 1 ? (key.quasis[0]?.value.cooked ?? undefined) : undefined;
+  if (key.type === "PrivateName") return `#${key.id.name}`;
+  return key.type === "Identifier" && !computed ? key.name : undefined;
+}
+
+/** Returns the `name` that an anonymous function gets in a place: empty if none, and undefined if it is computed. */
+export function inferredName({ parent, key }: Path): string | undefined {
+  const owner = parent?.node;
+  if (owner === undefined) return "";
+  if (key === "value" && "key" in owner) return keyName(owner.key, "computed" in owner && owner.computed === true);
+  if (owner.type === "ExportDefaultDeclaration") return "default";
+  const target =
+    owner.type === "VariableDeclarator"
+      ? owner.id
+      : (owner.type === "AssignmentExpression" || owner.type === "AssignmentPattern") && owner.left;
+  return target && target.type === "Identifier" ? target.name : "";
+}

@@ -164,5 +164,7 @@ function siteOf(
   const text = [label, message, ...scenario].join();
   const namedIn = (words: string): (typeof sites)[number] | undefined =>
     sites.find(({ name }) => words.includes(`\`${name}\``));
-  return namedIn(text) ?? namedIn(related.map((one) => one.message).join()) ?? sites[0];
+  // A timer of the constructor has no statement of its own, and another handler that shares its code is not to blame.
+  const isNamed = handlers.some(({ name }) => message.includes(`\`${name}\``));
+  return namedIn(text) ?? namedIn(related.map((one) => one.message).join()) ?? (isNamed ? undefined : sites[0]);
 }

@@ -33,6 +33,8 @@ const MAY_NEED_BINDING =
   /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table)|(?:Map|Set)\.prototype)\b|%o/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
 const HAS_REQUESTS = /\bAsk\b|\basks:/;
+/** Recognises the helpers, also after a minifier has renamed their variables. */
+const IS_BOUND = /\.for\(["'`]riven\.ambient/;
 const MAP_COMMENT = /\/\/# sourceMappingURL=([^\s"'`]+)\s*$/;
 
 /** The folders of Riven's own code, which is outside `node_modules` when the package is linked. */
@@ -55,7 +57,7 @@ export function isProjectModule(file: string): boolean {
  * @returns undefined for a module that needs no change, and for one with errors, which its own compiler reports better.
  */
 export function bindModule(text: string, file: string, options?: BindOptions): BoundModule | undefined {
-  if (!MAY_NEED_BINDING.test(text) || text.includes('Symbol.for("riven.ambient")')) return undefined;
+  if (!MAY_NEED_BINDING.test(text) || IS_BOUND.test(text)) return undefined;
   const source = options !== undefined && /\.[cm]?tsx?$/.test(file) ? removeTypes(text, file, options) : text;
   const edits = new Edits(source.replace(MAP_COMMENT, ""));
   const paths = parseModule(edits.source) ?? [];

@@ -106,3 +106,8 @@ it("continues the source map of an earlier compiler", () => {
   const position = originalPositionFor(new TraceMap(map), { line: 1, column: code.indexOf("marker") });
   expect(position).toMatchObject({ source: "a.ts", line: 2, column: 39 });
 });
+
+it("does not bind a module again after it has been minified", () => {
+  const { code } = transformSync(bindModule("export const f = async () => 0;", "/a.js")?.code ?? "", { minify: true });
+  expect([code.includes("async"), bindModule(code, "/a.js")]).toEqual([true, undefined]);
+});

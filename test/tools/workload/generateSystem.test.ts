@@ -9,6 +9,9 @@ import { removeScratchFolder, checkFixture } from "../../support/fixtures.ts";
 const PROTOCOL = `
 import { Determines, On, peer, peers, Role, type Ref } from "riven";
 
+// The search for the roles passes this export, which has no prototype.
+export const ARROW = (): number => 0;
+
 type Tree = { kind: "leaf"; value: number } | { kind: "node"; left: Tree; right: Tree };
 
 @Role({ external: true })

@@ -82,7 +82,7 @@ function reportPublicField(
   check.report("RVN111", message, field.getNameNode(), { fixes: hidingFixes(field, name, node, code, check) });
 }
 
-/** Makes a member private, or protected in a base class. Offers nothing if an interface may require the member. */
+/** Makes a member private, or protected in a base class. Offers nothing if an interface declares the member. */
 function hidingFixes(
   member: Node & ModifierableNode,
   name: string,
@@ -90,7 +90,7 @@ function hidingFixes(
   { role }: RoleCode,
   { open }: Check,
 ): readonly Fix[] {
-  if (node.getImplements().length > 0) return [];
+  if (node.getImplements().some((one) => one.getType().getProperty(name) !== undefined)) return [];
   const scope = node === role.node ? "private" : "protected";
   return [{ title: `Make \`${name}\` ${scope}`, edits: [hide(member, scope, open.root)] }];
 }

@@ -51,7 +51,7 @@ export function explainColumn(step: PartitioningStep, blocker: ColumnBlocker): R
             ? `Riven cannot prove that senders can compute the key of a message to \`${name}\` without that column.`
             : `a message to \`${name}\` without ${key} could not be routed to any partition.`,
         ],
-        help: `make the column required, ${route.kind === "pure" ? "give it a default with `??` in the key, " : ""}or send messages that lack it to a separate handler.`,
+        help: `make the column required${route.kind === "payload" && route.path.includes("0") ? " with a tuple type such as `[string, ...string[]]`" : ""}, ${route.kind === "pure" ? "give it a default with `??` in the key, " : ""}or send messages that lack it to a separate handler.`,
       };
     case "unexported":
     case "throws":

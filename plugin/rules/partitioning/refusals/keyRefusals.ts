@@ -203,7 +203,7 @@ function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAcces
     return {
       ...refusal,
       span: untyped.span,
-      label: "Riven cannot show that this key is a string or a number, whatever its declared type is",
+      label: `Riven cannot show that ${untyped.cell.keys.length > 1 ? `the key under which \`${field}\` holds this` : "this key"} is a string or a number, whatever its declared type is`,
       help: "take the key from the message itself, and not from a copy, a cast or parsed JSON.",
     };
   return {

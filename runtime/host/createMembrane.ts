@@ -17,7 +17,8 @@ import { guardAliases } from "../durability/aliases.ts";
 import type { DurableState } from "../durability/durableState.ts";
 import { OverlappingBytes } from "../durability/overlappingBytes.ts";
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
-import { containerOf, forgetEntries } from "../state/forgetting.ts";
+import { containerOf, EntryIndex } from "../state/forgetting/entryIndex.ts";
+import { forgetEntries } from "../state/forgetting/forgetEntries.ts";
 import { inspectState } from "./inspectState.ts";
 import { installDormantField, installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
@@ -28,6 +29,7 @@ import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
 import { compiledReadsOf, holdsOnlyCompiled } from "../compiled/compiledClasses.ts";
+import type { Continuations } from "../continuations/continuations.ts";
 import { HeldState } from "../continuations/heldState.ts";
 import { hasFixedProperty } from "../state/trackedRecord.ts";
 
@@ -36,7 +38,7 @@ export interface MembraneOptions {
   readonly guard?: StateGuard | undefined;
   /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
   readonly continuations?:
-    { held: HeldState | undefined; readonly wasUsed?: boolean; readonly wasSuspended?: boolean } | undefined;
+    Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "hasResumed" | "fail">> | undefined;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
@@ -95,8 +97,20 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const held = new HeldState(tracker, durable?.state);
   const overlaps = durable && new OverlappingBytes(tracker, durable.state.names, durable.dependencies);
   if (options.continuations !== undefined) options.continuations.held = held;
+  const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
+  const onConditionError = (error: unknown): void => {
+    // An activation that has resumed a continuation cannot be rolled back.
+    if (options.continuations?.hasResumed !== true) throw error;
+    options.continuations.fail?.(error);
+  };
   return {
     ...membrane,
+    ...(index && {
+      begin: () => {
+        membrane.begin();
+        index.prepare();
+      },
+    }),
     rollback: () => {
       held.close();
       overlaps?.rollback();
@@ -105,8 +119,8 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     conclude: () => {
       if (tracker.held !== undefined) held.close();
       membrane.conclude();
-      if (forgets.size > 0) {
-        forgetEntries(forgets, instance, tracker);
+      if (index !== undefined) {
+        forgetEntries(forgets, instance, tracker, index, onConditionError);
         held.close();
       }
       overlaps?.check();

@@ -11,7 +11,7 @@ import { rethrow } from "../compiled/leaveCompiled.ts";
 import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
-import { containerOf } from "../state/forgetting.ts";
+import { containerOf } from "../state/forgetting/entryIndex.ts";
 import type { Place, StateGuard } from "../state/membrane.ts";
 import type { FieldSlot } from "../state/membraneFields.ts";
 import { isBound, type ChangeListener, type StateActivity } from "../state/membraneTracker.ts";

@@ -19,12 +19,12 @@ export interface Holder {
 export function pathsTo(
   container: object,
   holders: WeakMap<object, Holder[]>,
-  select?: (holders: readonly Holder[], container: object) => readonly Holder[],
+  select: (holders: readonly Holder[], container: object) => readonly Holder[],
   inner: readonly object[] = [],
 ): CellPath[] {
   const paths: CellPath[] = [];
   const all = holders.get(container) ?? [];
-  for (const { holder: noted, key } of select === undefined || all.length < 2 ? all : select(all, container)) {
+  for (const { holder: noted, key } of all.length < 2 ? all : select(all, container)) {
     const holder = rawOf(noted) ?? noted; // an instance may have been anchored since
     if (holder instanceof FieldSlot) {
       if (holder.value === container) paths.push({ field: holder.name, keys: [] });

@@ -6,7 +6,6 @@ import { isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts"
 import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
-import type { WatchedState } from "./forgetting.ts";
 import type { Membrane, Place, StateGuard } from "./membrane.ts";
 import { FieldSlot } from "./membraneFields.ts";
 import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
@@ -80,7 +79,7 @@ export function isBound(value: unknown): boolean {
   return typeof value === "object" && value !== null && BOUND in value;
 }
 
-export class StateTracker implements WatchedState {
+export class StateTracker implements StateActivity {
   /** The state fields by name, including those that a handler was the first to assign. */
   readonly slots = new Map<string, FieldSlot>();
   /** No function may be called between a write and the `push` of its change, because the stack could overflow there. */
@@ -127,7 +126,7 @@ export class StateTracker implements WatchedState {
 
   /**
    * @param dependencies Present when the component has durable state.
-   * @param tracksPaths Must be true if {@link pathsOf} will be called.
+   * @param tracksPaths True if every write must pass a view or be logged by its continuation, as an observer and `@Forget` require.
    */
   constructor(
     readonly observer: StateObserver | undefined,
@@ -135,10 +134,6 @@ export class StateTracker implements WatchedState {
     readonly tracksPaths = observer !== undefined,
     readonly guard?: StateGuard,
   ) {}
-
-  pathsOf(container: object): readonly CellPath[] {
-    return pathsTo(container, this.holders);
-  }
 
   /** Finds the helper objects in the initial state. Only an observer needs them. */
   findHelpers(): void {
@@ -491,6 +486,7 @@ export class StateTracker implements WatchedState {
 
   /** Records that `holder` stores a container under a key. */
   noteHolder(value: object, holder: object, step: CellStep): void {
+    if (this.observer === undefined) return;
     const key = keyIn(holder, step);
     const known = this.holders.get(value);
     const found = findHolder(known, holder, step);
@@ -498,7 +494,7 @@ export class StateTracker implements WatchedState {
     // Only a write needs all holders.
     if (known === undefined || isImmutable(value)) this.holders.set(value, [used]);
     else if (found === undefined) known.push(used);
-    if (this.observer !== undefined) this.usedHolders.set(used, (this.usedHolders.get(used) ?? 0) + 1);
+    this.usedHolders.set(used, (this.usedHolders.get(used) ?? 0) + 1);
   }
 }
 

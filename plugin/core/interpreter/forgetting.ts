@@ -1,6 +1,6 @@
 /** `@Forget`: after a handler returns, the runtime deletes each entry that the handler has written and that meets a condition. */
 import type { Span } from "../../model/span.ts";
-import type { Term } from "../../model/term.ts";
+import type { Cell, Term } from "../../model/term.ts";
 import { ALWAYS, type Guard } from "../domain/guard.ts";
 import { NOTHING, present, union } from "../domain/types.ts";
 import type { Data } from "../domain/values.ts";
@@ -21,6 +21,9 @@ export interface Forget {
   /** The body of the condition. */
   readonly body: Span;
 }
+
+const OUTSIDE_ENTRY =
+  "a condition of `@Forget` that reads a helper or another field, whose changes do not evaluate it; instead, keep what it tests in the entry";
 
 export function forgetWritten(run: Activation, self: Data, { field, code, span, body }: Forget): void {
   const { terms } = run;
@@ -59,6 +62,8 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
       // The condition moves with its field, and has no statement from which an input could be hoisted.
       for (const event of run.since(mark))
         if (event.kind === "input") run.giveUp(`\`${event.input.name}()\` in the condition of \`@Forget\``, event.span);
+      if (run.since(mark).some((one) => one.kind === "read" && leavesEntry(run, self, field, one.access.cell)))
+        run.giveUp(OUTSIDE_ENTRY, body);
       if (run.since(mark).some(({ kind }) => kind === "throw"))
         noteFailing(run, field, "the condition of `@Forget` may throw for the entry");
       if (!isReachable(run) || run.decide(test) === false) continue;
@@ -74,4 +79,20 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
       });
     }
   }
+}
+
+/** Tests whether a cell lies outside the entries of a field, as runtime/state/forgetting/entryIndex.ts delimits them. */
+function leavesEntry({ heap }: Activation, self: Data, field: string, { field: read, keys }: Cell): boolean {
+  const helpers = new Set(self.objects);
+  for (const { properties } of helpers)
+    for (const one of [...properties.values()].flatMap(({ objects }) => objects))
+      if (one.origin === "constructor" && typeof one.prototype === "object") helpers.add(one);
+  let holders = self.objects.flatMap((one) => heap.lookup(one, field).objects);
+  const passesHelper = keys.slice(0, -1).some((key, depth) => {
+    holders = holders.flatMap(
+      (one) => heap.lookup(one, key.kind === "literal" ? String(key.value) : undefined).objects,
+    );
+    return depth > 0 && holders.some((one) => helpers.has(one));
+  });
+  return read !== field || passesHelper;
 }

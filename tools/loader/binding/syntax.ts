@@ -61,7 +61,7 @@ export function closest(path: Path, test: (ancestor: Path) => boolean): Path | u
 export function isVariable({ parent, key }: Path): boolean {
   const owner = parent?.node;
   if (owner === undefined || owner.type === "PrivateName" || owner.type.endsWith("Specifier")) return false;
-  if (key === "property" || key === "key") return "computed" in owner && owner.computed === true;
+  if (key === "property" || key === "key") return "computed" in owner && owner.computed;
   return key !== "label" && key !== "meta";
 }
 
@@ -128,7 +128,7 @@ export function keyName(key: Node, computed = false): string | undefined {
 export function inferredName({ parent, key }: Path): string | undefined {
   const owner = parent?.node;
   if (owner === undefined) return "";
-  if (key === "value" && "key" in owner) return keyName(owner.key, "computed" in owner && owner.computed === true);
+  if (key === "value" && "key" in owner) return keyName(owner.key, "computed" in owner && owner.computed);
   if (owner.type === "ExportDefaultDeclaration") return "default";
   const target =
     owner.type === "VariableDeclarator"

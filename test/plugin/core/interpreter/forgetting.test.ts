@@ -70,3 +70,15 @@ describe("@Forget", () => {
     expect(analysed(odd).join()).toContain("opaque");
   });
 });
+
+it.each([
+  ["job.done", []],
+  ["job.store.isClosed", [expect.stringContaining("reads a helper")]],
+])("lets the condition `%s` use only its entry", (condition, expected) => {
+  const members = `private readonly store = new Store();
+    @Forget((job: Job) => ${condition}) private readonly jobs = new Map<string, Job>();
+    @On() close(): void { this.store.isClosed = true; }
+    @On() h(m: { id: string; done: boolean }): void { this.jobs.set(m.id, { store: this.store, done: m.done }); }`;
+  const top = "class Store { isClosed = false; } interface Job { store: Store; done: boolean }";
+  expect(bodyOf(members, top).opaque.map(({ why }) => why)).toEqual(expected);
+});

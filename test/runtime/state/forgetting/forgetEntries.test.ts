@@ -1,7 +1,7 @@
-import { Forget, GrowMap, GrowSet, On, Tally } from "../../../decorators/index.ts";
-import { DurableState } from "../../../runtime/durability/durableState.ts";
-import { FieldDependencies } from "../../../runtime/state/fieldDependencies.ts";
-import { createMembrane } from "../../../runtime/host/createMembrane.ts";
+import { Forget, GrowMap, GrowSet, On, Tally } from "../../../../decorators/index.ts";
+import { DurableState } from "../../../../runtime/durability/durableState.ts";
+import { FieldDependencies } from "../../../../runtime/state/fieldDependencies.ts";
+import { createMembrane } from "../../../../runtime/host/createMembrane.ts";
 
 interface Ballot {
   readonly voters: Set<string>;

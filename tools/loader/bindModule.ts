@@ -30,7 +30,7 @@ export interface BindOptions {
 
 /** A cheap test that spares most modules the compilation. */
 const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table)|(?:Map|Set)\.prototype)\b|%o/;
+  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|perf_hooks|timers|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table)|(?:Map|Set)\.prototype)\b|%o/;
 /** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
 const HAS_REQUESTS = /\bAsk\b|\basks:/;
 /** Recognises the helpers, also after a minifier has renamed their variables. */
@@ -62,9 +62,17 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const edits = new Edits(source.replace(MAP_COMMENT, ""));
   const paths = parseModule(edits.source) ?? [];
   const passes = [lowerAsync(paths, edits), bindReferences(paths, edits)];
-  for (const path of paths) for (const edit of passes) edit(path);
+  let separators = 0;
+  for (const path of paths) {
+    const { count } = edits;
+    // A later tool parses the result as TypeScript again, in which `a < b, c > (d)` is a call.
+    if (source !== text && path.node.type === "BinaryExpression" && /^<<?$/.test(path.node.operator))
+      edits.wrap(path, "");
+    separators += edits.count - count;
+    for (const edit of passes) edit(path);
+  }
   const [program] = paths;
-  if (program === undefined || (edits.count === 0 && !HAS_REQUESTS.test(edits.source))) return undefined;
+  if (program === undefined || (edits.count === separators && !HAS_REQUESTS.test(edits.source))) return undefined;
   for (const path of paths) keepClassName(path, edits);
   edits.prependTo(program.node, "$riven(); ");
   return { code: `${edits.apply()}\n${HELPERS}\n`, map: mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]) };

@@ -4,7 +4,7 @@
  */
 import type { Region } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
-import type { Span } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { exactly } from "../../model/exact.ts";
 
@@ -34,7 +34,12 @@ export function isReplaceable(role: Role, { position, span }: Region): boolean {
   if (position === undefined) return true;
   const all = executionsIn(role).get(keyOf(span)) ?? [];
   const isShared = all.every((one) => one.isInSharedHelper) && handlersRunning(role, span).length === all.length;
-  return !position.isPinned && all.length > 0 && (all.length === 1 || isShared);
+  // The statements of a stored function have effects, but no regions.
+  const isHidden = role.handlers.some(
+    ({ name, body }) =>
+      all.every((one) => one.handler !== name) && body?.effects.some((one) => contains(span, one.span)),
+  );
+  return !position.isPinned && !isHidden && all.length > 0 && (all.length === 1 || isShared);
 }
 
 /**

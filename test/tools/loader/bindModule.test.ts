@@ -61,6 +61,7 @@ const PROGRAMS: Record<string, string | readonly [main: string, other: string]> 
     try { throw 4; } catch (crypto) { log(f(1, {}), crypto, { setTimeout }.setTimeout.name, new Date().constructor === Date); }`,
   "a replaced export of Node": `import crypto, { randomUUID, createHash } from "node:crypto"; import { syncBuiltinESMExports } from "node:module";
     crypto.randomUUID = crypto.createHash = () => "stub"; syncBuiltinESMExports(); log(randomUUID(), createHash());`,
+  "a stub that is read back": `import crypto from "node:crypto"; const stub = () => 1; crypto.randomUUID = stub; log(crypto.randomUUID === stub);`,
   "replaced globals": `for (let i = 0; i < 20000; i++) { const real = Date.now; Date.now = real; }
     const clone = structuredClone; globalThis.structuredClone = (x) => clone([x]); log(Date.now() > 0, structuredClone(1));`,
   "a cyclic import": [
@@ -110,4 +111,30 @@ it("continues the source map of an earlier compiler", () => {
 it("does not bind a module again after it has been minified", () => {
   const { code } = transformSync(bindModule("export const f = async () => 0;", "/a.js")?.code ?? "", { minify: true });
   expect([code.includes("async"), bindModule(code, "/a.js")]).toEqual([true, undefined]);
+});
+
+it("gives the same result if a later tool takes it for TypeScript", () => {
+  const main = "const [a, b] = [1, 2]; log([a < b, b > Date.now()], await (async () => [a < b, b > await a])());";
+  const twice = (text: string): string =>
+    transformSync(bindModule(text, "/a.ts", { buildSync })?.code ?? "", { loader: "ts" }).code;
+  expect(run(main, "", twice)).toBe("[ true, false ] [ true, true ]\n");
+});
+
+it.each([
+  ["async ({ db }, use) => 0", true],
+  ["({ db }) => async () => 0", false],
+])("lets Vitest find the fixtures of `%s`", (text, isInner) => {
+  const ofVitest = /__async\((?:this|null), (?:null|arguments|\[[_0-9, ]*\]), function\*/;
+  expect(ofVitest.test(bindModule(`test(${text});`, "/a.js")?.code ?? "")).toBe(isInner);
+});
+
+it.each([
+  ['export * from "node:timers";', "all.setTimeout"],
+  ['export * as t from "node:timers";', "all.t.setTimeout"],
+  ['import t from "node:timers"; export const deps = { t };', "all.deps.t.setTimeout"],
+  ["", "global.setTimeout"],
+])("after `%s`, lets `%s` reach the host", (other, callee) => {
+  const main = `import * as all from "./other.mjs"; const timers = { setTimeout: () => "host" };
+    $riven().scope = { ...timers, rivenModules: { timers } }; log(${callee}(() => {}));`;
+  expect(run(main, other, (text) => bindModule(text, "/a.js")?.code ?? text)).toBe("host\n");
 });

@@ -24,6 +24,14 @@ const WRAPPED: ReadonlySet<string> = new Set(["crypto", "structuredClone"]);
 
 const LAST_NAMES = new Set([...HOSTED, ...KEPT, ...WRAPPED].map((name) => name.split(".").at(-1)));
 
+/** The members of Node's modules that `export *` must not pass on as they are. */
+const REPLACED: ReadonlyMap<string, readonly string[]> = new Map([
+  ["crypto", ["randomUUID", "randomBytes", "randomInt"]],
+  ["timers", SCHEDULERS.filter((name) => /^(?:set|clear)/.test(name))],
+  ["timers/promises", ["setTimeout", "setImmediate"]],
+  ["perf_hooks", ["performance"]],
+]);
+
 const MODULE = /^(?:node:)?(crypto|timers(?:\/promises)?|perf_hooks|util(?:\/types)?|v8|assert(?:\/strict)?)$/;
 
 /** Returns the function that edits one node. */
@@ -31,13 +39,15 @@ export function bindReferences(paths: readonly Path[], edits: Edits): (path: Pat
   const resolve = resolverOf(paths);
   /** The parts of expressions that have been bound as a whole. */
   const covered = new Set<Node>();
+  const passedOn = new Set<string>();
 
   function bindGlobal(path: Path): void {
     const { node: last } = path;
     if (!LAST_NAMES.has(isMember(last) ? keyName(last.property, last.computed) : keyName(last))) return;
     const { names, nodes } = chainOf(last);
     const [first = "", ...rest] = names;
-    const name = (first === "globalThis" ? rest : names).join(".");
+    const isQualified = first === "globalThis" || first === "global";
+    const name = (isQualified ? rest : names).join(".");
     const [root] = nodes;
     if (root === undefined || ![HOSTED, KEPT, WRAPPED].some((set) => set.has(name))) return;
     if (resolve(first, path) !== undefined || isWritten(path)) return;
@@ -50,7 +60,7 @@ export function bindReferences(paths: readonly Path[], edits: Edits): (path: Pat
     // Only the variable is replaced, so that a call keeps its receiver.
     const rootPath = root === path.node ? path : { node: root, parent: path, key: "object" };
     edits.wrap(rootPath, "0, $riven().scope");
-    edits.replace(startOf(root), endOf(root), first === "globalThis" ? "" : `.${first}`);
+    edits.replace(startOf(root), endOf(root), isQualified ? "" : `.${first}`);
   }
 
   function wrapValue(path: Path, name: string): void {
@@ -102,15 +112,17 @@ export function bindReferences(paths: readonly Path[], edits: Edits): (path: Pat
       const isLocal = node.type === "ExportSpecifier" && sourceOf(path) === undefined;
       const name = importedName(isLocal ? resolve(node.local.name, path)?.parent : path);
       if (name !== undefined) bindExport(path, name);
-    } else if (node.type === "ExportAllDeclaration" && moduleOf(node.source) === "crypto") {
+    } else if (node.type === "ExportAllDeclaration") {
+      const module = moduleOf(node.source) ?? "";
       const isExported = (name: string): boolean =>
         paths.some((one) => one.key === "exported" && keyName(one.node) === name) ||
         closest(resolve(name, path) ?? path, (one) => one.node.type === "ExportNamedDeclaration") !== undefined;
-      for (const name of ["randomUUID", "randomBytes", "randomInt"].filter((one) => !isExported(one))) {
-        const variable = `var $riven_${name} = $riven().wrap($riven${name}, "crypto.${name}")`;
+      for (const name of (REPLACED.get(module) ?? []).filter((one) => !passedOn.has(one) && !isExported(one))) {
+        passedOn.add(name);
+        const variable = `var $riven_${name} = $riven().wrap($riven${name}, "${module}.${name}")`;
         edits.append(
           node,
-          `; import { ${name} as $riven${name} } from "node:crypto"; ${variable}; export { $riven_${name} as ${name} };`,
+          `; import { ${name} as $riven${name} } from "node:${module}"; ${variable}; export { $riven_${name} as ${name} };`,
         );
       }
     }

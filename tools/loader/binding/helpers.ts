@@ -78,16 +78,21 @@ ambient.loop = () => new Loop();`;
  * - An input or a timer looks up the host when it is called. A test may put the proxy back where the host finds it, hence `isBusy`.
  * - A function that would misread the views of the state gets plain arguments.
  * - `assert.ok` gets a default message, because Node's own quotes the source file, and so would differ after a rewrite.
- * - A module wraps its members. A proxy cannot replace the constant `default` that esbuild gives to a CommonJS module.
+ * - A module wraps its members, except for a stub that a test has installed, and expects to find again outside a host.
+ *   A proxy cannot replace the constant `default` that esbuild gives to a CommonJS module.
  */
 const WRAP = String.raw`
-const [proxies, originals] = [new Map(), new WeakMap()];
+const [proxies, originals, stubs] = [new Map(), new WeakMap(), new WeakMap()];
 const apply = (f, self, args) => Reflect.apply(f, originals.get(self) ?? self, args);
 const create = (value, name) => {
   if (/^[^.]+$|^(globalThis\.crypto|util\.types|perf_hooks\.performance|assert[^.]*(\.ok|\.strict)+)$/.test(name))
     return new Proxy(Object.getOwnPropertyDescriptor(value, "default")?.writable === false ? { ...value } : value, {
       apply: (ok, _, [actual, message]) => ok(actual, message ?? "The expression evaluated to a falsy value."),
-      get: (_, key) => (typeof key === "string" ? ambient.wrap(value[key], key === "default" ? name : name + "." + key) : value[key]),
+      defineProperty(target, key, property) {
+        if (typeof property.value === "function" && !proxies.get(name + "." + String(key))?.has(property.value)) stubs.set(property.value, true);
+        return Reflect.defineProperty(target, key, property);
+      },
+      get: (_, key) => (typeof key === "string" && !(ambient.scope === globalThis && stubs.has(value[key])) ? ambient.wrap(value[key], key === "default" ? name : name + "." + key) : value[key]),
     });
   if (typeof value !== "function" || name.endsWith(".constructor")) return value;
   if (/^util.types\.|deep|\.(inspect|format\w*|serialize)$/i.test(name))

@@ -35,7 +35,15 @@ export function lowerAsync(paths: readonly Path[], edits: Edits): (path: Path) =
     const [open, close] = used.has("super")
       ? [`{ __proto__: ${SUPER}, *"${label}"`, ` }["${label}"]`]
       : [`function* ${label}`, ""];
-    const names = node.params.map((one, i) => (one.type === "Identifier" ? one.name : fresh(`_${String(i)}`)));
+    const isSimple = node.params.every(
+      (one) => (one.type === "AssignmentPattern" ? one.left : one).type !== "ObjectPattern",
+    );
+    const self = node.type !== "ArrowFunctionExpression" || used.has("this") || used.has("super") ? "this" : "null";
+    // Vitest would take this function's parameters for those of an enclosing test, but for the parentheses.
+    const receiver = isSimple ? `(${self})` : self;
+    const names = node.params.map((one, i) =>
+      isSimple && one.type === "Identifier" ? one.name : fresh(`_${String(i)}`),
+    );
     const optional = node.params.findIndex(({ type }) => type === "AssignmentPattern" || type === "RestElement");
     const decorator = "decorators" in node ? node.decorators?.at(-1) : undefined;
     const keyword = edits.find("async", decorator ? endOf(decorator) : startOf(node));
@@ -53,14 +61,13 @@ export function lowerAsync(paths: readonly Path[], edits: Edits): (path: Path) =
       );
       edits.insert(
         edits.find("(", own ? endOf(own) : keyword),
-        `(${counted}) { ${strict}return $riven().__async(this, arguments, ${open}`,
+        `(${counted}) { ${strict}return $riven().__async(${receiver}, arguments, ${open}`,
       );
       return;
     }
     const passed = names.map((one, i) => (node.params[i]?.type === "RestElement" ? `...${one}` : one));
     const declared = passed.map((one, i) => (node.params[i]?.type === "AssignmentPattern" ? `${one} = void 0` : one));
     const kept = used.has("arguments") && !isInLoweredArrow(path) ? "const $rivenArguments = arguments; " : "";
-    const receiver = used.has("this") || used.has("super") ? "this" : "null";
     const last = node.params.at(-1);
     const arrow = edits.find("=>", last ? endOf(last) : keyword);
     const isBare = last !== undefined && edits.find(")", endOf(last), arrow) === arrow;

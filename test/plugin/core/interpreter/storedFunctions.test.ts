@@ -53,3 +53,11 @@ it.each([
     @On() create({ id }: { id: string }): void { this.jobs.set(id, { n: 0 }); }`;
   expect(codesOf(jobs + members, '{ main: { by: "id", into: 2 } }')).toContain("RVN188");
 });
+
+it("does not slice a handler that a stored function also calls", () => {
+  const members = `private n = 0; private readonly later = new Map<string, () => void>();
+    @On() count(m: { id: string }, from: Ref<Client>): void { this.n++; from.got({ text: m.id + String(this.n) }); }
+    @On() defer(m: { id: string }, from: Ref<Client>): void { this.later.set(m.id, () => this.count(m, from)); }
+    @On() run(m: { id: string }): void { this.later.get(m.id)?.(); }`;
+  expect(codesOf(members, '{ sender: { moves: ["count -> Client.got"] } }')).toEqual(["RVN209"]);
+});

@@ -11,8 +11,12 @@ export interface Holder {
   readonly key: CellStep;
 }
 
+/** Objects that all refer to each other have exponentially many paths, so only this many detours pass each one. */
+const MAX_DETOURS = 4;
+
 /**
- * Returns all current paths without cycles to a container. A container that was removed from the state has none.
+ * Returns the current paths without cycles to a container: all the shortest ones from each ancestor, and a few detours. A container
+ * that was removed from the state has none.
  *
  * @param select Chooses the holders that count, if a container has several.
  */
@@ -20,25 +24,31 @@ export function pathsTo(
   container: object,
   holders: WeakMap<object, Holder[]>,
   select: (holders: readonly Holder[], container: object) => readonly Holder[],
-  inner: readonly object[] = [],
 ): CellPath[] {
   const paths: CellPath[] = [];
-  const all = holders.get(container) ?? [];
-  for (const { holder: noted, key } of all.length < 2 ? all : select(all, container)) {
-    const holder = rawOf(noted) ?? noted; // an instance may have been anchored since
-    if (holder instanceof FieldSlot) {
-      if (holder.value === container) paths.push({ field: holder.name, keys: [] });
-      continue;
+  const routes = [{ top: container, below: [] as readonly object[], keys: [] as readonly CellStep[] }];
+  /** Paths multiply only at containers with several holders. */
+  let visits: Map<object, { readonly depth: number; detours: number }> | undefined;
+  for (const { top, below, keys } of routes) {
+    const all = holders.get(top) ?? [];
+    if (all.length > 1) {
+      visits ??= new Map();
+      const visit = visits.get(top);
+      if (visit === undefined) visits.set(top, { depth: below.length, detours: 0 });
+      else if (below.length > visit.depth && ++visit.detours > MAX_DETOURS) continue;
     }
-    if (isLattice(holder)) {
-      // A lattice's container has the same path as the lattice.
-      if (contentOfLattice(holder) === container) paths.push(...pathsTo(holder, holders, select));
-      continue;
+    for (const { holder: noted, key } of all.length < 2 ? all : select(all, top)) {
+      const holder = rawOf(noted) ?? noted; // an instance may have been anchored since
+      if (holder instanceof FieldSlot) {
+        if (holder.value === top) paths.push({ field: holder.name, keys });
+      } else if (isLattice(holder)) {
+        // A lattice's container has the same path as the lattice.
+        if (contentOfLattice(holder) === top) routes.push({ top: holder, below, keys });
+      } else if (holder !== top && !below.includes(holder)) {
+        const step = currentKey(holder, key, top);
+        if (step !== undefined) routes.push({ top: holder, below: [...below, top], keys: [step.key, ...keys] });
+      }
     }
-    const step = currentKey(holder, key, container);
-    if (step === undefined || holder === container || inner.includes(holder)) continue;
-    for (const { field, keys } of pathsTo(holder, holders, select, [...inner, container]))
-      paths.push({ field, keys: [...keys, step.key] });
   }
   return paths;
 }

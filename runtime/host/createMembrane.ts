@@ -114,6 +114,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     rollback: () => {
       held.close();
       overlaps?.rollback();
+      index?.rollback();
       membrane.rollback();
     },
     conclude: () => {

@@ -48,8 +48,12 @@ export interface ChangeListener {
   property(record: Record<string, unknown>, name: string): void;
   /** Reports a deleted property, entry or member. If it exists, it was re-added at the end. */
   removal(container: object, key: unknown): void;
-  /** Reports the elements in `[from, to)`. The length may also have changed. */
-  elements(array: unknown[], from: number, to: number): void;
+  /**
+   * Reports the elements in `[from, to)`. The length may also have changed.
+   *
+   * @param removed Set if the change has only removed this many elements, so that the others in the range have merely moved.
+   */
+  elements(array: unknown[], from: number, to: number, removed?: number): void;
 }
 
 /** The changes that the running activation has made so far. */

@@ -2,6 +2,7 @@
 import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import { ALWAYS, type Guard } from "../domain/guard.ts";
+import { isWritten, reachable } from "../domain/heap.ts";
 import { NOTHING, present, union } from "../domain/types.ts";
 import type { Data } from "../domain/values.ts";
 import type { Code } from "../ir/ir.ts";
@@ -83,16 +84,19 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
 
 /** Tests whether a cell lies outside the entries of a field, as runtime/state/forgetting/entryIndex.ts delimits them. */
 function leavesEntry({ heap }: Activation, self: Data, field: string, { field: read, keys }: Cell): boolean {
+  let holders = self.objects.flatMap((one) => heap.lookup(one, field).objects);
+  const entries = holders.flatMap((one) => heap.lookup(one, undefined).objects);
   const helpers = new Set(self.objects);
   for (const { properties } of helpers)
     for (const one of [...properties.values()].flatMap(({ objects }) => objects))
-      if (one.origin === "constructor" && typeof one.prototype === "object") helpers.add(one);
-  let holders = self.objects.flatMap((one) => heap.lookup(one, field).objects);
+      if (one.origin === "constructor" && typeof one.prototype === "object" && !entries.includes(one)) helpers.add(one);
   const passesHelper = keys.slice(0, -1).some((key, depth) => {
     holders = holders.flatMap(
       (one) => heap.lookup(one, key.kind === "literal" ? String(key.value) : undefined).objects,
     );
-    return depth > 0 && holders.some((one) => helpers.has(one));
+    return (
+      depth > 0 && holders.some((one) => helpers.has(one) && [...reachable([one])].some((part) => isWritten(part)))
+    );
   });
   return read !== field || passesHelper;
 }

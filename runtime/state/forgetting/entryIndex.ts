@@ -1,6 +1,6 @@
 /**
  * Finds the entries of `@Forget` fields that hold a container. The index covers only what lies below those fields. Links are
- * only added, so a rollback needs no work; a search skips the stale ones, and an occasional rebuild drops them.
+ * only added; a search skips the stale ones, and an occasional rebuild drops them.
  */
 import { isBound } from "../../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
@@ -21,13 +21,15 @@ const REBUILD = { factor: 8, minimum: 256 };
 export class EntryIndex {
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #fields: readonly string[];
-  /** Each container that has a list here has a link from each of its children. */
+  /** Each container that has a list here, unless it is a helper, has a link from each of its children. */
   #links = new WeakMap<object, Cell[]>();
   /** The steps that remain until the next rebuild. */
   #budget = 0;
   readonly #helperPaths: readonly (readonly string[])[];
   /** As in the compiler, a helper object is state of its own, and no part of an entry that refers to it. */
-  #helpers: ReadonlySet<unknown> | undefined;
+  #helpers: Map<object | undefined, readonly string[]> | undefined;
+  /** True once the running activation has extended the index. */
+  #hasLearnt = false;
 
   constructor(slots: ReadonlyMap<string, FieldSlot>, fields: readonly string[]) {
     [this.#slots, this.#fields] = [slots, fields];
@@ -36,15 +38,36 @@ export class EntryIndex {
 
   /** Must be called before each activation. The first call follows recovery, which replaces the containers. */
   prepare(): void {
-    if (this.#budget > 0) return;
-    this.#helpers ??= new Set(
-      this.#helperPaths.map(([field = "", ...names]) =>
-        [field, ...names].reduce<object | undefined>(
-          (holder, key) => holder && childAt({ holder, key }),
-          this.#slots.get(field),
-        ),
-      ),
+    this.#helpers ??= new Map(this.#helperPaths.map((path) => [this.#at(path), path]));
+    if (this.#budget <= 0) this.#rebuild();
+    this.#hasLearnt = false;
+  }
+
+  /** A rollback may restore children that a newly covered container did not have when it was linked. */
+  rollback(): void {
+    if (this.#hasLearnt) this.#budget = 0;
+  }
+
+  /** Treats the helpers that have left their places as ordinary objects. */
+  releaseHelpers(): void {
+    for (const [helper, path] of this.#helpers ?? []) if (this.#at(path) !== helper) this.#release(path);
+  }
+
+  #release(above: readonly string[]): void {
+    const released = [...(this.#helpers ?? [])].filter(([, path]) => above.every((name, i) => name === path[i]));
+    for (const [helper] of released) this.#helpers?.delete(helper);
+    this.learn(released.flatMap(([helper]) => (helper && this.covers(helper) ? cellsOf(helper) : [])));
+    this.#hasLearnt = true;
+  }
+
+  #at(path: readonly string[]): object | undefined {
+    return path.reduce<object | undefined>(
+      (holder, key) => holder && childAt({ holder, key }),
+      this.#slots.get(path[0] ?? ""),
     );
+  }
+
+  #rebuild(): void {
     [this.#links, this.#budget] = [new WeakMap(), 0];
     this.learn(
       this.#fields.flatMap((name) => this.#slots.get(name) ?? []).map((holder) => ({ holder, key: undefined })),
@@ -53,7 +76,8 @@ export class EntryIndex {
   }
 
   covers(holder: object): boolean {
-    return holder instanceof FieldSlot ? this.#fields.includes(holder.name) : this.#linksOf(holder) !== undefined;
+    if (holder instanceof FieldSlot) return this.#fields.includes(holder.name);
+    return this.#linksOf(holder) !== undefined && this.#helpers?.has(holder) !== true;
   }
 
   /** Links the current contents of cells that the index covers, to any depth. */
@@ -63,16 +87,14 @@ export class EntryIndex {
       this.#budget--;
       const child = childAt(cell);
       if (child === undefined || isBound(child) || isImmutable(child)) continue;
-      if (
-        this.#helpers?.has(child) === true &&
-        !(cell.holder instanceof FieldSlot) &&
-        this.fieldsHolding(cell.holder).length === 0
-      )
-        continue;
+      // A helper that is itself an entry belongs to the field.
+      const home = this.#helpers?.get(child);
+      if (home && (cell.holder instanceof FieldSlot || this.fieldsHolding(cell.holder).length > 0)) this.#release(home);
       const links = this.#linksOf(child);
       if (links === undefined) {
         this.#links.set(child, [cell]);
-        for (const inner of cellsOf(child)) pending.push(inner);
+        this.#hasLearnt = true;
+        if (this.covers(child)) for (const inner of cellsOf(child)) pending.push(inner);
       } else if (!isSameCell(links.at(-1), cell)) links.push(cell);
     }
   }
@@ -85,11 +107,12 @@ export class EntryIndex {
   /** Lists the cells that hold one of the containers, directly or not. */
   cellsAbove(containers: readonly object[]): readonly Cell[] {
     const found: Cell[] = [];
-    const reached = new Set(containers);
+    const [reached, members] = [new Set(containers), new Map<object, ReadonlySet<unknown> | undefined>()];
     for (const container of reached) {
       for (const cell of this.#linksOf(container) ?? []) {
         this.#budget--;
-        if (cell.holder instanceof FieldSlot || !holds(cell, container)) continue;
+        if (Array.isArray(cell.holder) && reached.has(cell.holder)) continue; // no entry is an element
+        if (cell.holder instanceof FieldSlot || !holds(cell, container, members)) continue;
         found.push(cell);
         reached.add(rawOf(cell.holder) ?? cell.holder);
       }
@@ -132,11 +155,14 @@ export function cellsOf(holder: object): readonly Cell[] {
   return keys.map((key) => ({ holder, key }));
 }
 
-/** The elements of an array can shift. */
-function holds(cell: Cell, container: object): boolean {
-  return (
-    childAt(cell) === container || (Array.isArray(cell.holder) && cell.holder.some((one) => normal(one) === container))
-  );
+/** The elements of an array can shift. One search scans an array for its first such element, and indexes it for any others. */
+function holds(cell: Cell, container: object, members: Map<object, ReadonlySet<unknown> | undefined>): boolean {
+  const { holder } = cell;
+  if (childAt(cell) === container) return true;
+  if (!Array.isArray(holder)) return false;
+  const isFound = !members.has(holder) && holder.includes(container);
+  members.set(holder, isFound ? undefined : (members.get(holder) ?? new Set(holder.map(normal))));
+  return isFound || members.get(holder)?.has(container) === true;
 }
 
 function isSameCell(one: Cell | undefined, other: Cell): boolean {

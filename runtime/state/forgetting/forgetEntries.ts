@@ -18,6 +18,7 @@ export function forgetEntries(
   index: EntryIndex,
   onError: (error: unknown) => void,
 ): void {
+  index.releaseHelpers();
   const written = writtenCells(state, index);
   // A continuation may store a container again, and its writes are then not logged.
   index.learn([...written, ...[...state.fresh].filter((one) => index.covers(one)).flatMap(cellsOf)]);
@@ -58,8 +59,13 @@ function writtenCells({ changes, overlaid, bytes }: StateTracker, index: EntryIn
   const note = (holder: object, key?: unknown): void => {
     if (index.covers(holder)) cells.push({ holder, key });
   };
-  const elements = (array: unknown[], from: number, to: number): void => {
-    if (index.covers(array)) for (let key = from; key === from || key < to; key++) cells.push({ holder: array, key });
+  const arrays = new Map<unknown[], ArrayWrites>();
+  const elements = (array: unknown[], from: number, to: number, removed?: number): void => {
+    if (!index.covers(array)) return;
+    const writes = arrays.get(array) ?? { ranges: [], removed: 0 };
+    arrays.set(array, writes);
+    if (removed === undefined) writes.ranges.push([from, to]);
+    else writes.removed += removed;
   };
   const listener = {
     field: note,
@@ -73,5 +79,21 @@ function writtenCells({ changes, overlaid, bytes }: StateTracker, index: EntryIn
   for (const { raw, overlay } of overlaid)
     for (const key of [...(overlay?.tail.keys() ?? []), ...(overlay?.removed ?? [])]) note(raw, key);
   for (const array of bytes.keys()) note(array);
+  return [...cells, ...[...arrays].flatMap(([array, writes]) => writtenElements(array, writes))];
+}
+
+interface ArrayWrites {
+  readonly ranges: (readonly [from: number, to: number])[];
+  /** A written element may have moved this far towards the start. */
+  removed: number;
+}
+
+/** Lists the length of an array, and each element that may be a new container, once. */
+function writtenElements(holder: unknown[], { ranges, removed }: ArrayWrites): readonly Cell[] {
+  const cells: Cell[] = [{ holder, key: "length" }];
+  let key = 0;
+  for (const [from, to] of ranges.toSorted(([a], [b]) => a - b))
+    for (key = Math.max(key, from - removed); key < to; key++)
+      if (typeof holder[key] === "object") cells.push({ holder, key });
   return cells;
 }

@@ -21,6 +21,7 @@ function Call(self, args, body) { this.self = self; this.args = args; this.body 
 Call.prototype.fail = function (error) { this.value = error; this.hasFailed = true; };
 Call.prototype.step = function () {
   const generator = (this.generator ??= this.body.apply(this.self, this.args));
+  this.args = void 0;
   const { done, value } = this.hasFailed ? generator.throw(this.value) : generator.next(this.value);
   this.value = value; this.hasFailed = false;
   return !done;

@@ -2,6 +2,7 @@
 import fc from "fast-check";
 import { Forget } from "../../../../decorators/index.ts";
 import { createMembrane } from "../../../../runtime/host/createMembrane.ts";
+import { EntryIndex } from "../../../../runtime/state/forgetting/entryIndex.ts";
 
 class Item {
   n = 0;
@@ -24,7 +25,7 @@ function isDone(root: Item): boolean {
 }
 
 class Board {
-  readonly helper = new Item();
+  helper = new Item();
   readonly pool = [new Item(), new Item(), new Item(), new Item()];
   @Forget(isDone) jobs = new Map([[0, this.at(0)]]);
 
@@ -45,6 +46,8 @@ const STEPS: readonly ((board: Board, a: number, b: number) => unknown)[] = [
   (board, a, b) => board.at(a).list.push(board.at(b)),
   (board, a, b) => board.at(a).list.unshift(board.at(b)),
   (board, a) => board.at(a).list.shift(),
+  (board, a, b) => [board.at(a).list.push(new Item(), board.at(b)), board.at(a).list.splice(0, b)],
+  (board, a) => ([board.pool[a], board.helper] = [board.helper, new Item()]),
   (board, a, b) => board.at(a).parts.set(b, board.at(b)),
   (board, a, b) => board.at(a).parts.delete(b),
 ];
@@ -88,11 +91,13 @@ it("tests an entry once, however many paths lead to the written object", () => {
   expect(tests).toBe(1);
 });
 
-it("does not test the entries that refer to a helper, unless the helper is the entry", () => {
+it("does not test the entries that refer to a helper, until the helper is an entry", () => {
   const activate = host();
-  activate((board) => board.jobs.set(1, (board.at(0).next = board.helper)));
+  activate((board) => (board.at(0).next = board.helper));
   tests = 0;
-  expect([activate((board) => (board.helper.n = 2)), tests]).toEqual([[0], 1]);
+  expect([activate((board) => (board.helper.n = 1)), tests]).toEqual([[0], 0]);
+  activate((board) => board.jobs.set(1, board.helper));
+  expect(activate((board) => (board.helper.n = 2))).toEqual([]);
 });
 
 it("keeps an entry whose condition throws in a continuation, and counts the failure", () => {
@@ -104,4 +109,29 @@ it("keeps an entry whose condition throws in a continuation, and counts the fail
   (membrane.view as Board).jobs.set(1, {} as Item);
   membrane.conclude();
   expect([(membrane.peek("jobs") as Board["jobs"]).has(1), failures.length]).toEqual([true, 1]);
+});
+
+it("follows a helper once it has left its field", () => {
+  const activate = host();
+  activate((board) => (board.at(0).next = board.helper));
+  activate((board) => (board.helper = new Item()));
+  expect(activate((board) => Object.assign(board.at(0).next ?? {}, { n: 2 }))).toEqual([]);
+});
+
+it("follows a child that a rollback has restored", () => {
+  const activate = host();
+  activate((board) => (board.at(1).next = board.at(2)));
+  activate((board) => board.jobs.set(1, Object.assign(board.at(1), { next: undefined })), false);
+  activate((board) => board.jobs.set(1, board.at(1)));
+  expect(activate((board) => (board.at(2).n = 2))).toEqual([0]);
+});
+
+it("examines no element of a queue that is only drained", () => {
+  const activate = host();
+  activate((board) => board.at(0).list.push(...Array.from({ length: 300 }, () => new Item())));
+  activate(() => undefined);
+  const learn = jest.spyOn(EntryIndex.prototype, "learn");
+  activate((board) => Array.from({ length: 100 }, () => board.at(0).list.shift()));
+  expect(learn.mock.calls.flat(2).map(({ key }) => key)).toEqual(["length"]);
+  learn.mockRestore();
 });

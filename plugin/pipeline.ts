@@ -273,8 +273,9 @@ function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]
 /** Tests whether a diagnostic about opaque code merely repeats a language error, which gives the better reason. */
 function repeatsLanguageError({ code, span, related }: Diagnostic, language: readonly Diagnostic[]): boolean {
   const errors = language.filter(({ severity }) => severity === "error");
-  // Code that is loaded at run time may change anything.
-  if (errors.some((one) => one.code === "RVN128")) return ["RVN185", "RVN212", "RVN315"].includes(code);
+  // Code that is loaded at run time may change anything, and an unknown reply makes the code after it seem unreachable.
+  if (errors.some((one) => one.code === "RVN128" || one.code === "RVN191"))
+    return ["RVN185", "RVN212", "RVN315"].includes(code);
   // A socket, a file, a `#` member or a field of a foreign class is reported where it is created, but is opaque where it is used.
   const places = [span, ...related.map((one) => one.span)];
   const repeats = (one: Diagnostic): boolean =>

@@ -487,6 +487,13 @@ const entries = {
     label: "this random key cannot be placed on its partition",
     help: "Draw the id with `randomUUID()`, and use it unchanged as the key.",
   },
+  RVN191: {
+    name: "role-outside-the-protocol",
+    severity: "error",
+    group: "language",
+    label: "the compiler knows neither this message nor its reply",
+    help: "declare the class with `@Role()`, in a module inside the protocol's folder.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

@@ -20,6 +20,7 @@ import { transpile } from "./transpile.ts";
 /** The subset of Jest's transform options that the transformer reads. */
 export interface JestOptions {
   readonly configString: string;
+  readonly collectCoverage?: boolean;
   readonly instrument: boolean;
   readonly supportsStaticESM: boolean;
   readonly transformerConfig?: RivenOptions;
@@ -43,15 +44,30 @@ const protocols = new BuiltProtocols();
  * ```
  */
 const transformer = {
-  process(text: string, file: string, options: JestOptions): AdaptedModule {
+  process(text: string, file: string, options: JestOptions): { readonly code: string; readonly map: object } {
     const adapted = adapt(text, file, options.transformerConfig ?? {});
-    return toJavaScript(bind(adapted ?? { code: text, map: undefined }, file), file, options.supportsStaticESM);
+    const bound = bind(adapted ?? { code: text, map: undefined }, file, options.collectCoverage);
+    const { code, map } = toJavaScript(bound, file, options.supportsStaticESM);
+    // Istanbul would count esbuild's getters of the exports as functions, and would ignore a source map that is text.
+    return {
+      code: code.replace(/^__export\(\w+_exports/m, "/* istanbul ignore next */ $&"),
+      map: JSON.parse(map) as object,
+    };
   },
 
   getCacheKey(text: string, file: string, options: JestOptions): string {
     const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
     const others = dependencies(text, file, transformerConfig);
-    const parts = [version, text, file, configString, instrument, supportsStaticESM, ...others];
+    const parts = [
+      version,
+      text,
+      file,
+      configString,
+      instrument,
+      options.collectCoverage,
+      supportsStaticESM,
+      ...others,
+    ];
     return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
   },
 };
@@ -100,9 +116,13 @@ function textOfSource({ code, map }: Source): string {
   return map === undefined ? code : withInlineMap({ code, map });
 }
 
-function bind(source: Source, file: string): Source {
+function bind(source: Source, file: string, isCovered = false): Source {
   if (!isProjectModule(file)) return source;
-  const bound = bindModule(textOfSource(source), file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
+  const bound = bindModule(textOfSource(source), file, {
+    buildSync,
+    isCovered,
+    tsconfig: nearestConfig(dirname(file)),
+  });
   return bound === undefined ? source : { ...bound, code: `${bound.code}\n${PROTECT_AMBIENT}\n` };
 }
 

@@ -26,6 +26,8 @@ export interface BindOptions {
   readonly buildSync: typeof esbuild.buildSync;
   /** The configuration with which a TypeScript module is compiled. */
   readonly tsconfig?: string | undefined;
+  /** Adds no branch to an `async` function, which coverage would count. Stack traces then omit the callers that wait. */
+  readonly isCovered?: boolean;
 }
 
 /** A cheap test that spares most modules the compilation. */
@@ -61,7 +63,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const source = options !== undefined && /\.[cm]?tsx?$/.test(file) ? removeTypes(text, file, options) : text;
   const edits = new Edits(source.replace(MAP_COMMENT, ""));
   const paths = parseModule(edits.source) ?? [];
-  const passes = [lowerAsync(paths, edits), bindReferences(paths, edits)];
+  const passes = [lowerAsync(paths, edits, options?.isCovered), bindReferences(paths, edits)];
   let separators = 0;
   for (const path of paths) {
     const { count } = edits;

@@ -60,6 +60,20 @@ test("runs the rewritten protocol in CommonJS and ES modules, and maps failures 
   }
 });
 
+test("lets coverage report the lines of the source", () => {
+  writeFileSync(
+    join(folder, "sign.ts"),
+    "export async function sign(n: number) {\n  if (n < 0)\n    return -1;\n  return 1;\n}\n",
+  );
+  writeFileSync(join(folder, "sign.test.ts"), 'import { sign } from "./sign.ts"; test("sign", () => sign(1));');
+  const transform = { "\\.ts$": join(repository, "tools", "bundler", "jest.ts") };
+  const config = { rootDir: folder, transform, cacheDirectory: join(folder, "cache"), coverageReporters: ["lcovonly"] };
+  const jest = join(repository, "node_modules", "jest", "bin", "jest.js");
+  const argv = ["--import", "tsx", jest, "sign.test", "--runInBand", "--coverage", "--config", JSON.stringify(config)];
+  execFileSync(process.execPath, argv, { cwd: folder, stdio: "pipe" });
+  expect(readFileSync(join(folder, "coverage", "lcov.info"), "utf8").match(/^DA:\d+,0$/gm)).toEqual(["DA:3,0"]);
+});
+
 test("changes the cache key only when a dependency changes", () => {
   const options = { configString: "", instrument: false, supportsStaticESM: false };
   const [system, protocol] = [join(folder, "echo", "run.ts"), join(folder, "echo", "protocol.ts")];

@@ -4,6 +4,7 @@
  * `globalThis`, because the module may declare a `Proxy` or a `Symbol` of its own.
  */
 import { SET_NAME } from "./keepNames.ts";
+import { NATIVE_DRIVER } from "./lowerAsync.ts";
 
 /** Runs a lowered `async` function; see lowerAsync.ts. */
 const ASYNC = `
@@ -26,7 +27,7 @@ Call.prototype.step = function () {
   this.value = value; this.hasFailed = false;
   return !done;
 };
-ambient.__async = (self, args, body, drive) => {
+ambient.__async = (self, args, body, drive = ${NATIVE_DRIVER}) => {
   const call = new Call(self, args, body);
   if (ambient.scope === globalThis) return drive(call);
   const { Promise } = ambient.scope;

@@ -8,7 +8,7 @@ import type { Edits } from "./edits.ts";
 import { closest, endOf, inferredName, isFunction, isVariable, keyName, startOf, type Path } from "./syntax.ts";
 
 /** Drives the generator outside a host. Each function has its own copy, so that stack traces show where the callers wait. */
-const NATIVE_DRIVER =
+export const NATIVE_DRIVER =
   "async ($) => { while ($.step()) try { $.value = await $.value; } catch (e) { $.fail(e); } return $.value; }";
 
 /** The prototype of the generator's home object. It forwards to the `super` of the original function. */
@@ -18,7 +18,7 @@ const SUPER = "$riven().forward((key) => super[key], (key, value) => { super[key
 type Use = "this" | "super" | "arguments" | "native";
 
 /** Returns the function that edits one node. */
-export function lowerAsync(paths: readonly Path[], edits: Edits): (path: Path) => void {
+export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = false): (path: Path) => void {
   const uses = findUses(paths);
   const isLowered = (node: Node): node is FunctionNode =>
     isFunction(node) && node.async === true && node.generator !== true && uses.get(node)?.has("native") !== true;
@@ -49,7 +49,7 @@ export function lowerAsync(paths: readonly Path[], edits: Edits): (path: Path) =
     const keyword = edits.find("async", decorator ? endOf(decorator) : startOf(node));
 
     mark(path, own ? "" : name);
-    edits.append(node, `${close}, ${NATIVE_DRIVER}); }`);
+    edits.append(node, `${close}${sharesDriver ? "" : `, ${NATIVE_DRIVER}`}); }`);
     if (node.type !== "ArrowFunctionExpression") {
       const strict = node.body.directives.some(({ value }) => value.value === "use strict") ? '"use strict"; ' : "";
       const counted = names.slice(0, optional < 0 ? undefined : optional).join(", ");

@@ -1,8 +1,8 @@
-import { Node, SyntaxKind, type Type } from "ts-morph";
+import { Node, SyntaxKind, type ClassDeclaration, type Type } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { isSameSpan } from "../../../model/span.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
-import { isRef } from "../../syntax/riven/rivenTypes.ts";
+import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 
@@ -19,6 +19,36 @@ const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndex
 /** Reports comparisons of `Ref`s (RVN124). Two `Ref`s to one node need not be the same object. */
 export const validateReferences: Validator = (check) => {
   checkEach(check, "compares references", checkNode);
+};
+
+/** Reports the first message to each class that is no role of the protocol (RVN191). */
+export const validateReceivers: Validator = ({ find, ask, roles, report }) => {
+  const isReceiver = (node: Node): boolean => {
+    const access = node.getParent();
+    const isCalled =
+      Node.isPropertyAccessExpression(access) &&
+      access.getExpression() === node &&
+      Node.isCallExpression(access.getParent());
+    return isCalled && ask(node, "is a Ref", () => isRef(node.getType()));
+  };
+  const known = new Set(roles.flatMap(({ classes }) => classes.map((one) => one.getName())));
+  const question = `may refer to a class other than ${[...known].join()}`;
+  const strangers = (node: Node): readonly ClassDeclaration[] =>
+    refTargets(node.getType())?.filter((one) => !known.has(one.getName())) ?? [];
+  const sends = find("receives a message", isReceiver).filter((node) =>
+    ask(node, question, () => strangers(node).length > 0),
+  );
+  for (const [target, node] of new Map(
+    sends.toReversed().flatMap((node) => strangers(node).map((one) => [one, node] as const)),
+  ))
+    report("RVN191", `\`${String(target.getName())}\` is not a role of this protocol`, node, {
+      related: [
+        {
+          message: "this class lies outside the protocol's folder, or lacks `@Role`",
+          at: target.getNameNode() ?? target,
+        },
+      ],
+    });
 };
 
 const BINDINGS: ReadonlySet<string | undefined> = new Set(["self", "peer", "peers", "timers", "journal"]);

@@ -11,12 +11,12 @@ export interface Holder {
   readonly key: CellStep;
 }
 
-/** Objects that all refer to each other have exponentially many paths, so only this many detours pass each one. */
-const MAX_DETOURS = 4;
+/** A mesh or a grid has exponentially many paths, so only this many continue past each shared container. */
+const MAX_ROUTES = 4;
 
 /**
- * Returns the current paths without cycles to a container: all the shortest ones from each ancestor, and a few detours. A container
- * that was removed from the state has none.
+ * Returns current paths without cycles to a container, shortest first. Every entry of a field that reaches the container has at
+ * least one. A container that was removed from the state has none.
  *
  * @param select Chooses the holders that count, if a container has several.
  */
@@ -28,16 +28,14 @@ export function pathsTo(
   const paths: CellPath[] = [];
   const routes = [{ top: container, below: [] as readonly object[], keys: [] as readonly CellStep[] }];
   /** Paths multiply only at containers with several holders. */
-  let visits: Map<object, { readonly depth: number; detours: number }> | undefined;
+  let visits: Map<object, number> | undefined;
   for (const { top, below, keys } of routes) {
     const all = holders.get(top) ?? [];
-    if (all.length > 1) {
-      visits ??= new Map();
-      const visit = visits.get(top);
-      if (visit === undefined) visits.set(top, { depth: below.length, detours: 0 });
-      else if (below.length > visit.depth && ++visit.detours > MAX_DETOURS) continue;
-    }
-    for (const { holder: noted, key } of all.length < 2 ? all : select(all, top)) {
+    const selected = all.length < 2 ? all : select(all, top);
+    if (selected.length > 1) (visits ??= new Map()).set(top, (visits.get(top) ?? 0) + 1);
+    const continues = (visits?.get(top) ?? 0) <= MAX_ROUTES;
+    for (const { holder: noted, key } of selected) {
+      if (!continues && !(noted instanceof FieldSlot)) continue;
       const holder = rawOf(noted) ?? noted; // an instance may have been anchored since
       if (holder instanceof FieldSlot) {
         if (holder.value === top) paths.push({ field: holder.name, keys });

@@ -32,7 +32,8 @@ export function componentClass(role: string, component: string): string {
 
 /** Returns the file name of a component without an extension, such as `leader.collector`. */
 export function componentFile(role: string, component: string): string {
-  return `${kebabCase(role)}.${kebabCase(component)}`;
+  // TypeScript would take `leader.d.ts` for a declaration file.
+  return `${kebabCase(role)}.${kebabCase(component)}`.replace(/\.d$/, "-d");
 }
 
 /** Returns the first of `name`, `nameComponent`, `nameComponent2`, ... that is not taken. */

@@ -491,7 +491,7 @@ const entries = {
     name: "role-outside-the-protocol",
     severity: "error",
     group: "language",
-    label: "the compiler knows neither this message nor its reply",
+    label: "the compiler does not know what this role sends or replies",
     help: "declare the class with `@Role()`, in a module inside the protocol's folder.",
   },
   RVN201: {

@@ -88,7 +88,7 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN188: ["the runtime does not see a captured variable, so a restart would lose an acknowledged write."],
   RVN189: ["the runtime supplies a node's identity, peers, timers and journals only while it constructs the node."],
   RVN191: [
-    "only the classes with `@Role` in the protocol's folder are analysed, so a rewrite could not account for this receiver.",
+    "only the classes with `@Role` in the protocol's folder are analysed, so a rewrite could not account for this one.",
   ],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

@@ -5,6 +5,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
+import { ancestorsOf } from "../../decorators/metadata.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
@@ -169,6 +170,7 @@ export interface Deployment {
 export function deploy(declared: SystemDefinition, options: DeploymentOptions = {}): Deployment {
   const { clients = 1, schema = declared.schema ?? options.rewritten?.schema ?? declared.rewritten?.schema } = options;
   const system = declared.clients === undefined ? { ...declared, clients: passiveClients(schema) } : declared;
+  for (const { role } of system.roles) requireAnalysed(role, options.rewritten);
   const table = completeTable(system, options);
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
@@ -205,6 +207,18 @@ function namesOnTheWire({ handlers }: DeployedRole): readonly string[] {
 /** Lists the external instances that issue operations. */
 export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
   return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
+}
+
+/** A rewrite is proven for the classes that the compiler saw, and its components would ignore the overrides of a subclass. */
+function requireAnalysed(role: RoleClass, rewritten: RewrittenSystem | undefined): void {
+  if (rewritten?.schema === undefined || Object.keys(rewritten.components).length === 0) return;
+  const { name } = roleOf(role);
+  const help = "Declare it with @Role() in the protocol's folder, and build again.";
+  if (roleSchemaOf(rewritten.schema, name) === undefined)
+    fail(`The rewrite was built without the role ${name}. ${help}`);
+  const isOpaque = Object.values(rewritten.routing.roles[name]?.components ?? {}).some((one) => one.hasOpaqueDecorator);
+  if (!isOpaque && ancestorsOf(role)[0]?.marks.role === undefined)
+    fail(`The rewrite is proven for ${name}, and not for its subclass ${role.name}. ${help}`);
 }
 
 /** Refuses components that were built for other types. They would misread input and durable state that have the current ones. */

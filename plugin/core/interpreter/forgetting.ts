@@ -92,7 +92,8 @@ function leavesEntry({ heap }: Activation, self: Data, field: string, { field: r
       if (one.origin === "constructor" && typeof one.prototype === "object" && !entries.includes(one)) helpers.add(one);
   const passesHelper = keys.slice(0, -1).some((key, depth) => {
     holders = holders.flatMap(
-      (one) => heap.lookup(one, key.kind === "literal" ? String(key.value) : undefined).objects,
+      (one) =>
+        heap.lookup(one, key.kind === "literal" && typeof key.value === "string" ? key.value : undefined).objects,
     );
     return (
       depth > 0 && holders.some((one) => helpers.has(one) && [...reachable([one])].some((part) => isWritten(part)))

@@ -21,7 +21,7 @@ import { validateOrder } from "./checks/validateOrder.ts";
 import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
 import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
 import { validateAssumptions } from "./checks/validateAssumptions.ts";
-import { validateBindings, validateReceivers, validateReferences } from "./checks/validateReferences.ts";
+import { validateBindings, validatePeers, validateReferences } from "./checks/validateReferences.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
 import { checkNamedParameters } from "./namedParameters.ts";
@@ -49,7 +49,7 @@ const validators: readonly Validator[] = [
   validateLattices,
   validateReferences,
   validateBindings,
-  validateReceivers,
+  validatePeers,
   validatePayloadMutation,
   validateOrder,
   validateThreshold,

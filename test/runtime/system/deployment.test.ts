@@ -2,6 +2,7 @@ import { On, Role } from "../../../decorators/index.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { printInstance, printLogical } from "../../../runtime/wire/address.ts";
 import { instances, system, type ClientDriver, type SystemDefinition } from "../../../runtime/system/system.ts";
+import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import { Auditor, Bank, banking, Customer, Depositor, rewrittenBanking } from "../host/banking.ts";
 
 describe("a deployment", () => {
@@ -123,5 +124,25 @@ describe("system()", () => {
     class VoteCollector extends Auditor {}
     expect(instances(VoteCollector, 2).ids).toEqual(["vote-collector-1", "vote-collector-2"]);
     expect(() => instances(VoteCollector, 0)).toThrow(/positive integer/);
+  });
+});
+
+describe("a built rewrite", () => {
+  class Branch extends Bank {}
+  class Trainee extends Auditor {}
+  @Role()
+  class Stranger {
+    @On() greet(): void {}
+  }
+  const role = { external: false, handlers: {}, durable: {}, parameters: [] };
+  const schema: ProtocolSchema = { roles: { Bank: role, Auditor: role }, definitions: {} };
+
+  it.each([
+    [Branch, "proven for Bank, and not for its subclass Branch"],
+    [Trainee, "proven for Auditor, and not for its subclass Trainee"],
+    [Stranger, "built without the role Stranger"],
+  ])("refuses %p, which the compiler has not seen", (unseen, message) => {
+    const roles = [{ ...instances(Stranger, 1), role: unseen }];
+    expect(() => deploy({ ...banking, roles }, { rewritten: { ...rewrittenBanking, schema } })).toThrow(message);
   });
 });

@@ -3,6 +3,7 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { isSameSpan } from "../../../model/span.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
+import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 
@@ -21,35 +22,35 @@ export const validateReferences: Validator = (check) => {
   checkEach(check, "compares references", checkNode);
 };
 
-/** Reports the first message to each class that is no role of the protocol (RVN191). */
-export const validateReceivers: Validator = ({ find, ask, roles, report }) => {
-  const isReceiver = (node: Node): boolean => {
-    const access = node.getParent();
-    const isCalled =
-      Node.isPropertyAccessExpression(access) &&
-      access.getExpression() === node &&
-      Node.isCallExpression(access.getParent());
-    return isCalled && ask(node, "is a Ref", () => isRef(node.getType()));
-  };
-  const known = new Set(roles.flatMap(({ classes }) => classes.map((one) => one.getName())));
-  const question = `may refer to a class other than ${[...known].join()}`;
-  const strangers = (node: Node): readonly ClassDeclaration[] =>
-    refTargets(node.getType())?.filter((one) => !known.has(one.getName())) ?? [];
-  const sends = find("receives a message", isReceiver).filter((node) =>
-    ask(node, question, () => strangers(node).length > 0),
-  );
-  for (const [target, node] of new Map(
-    sends.toReversed().flatMap((node) => strangers(node).map((one) => [one, node] as const)),
-  ))
-    report("RVN191", `\`${String(target.getName())}\` is not a role of this protocol`, node, {
-      related: [
-        {
-          message: "this class lies outside the protocol's folder, or lacks `@Role`",
-          at: target.getNameNode() ?? target,
-        },
-      ],
+/** Reports peers and senders that are no roles of the protocol (RVN191). Every `Ref` begins as one of those, whatever type it gets later. */
+export const validatePeers: Validator = ({ find, roles, report }) => {
+  const known = new Set(roles.map(({ role }) => role.node.compilerNode));
+  const check = (target: ClassDeclaration | undefined, place: Node): void => {
+    if (target === undefined || known.has(target.compilerNode)) return;
+    known.add(target.compilerNode); // one report for each class
+    const message = "this class lies outside the protocol's folder, or lacks `@Role`";
+    report("RVN191", `\`${String(target.getName())}\` is not a role of this protocol`, place, {
+      related: [{ message, at: target.getNameNode() ?? target }],
     });
+  };
+  for (const call of find("names a peer", (node) => ["peer", "peers"].includes(calledName(node) ?? ""))) {
+    const [thunk] = call.asKindOrThrow(SyntaxKind.CallExpression).getArguments();
+    const named = thunk?.getType().getCallSignatures()[0]?.getReturnType().getSymbol();
+    check(named?.getDeclarations().find(Node.isClassDeclaration), call);
+  }
+  for (const parameter of roles
+    .flatMap(({ entries }) => entries)
+    .flatMap(({ method }) => method.getParameters().slice(1))) {
+    const senders = refTargets(parameter.getType()) ?? [];
+    // RVN114 reports a sender without `@Role`.
+    for (const sender of senders)
+      if (roleDeclaration(sender) !== undefined) check(sender, parameter.getTypeNode() ?? parameter);
+  }
 };
+
+function calledName(node: Node): string | undefined {
+  return Node.isCallExpression(node) ? rivenName(node.getExpression()) : undefined;
+}
 
 const BINDINGS: ReadonlySet<string | undefined> = new Set(["self", "peer", "peers", "timers", "journal"]);
 
@@ -57,11 +58,9 @@ const BINDINGS: ReadonlySet<string | undefined> = new Set(["self", "peer", "peer
 export const validateBindings: Validator = (check) => {
   const reached = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque);
   if (reached.length === 0) return;
-  const nameOf = (node: Node): string | undefined =>
-    Node.isCallExpression(node) ? rivenName(node.getExpression()) : undefined;
-  for (const call of check.find("calls a binding", (node) => BINDINGS.has(nameOf(node)))) {
+  for (const call of check.find("calls a binding", (node) => BINDINGS.has(calledName(node)))) {
     if (reached.some(({ span }) => isSameSpan(span, spanOf(call, check.open.root))))
-      check.report("RVN189", `a handler cannot call \`${String(nameOf(call))}()\``, call);
+      check.report("RVN189", `a handler cannot call \`${String(calledName(call))}()\``, call);
   }
 };
 

@@ -192,7 +192,7 @@ function methodsOf({ prototype }: MapConstructor | SetConstructor): { readonly p
   return { prototype: Object.fromEntries(names) };
 }
 
-/** tools/loader/bindModule.ts lists the same names. */
+/** tools/loader/binding/bindReferences.ts lists the same names. */
 export const HOSTED_GLOBALS: object = Object.freeze({
   ...timers,
   Promise: HostedPromise,

@@ -5,6 +5,7 @@
 import { ambient } from "../../decorators/ambient.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
+import type { Captures } from "./captures.ts";
 import type { HeldState } from "./heldState.ts";
 import type { Holder } from "./holders.ts";
 import type { InitialTimers } from "./initialTimers.ts";
@@ -31,6 +32,9 @@ export class Origin implements Holder {
   leader: Holder["leader"];
   followers: Holder["followers"];
   isInitial = false;
+  storesCode = false;
+  /** True for the origin of a timer that holds nothing. It never runs, because each firing gets a fork. */
+  isTemplate = false;
   /** Assigned once a later activation can reach the origin. */
   name: string | undefined;
   /** Restores what the host knew about the activation when it last ran. */
@@ -50,13 +54,19 @@ export class Origin implements Holder {
   get mayRevive(): boolean {
     return this.timers > 0 || this.leader !== undefined || this.followers !== undefined;
   }
+
+  /** Creates an origin for one pending callback, with the same scope and key but without locals. */
+  fork(isTemplate: boolean): Origin {
+    const fork = new Origin(this.handler, this.bornIn, this.drawTest);
+    return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
+  }
 }
 
 /** A timer or a deadline, which the clock knows by `handler` and `key`. */
 export interface Alarm {
   readonly handler: string;
   readonly key: string;
-  readonly origin: Origin;
+  origin: Origin;
   readonly milliseconds: number;
   readonly ring: () => void;
 }
@@ -93,7 +103,7 @@ const SLOW_ACTIVATIONS = 20;
 const SLOW_WORK = 500;
 const SLOW_WARNING =
   "is slow, because it compares many objects of the state that a timer or a suspended handler may hold. " +
-  'Use @After or @Every instead of the timer, or let a worker end when it is idle. See "The cost of held state" in docs/reference/continuations.md.';
+  'Let the callback of the timer capture only keys, or let a worker end when it is idle. See "The cost of held state" in docs/reference/continuations.md.';
 
 let current: Continuations | undefined;
 
@@ -136,6 +146,8 @@ export class Continuations {
   #rejections: (() => { readonly error: unknown } | undefined)[] = [];
   #failures: unknown[] = [];
   #undo: (() => unknown)[] = [];
+  /** The new timers whose captured variables are known. */
+  readonly #described: (readonly [Alarm, Captures])[] = [];
   #clockChanges: ((clock: TimerClock) => void)[] = [];
 
   constructor(options: ContinuationsOptions) {
@@ -241,7 +253,8 @@ export class Continuations {
   }
 
   /** Sets an alarm, or sets it again. The clock learns of it when the activation commits. */
-  arm(alarm: Alarm): void {
+  arm(alarm: Alarm, captures?: Captures): void {
+    if (captures !== undefined) this.#described.push([alarm, captures]);
     if (alarm.origin.pending === 0) alarm.origin.revival = "due";
     this.#replace(alarm.key, alarm);
     this.#clockChanges.push((clock) => clock.set(alarm.handler, alarm.key, alarm.milliseconds));
@@ -262,7 +275,7 @@ export class Continuations {
     const alarm = this.#alarms.get(key);
     if (alarm === undefined) return;
     this.#alarms.delete(key);
-    this.#run(alarm.origin, alarm.ring);
+    this.#run(alarm.origin.isTemplate ? alarm.origin.fork(false) : alarm.origin, alarm.ring);
   }
 
   /** Runs the queued reactions, and those that they queue. */
@@ -296,6 +309,7 @@ export class Continuations {
     }
     this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
     this.wasUsed ||= this.isUsed;
+    for (const [alarm, captures] of this.#described) this.#detach(alarm, captures);
     const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
     this.#reset();
     return failures;
@@ -319,6 +333,15 @@ export class Continuations {
     this.#reset();
   }
 
+  /** Separates a timer that holds nothing from its creator. For the creator, that is the same as clearing the timer. */
+  #detach(alarm: Alarm, captures: Captures): void {
+    const { origin, key } = alarm;
+    if (!this.#alarms.has(key) || this.held?.mayDetach(origin, captures) !== true) return;
+    origin.pending--;
+    origin.timers--;
+    alarm.origin = origin.fork(true);
+  }
+
   #warnIfSlow(): void {
     const { held } = this;
     if (held === undefined) return;
@@ -334,6 +357,7 @@ export class Continuations {
   #reset(): void {
     this.isUsed = this.hasResumed = false;
     this.#origin = undefined;
+    if (this.#described.length > 0) this.#described.length = 0;
     [this.#ran, this.#jobs, this.#rejections, this.#failures] = [[], [], [], []];
     [this.#undo, this.#clockChanges] = [[], []];
   }

@@ -13,9 +13,10 @@ import { keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
 import { forgetNameLists } from "../state/trackedRecord.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { needsAnchor } from "../state/anchoredInstance.ts";
-import { childrenOf } from "../state/walkReferences.ts";
+import { childrenOf, mayCapture } from "../state/walkReferences.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
+import { holdsNothing, type Captures } from "./captures.ts";
 import { contentOf, forEachEntry, isCollection, put, Replaced, type Content } from "./heldContent.ts";
 import { FEW_SHARED, isAlive, isContainer, isObject, leaderOf, merge, type Holder } from "./holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
@@ -178,7 +179,8 @@ export class HeldState {
       const order = before.keys();
       let isSame = true as boolean;
       forEachEntry(container, (value, key) => {
-        if (isContainer(key) && !before.has(key)) tracker.adopt(key, container, undefined);
+        if ((isContainer(key) || typeof key === "function") && !before.has(key))
+          tracker.adopt(key, container, undefined);
         const held = withoutView(before.get(key));
         const isKept = Object.is(withoutView(value), held);
         const raw = isKept ? held : tracker.adopt(value, container, key as CellStep);
@@ -273,7 +275,9 @@ export class HeldState {
       if (!isContainer(container)) continue;
       // The commit turns an instance with arrow members into a view.
       if (!needsAnchor(container)) pin(container, container);
+      tracker.hasStoredCode ||= mayCapture(container);
       for (const [key, value] of contentOf(container)) {
+        tracker.hasStoredCode ||= typeof key === "function" || typeof value === "function";
         if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
         if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
         if (tracker.tracksPaths) tracker.noteHolder(value, container, key as CellStep);
@@ -284,6 +288,14 @@ export class HeldState {
     this.#hasIdle = false;
     tracker.lent.forEach(pin);
     for (const bytes of tracker.bytes.keys()) pin(bytes, bytes);
+    if (tracker.hasStoredCode) for (const one of ran) one.storesCode = true;
+    tracker.hasStoredCode = false;
+  }
+
+  /** Tests whether a timer can run apart from its creator. An observer orders the two by their common origin. */
+  mayDetach(creator: Holder, captures: Captures): boolean {
+    const { observer, instance } = this.#tracker;
+    return observer === undefined && creator.storesCode !== true && holdsNothing(captures, instance);
   }
 
   /** Tests whether code must receive some child of a container in another form than the state holds. */

@@ -43,6 +43,8 @@ export interface Holder {
   /** The holder that stands for this one since a {@link merge}. */
   leader?: Holder | undefined;
   followers?: readonly Holder[] | undefined;
+  /** True if it may have stored a function, through which any code can reach its locals. */
+  storesCode?: boolean;
   /** True for the constructor, whose objects are state although no activation has stored them. */
   isInitial?: boolean;
 }

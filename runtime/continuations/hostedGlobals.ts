@@ -5,6 +5,7 @@ import { OPAQUE } from "../../decorators/ambient.ts";
 import { isView, rawOf } from "../state/membraneViews.ts";
 import { unobservedView } from "../state/plainView.ts";
 import { timerHandler } from "../wire/reservedHandlers.ts";
+import { capturesOf } from "./captures.ts";
 import { running, type Alarm, type Continuations } from "./continuations.ts";
 import { HostedPromise } from "./hostedPromise.ts";
 
@@ -38,7 +39,7 @@ class Timeout {
       : host.inputs.name();
     this.#isIdle = key === undefined;
     this.#alarm = { handler: timerHandler(origin.handler), key: key ?? "", origin, milliseconds, ring };
-    if (!this.#isIdle) host.arm(this.#alarm);
+    if (!this.#isIdle) host.arm(this.#alarm, args.length === 0 ? capturesOf.get(callback) : undefined);
     Object.freeze(this);
   }
 
@@ -205,10 +206,11 @@ export const HOSTED_GLOBALS: object = Object.freeze({
   Object: integrity,
   Map: methodsOf(Map),
   Set: methodsOf(Set),
+  rivenCaptures: capturesOf,
   rivenModules: {
     crypto,
     timers,
-    "timers/promises": { setTimeout: sleep, setImmediate: (value?: unknown) => sleep(0, value) },
+    "timers/promises": { setTimeout: sleep, setImmediate: sleep.bind(undefined, 0) },
     perf_hooks: { performance },
   },
 });

@@ -101,6 +101,8 @@ export class StateTracker implements StateActivity {
   hasFixedProperties = false;
   /** Knows the containers that the locals of continuations may hold, once there are any. */
   held: { lend(container: object): object | undefined } | undefined = undefined;
+  /** Set when a handler stores a function. Only `held` resets it. */
+  hasStoredCode = false;
   /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
   turns: { noteUse(container: object): void } | undefined = undefined;
   /**
@@ -279,7 +281,9 @@ export class StateTracker implements StateActivity {
   /** Records a stored value of unknown origin. Another field may hold it too, or hold what a function has captured. */
   noteStored(value: unknown): void {
     if (typeof value === "object" && value !== null) this.dependencies?.noteStored();
-    else if (typeof value === "function" && this.dependencies !== undefined) this.dependencies.shared = true;
+    if (typeof value !== "function") return;
+    this.hasStoredCode = true;
+    if (this.dependencies !== undefined) this.dependencies.shared = true;
   }
 
   /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */

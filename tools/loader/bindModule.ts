@@ -26,7 +26,7 @@ export interface BindOptions {
   readonly buildSync: typeof esbuild.buildSync;
   /** The configuration with which a TypeScript module is compiled. */
   readonly tsconfig?: string | undefined;
-  /** Adds no branch to an `async` function, which coverage would count. Stack traces then omit the callers that wait. */
+  /** Adds no branch or function that coverage would count. Stack traces then omit the callers that wait. */
   readonly isCovered?: boolean;
 }
 
@@ -63,7 +63,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const source = options !== undefined && /\.[cm]?tsx?$/.test(file) ? removeTypes(text, file, options) : text;
   const edits = new Edits(source.replace(MAP_COMMENT, ""));
   const paths = parseModule(edits.source) ?? [];
-  const passes = [lowerAsync(paths, edits, options?.isCovered), bindReferences(paths, edits)];
+  const passes = [lowerAsync(paths, edits, options?.isCovered), bindReferences(paths, edits, options?.isCovered)];
   let separators = 0;
   for (const path of paths) {
     const { count } = edits;

@@ -4,6 +4,7 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
+import { capturesOf } from "../../../runtime/continuations/captures.ts";
 import { running } from "../../../runtime/continuations/continuations.ts";
 import { isAlive, merge, type Holder } from "../../../runtime/continuations/holders.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
@@ -30,7 +31,9 @@ export async function examineAliases(seed: number): Promise<{ readonly kind: str
   const plain = random.chance(0.5) ? generateEvents(random, mode) : generateSharing(random);
   const crowding = random.pick([0, 0, 0.3, 1]);
   const crowd = (step: Step): Step[] =>
-    ["sleep", "wait"].includes(step.name) && random.chance(crowding) ? [{ ...step, name: "crowd" }, step] : [step];
+    ["sleep", "wait", "timer"].includes(step.name) && random.chance(crowding)
+      ? [{ ...step, name: "crowd" }, step]
+      : [step];
   const events = plain.map(({ kind, steps }) => ({ kind, steps: steps.flatMap(crowd) }));
   const difference = await findDifference(events, mode);
   return difference === undefined ? { kind: mode } : { kind: "failed", why: await shrink(events, mode, difference) };
@@ -45,6 +48,7 @@ function generateEvents(random: Random, mode: Mode): readonly Event[] {
   names.push(...random.some(optional, random.between(1, 7)));
   const waits: Step["name"][] = random.chance(0.5) ? ["sleep"] : ["sleep", "wait"];
   if (waits.includes("wait")) names.push("resolve", "resolve", "renew");
+  if (random.chance(0.4)) waits.push("timer", "timer");
   const [suspends, rings] = [random.pick([0.2, 0.5, 0.9]), random.pick([0.3, 0.6])];
   const bit = (): number => random.between(0, 1);
   const lastKey = bit();
@@ -117,7 +121,14 @@ function globals(): typeof globalThis {
 async function runPlain(events: readonly Event[], mode: Mode): Promise<readonly string[]> {
   const timers: (() => void)[] = [];
   const sleep = (): Promise<void> => new Promise((resolve) => timers.push(resolve));
-  const world: World = { stored: new Map(), entries: new Map(), gates: [createGate(), createGate()], log: [], sleep };
+  const world: World = {
+    stored: new Map(),
+    entries: new Map(),
+    gates: [createGate(), createGate()],
+    log: [],
+    sleep,
+    later: (callback) => timers.push(callback),
+  };
   for (const { kind, steps } of events) {
     if (kind === "message") runSteps(steps, { ...world });
     else if (isTimer(kind)) (kind === "oldest" ? timers.shift() : timers.pop())?.();
@@ -136,8 +147,12 @@ function runHosted(events: readonly Event[], mode: Mode): readonly string[] {
     sleepers.push(running().origin);
     return new (globals().Promise)((resolve) => globals().setTimeout(resolve, 1));
   };
+  const later: World["later"] = (callback, captured) => {
+    capturesOf.set(callback, () => [[captured]]);
+    globals().setTimeout(callback, 1);
+  };
   let gates: World["gates"] = [];
-  const worldOf = ({ stored, entries }: Actor): World => ({ stored, entries, gates, log, sleep });
+  const worldOf = ({ stored, entries }: Actor): World => ({ stored, entries, gates, log, sleep, later });
   stage.act(() => void (gates = [createGate(), createGate()]));
   for (const { kind, steps } of events) {
     const { length } = stage.clock.pending;

@@ -4,7 +4,7 @@ import { FEW_HELD } from "../../../runtime/continuations/heldState.ts";
 import { Gauge } from "../../runtime/continuations/stage.ts";
 
 export interface Step {
-  readonly name: keyof typeof OPERATIONS | "sleep" | "wait";
+  readonly name: keyof typeof OPERATIONS | "sleep" | "wait" | "timer";
   /** Two locals, and the number of a key or a promise. */
   readonly a: number;
   readonly b: number;
@@ -18,6 +18,8 @@ export interface World {
   readonly gates: { readonly promise: Promise<unknown>; readonly resolve: (value: unknown) => void }[];
   readonly log: string[];
   readonly sleep: () => Promise<unknown>;
+  /** Starts a timer whose callback has captured only this value. */
+  readonly later: (callback: () => void, captured: unknown) => unknown;
   /** The running loop of one handler. */
   loop?: Iterator<unknown, unknown>;
 }
@@ -120,6 +122,11 @@ export function runSteps(steps: readonly Step[], world: World, locals: object[] 
     const assign = (value: unknown): void => {
       if (typeof value === "object" && value !== null) locals[a] = value;
     };
+    if (name === "timer") {
+      const captured = b === 0 ? locals[a] : undefined;
+      const { loop: _, ...own } = world;
+      return void world.later(() => runSteps(steps.slice(index + 1), own, [captured ?? { n: 0 }, { n: 0 }]), captured);
+    }
     if (name === "sleep" || name === "wait") {
       const promise = name === "sleep" ? world.sleep() : world.gates[key]?.promise;
       return void promise?.then((value) => {

@@ -392,17 +392,18 @@ it("does not compare the durable entries of all requests that have only woken a 
 it.each([
   [10, 0],
   [1000, 1],
-])("gives a debounce over a list of %d objects %d warnings", (length, count) => {
+])("gives a debounce that captures a list of %d objects %d warnings", (length, count) => {
   const lines: string[] = [];
   const stage = new Stage({ onSlow: (line) => lines.push(line) });
   for (let n = 0; n < 50; n++) {
     stage.act((node) => {
-      node.stored.set("a", node.stored.get("a") ?? { n, extra: Array.from({ length }, () => ({})) });
+      const entry = node.stored.get("a") ?? { n, extra: Array.from({ length }, () => ({})) };
+      node.stored.set("a", entry);
       clearTimeout(node.timer);
-      node.timer = setTimeout(() => undefined, 1);
+      node.timer = setTimeout(() => entry.n++, 1);
     });
   }
-  expect(lines).toEqual(Array(count).fill(expect.stringMatching(/^act is slow.*@After/)));
+  expect(lines).toEqual(Array(count).fill(expect.stringMatching(/^act is slow.*capture only keys/)));
 });
 
 it("logs the writes of a worker to idle entries that another handler has passed through a queue", () => {

@@ -2,6 +2,7 @@
 import type { MemberExpression, Node, OptionalMemberExpression } from "@babel/types";
 import { SCHEDULERS } from "../../../decorators/ambient.ts";
 import type { Edits } from "./edits.ts";
+import { listCaptures } from "./listCaptures.ts";
 import { closest, endOf, isVariable, isWritten, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
 
 const OF_COLLECTIONS = ["has", "delete", "clear", "keys", "values", "entries", "forEach"];
@@ -35,7 +36,7 @@ const REPLACED: ReadonlyMap<string, readonly string[]> = new Map([
 const MODULE = /^(?:node:)?(crypto|timers(?:\/promises)?|perf_hooks|util(?:\/types)?|v8|assert(?:\/strict)?)$/;
 
 /** Returns the function that edits one node. */
-export function bindReferences(paths: readonly Path[], edits: Edits): (path: Path) => void {
+export function bindReferences(paths: readonly Path[], edits: Edits, isCovered = false): (path: Path) => void {
   const resolve = resolverOf(paths);
   /** The parts of expressions that have been bound as a whole. */
   const covered = new Set<Node>();
@@ -57,6 +58,7 @@ export function bindReferences(paths: readonly Path[], edits: Edits): (path: Pat
     if (name === "Date" && isCompared(path)) return;
     if (isKept) return wrapValue(path, `globalThis.${name}`);
     expandShorthand(path);
+    annotateCallback(path, name);
     // Only the variable is replaced, so that a call keeps its receiver.
     const rootPath = root === path.node ? path : { node: root, parent: path, key: "object" };
     edits.wrap(rootPath, "0, $riven().scope");
@@ -68,6 +70,15 @@ export function bindReferences(paths: readonly Path[], edits: Edits): (path: Pat
     if (owner?.type === "UnaryExpression") return; // `typeof` accepts a global that does not exist
     expandShorthand(path);
     edits.wrap(path, "$riven().wrap(", `, "${name}")`);
+    annotateCallback(path, name);
+  }
+
+  function annotateCallback({ parent, key }: Path, name: string): void {
+    if (isCovered || key !== "callee" || !/^(?:timers\.)?set(?:Timeout|Interval)$/.test(name)) return;
+    const callback = paths.find((one) => one.parent === parent && one.key === "arguments");
+    if (callback?.node.type !== "ArrowFunctionExpression") return;
+    const captures = listCaptures(callback, paths, resolve);
+    if (captures !== undefined) edits.wrap(callback, "$riven().capture(", `, () => ${captures})`);
   }
 
   function expandShorthand({ node, parent }: Path): void {

@@ -126,6 +126,7 @@ function $rivenInstall() {
   if (ambient.wrap) return ambient;
   ambient.isLoaded = true;
   ambient.name = (target, value) => ${SET_NAME};
+  ambient.capture = (callback, captures) => (ambient.scope.rivenCaptures?.set(callback, captures), callback);
   ${ASYNC} ${LOOP} ${WRAP}
   return ambient;
 }`.replaceAll(/\n\s*/g, " ");

@@ -5,7 +5,18 @@
  */
 import type { ForOfStatement, Function as FunctionNode, Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
-import { closest, endOf, inferredName, isFunction, isVariable, keyName, startOf, type Path } from "./syntax.ts";
+import {
+  closest,
+  endOf,
+  inferredName,
+  isFunction,
+  keyName,
+  sharingThis,
+  startOf,
+  useOf,
+  type Path,
+  type Use,
+} from "./syntax.ts";
 
 /** Drives the generator outside a host. Each function has its own copy, so that stack traces show where the callers wait. */
 export const NATIVE_DRIVER =
@@ -13,9 +24,6 @@ export const NATIVE_DRIVER =
 
 /** The prototype of the generator's home object. It forwards to the `super` of the original function. */
 const SUPER = "$riven().forward((key) => super[key], (key, value) => { super[key] = value; })";
-
-/** `native` stands for syntax that would change its meaning in a generator. Such a function stays as it is, and a host rejects its promise. */
-type Use = "this" | "super" | "arguments" | "native";
 
 /** Returns the function that edits one node. */
 export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = false): (path: Path) => void {
@@ -129,22 +137,6 @@ function lowerLoop(path: Path, loop: ForOfStatement, edits: Edits): void {
     loop,
     " } while (yield* $rivenLoop.advance()); } catch (e) { $rivenLoop.hasThrown = true; throw e; } finally { yield* $rivenLoop.close(); } }",
   );
-}
-
-/** Lists the arrow functions around a node, and then the code whose `this` they share. */
-function sharingThis(path: Path): readonly Node[] {
-  const owner = closest(path, ({ node }) => isFunction(node) || /^(?:StaticBlock|Class.*Property)$/.test(node.type));
-  if (owner === undefined) return [];
-  return owner.node.type === "ArrowFunctionExpression" ? [owner.node, ...sharingThis(owner)] : [owner.node];
-}
-
-function useOf(path: Path): Use | undefined {
-  const { node, key } = path;
-  if (node.type === "ThisExpression" || (node.type === "JSXIdentifier" && node.name === "this")) return "this";
-  if (node.type === "Super") return key === "callee" ? "native" : "super";
-  if (node.type === "MetaProperty") return node.meta.name === "new" ? "native" : undefined;
-  if (node.type !== "Identifier" || !isVariable(path)) return undefined;
-  return node.name === "arguments" ? "arguments" : ["yield", "eval"].includes(node.name) ? "native" : undefined;
 }
 
 function findUses(paths: readonly Path[]): ReadonlyMap<Node, ReadonlySet<Use>> {

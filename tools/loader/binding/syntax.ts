@@ -103,8 +103,10 @@ function declaredIn(path: Path): Path | undefined {
     : closest(parent, ({ node }) => BLOCKS.test(node.type));
 }
 
-/** Returns a function that finds the declaration of a name as seen from a node. It gives undefined for a global. */
-export function resolverOf(paths: readonly Path[]): (name: string, from: Path) => Path | undefined {
+/** Finds the declaration of a name as seen from a node. Returns undefined for a global. */
+export type Resolver = (name: string, from: Path) => Path | undefined;
+
+export function resolverOf(paths: readonly Path[]): Resolver {
   const scopes = new Map<Path | undefined, Map<string, Path>>();
   for (const path of paths) {
     if (path.node.type !== "Identifier") continue;
@@ -135,4 +137,23 @@ export function inferredName({ parent, key }: Path): string | undefined {
       ? owner.id
       : (owner.type === "AssignmentExpression" || owner.type === "AssignmentPattern") && owner.left;
   return target && target.type === "Identifier" ? target.name : "";
+}
+
+/** `native` stands for syntax that would change its meaning in a generator. Such a function stays as it is, and a host rejects its promise. */
+export type Use = "this" | "super" | "arguments" | "native";
+
+/** Lists the arrow functions around a node, and then the code whose `this` they share. */
+export function sharingThis(path: Path): readonly Node[] {
+  const owner = closest(path, ({ node }) => isFunction(node) || /^(?:StaticBlock|Class.*Property)$/.test(node.type));
+  if (owner === undefined) return [];
+  return owner.node.type === "ArrowFunctionExpression" ? [owner.node, ...sharingThis(owner)] : [owner.node];
+}
+
+export function useOf(path: Path): Use | undefined {
+  const { node, key } = path;
+  if (node.type === "ThisExpression" || (node.type === "JSXIdentifier" && node.name === "this")) return "this";
+  if (node.type === "Super") return key === "callee" ? "native" : "super";
+  if (node.type === "MetaProperty") return node.meta.name === "new" ? "native" : undefined;
+  if (node.type !== "Identifier" || !isVariable(path)) return undefined;
+  return node.name === "arguments" ? "arguments" : ["yield", "eval"].includes(node.name) ? "native" : undefined;
 }

@@ -31,6 +31,9 @@ export function emitIndex(
       typeOnly: false,
     })),
   ];
+  const roles = protocol.roles
+    .filter(({ external }) => !external)
+    .map((role) => originalRole(sources, role, folder, ending));
   const lines = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || role.external) return [];
@@ -64,12 +67,13 @@ export function emitIndex(
     "  components: {",
     ...lines,
     "  },",
+    `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
     ...siblings.map((name) => `  ${name},`),
     "};",
   ].join("\n");
   return {
     path: `${folder}/index${outputExtension(protocol)}`,
-    text: `${header}${first.join("")}${printImports(imports)}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
+    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
   };
 }
 

@@ -105,8 +105,6 @@ export interface ComponentRoute {
   readonly partitioned: boolean;
   /** Marks a component that can create a continuation, or has opaque code. Pending continuations are volatile state. */
   readonly continues?: true | "unknown";
-  /** The role runs as written, and a decorator may have replaced its class with a subclass. */
-  readonly hasOpaqueDecorator?: true;
   /** The fields of the component's class whose values survive a crash. */
   readonly durable?: readonly string[];
   /** Marks a component whose code can tell a restored object from the stored one. Its crash restarts the whole node. */

@@ -5,7 +5,6 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
-import { ancestorsOf } from "../../decorators/metadata.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
@@ -211,14 +210,12 @@ export function issuingInstances({ instances, roles }: Deployment): readonly Dep
 
 /** A rewrite is proven for the classes that the compiler saw, and its components would ignore the overrides of a subclass. */
 function requireAnalysed(role: RoleClass, rewritten: RewrittenSystem | undefined): void {
-  if (rewritten?.schema === undefined || Object.keys(rewritten.components).length === 0) return;
+  if (rewritten?.roles?.includes(role) !== false || Object.keys(rewritten.components).length === 0) return;
   const { name } = roleOf(role);
-  const help = "Declare it with @Role() in the protocol's folder, and build again.";
-  if (roleSchemaOf(rewritten.schema, name) === undefined)
-    fail(`The rewrite was built without the role ${name}. ${help}`);
-  const isOpaque = Object.values(rewritten.routing.roles[name]?.components ?? {}).some((one) => one.hasOpaqueDecorator);
-  if (!isOpaque && ancestorsOf(role)[0]?.marks.role === undefined)
-    fail(`The rewrite is proven for ${name}, and not for its subclass ${role.name}. ${help}`);
+  const problem = rewritten.roles.every((one) => roleOf(one).name !== name)
+    ? `was built without the role ${name}`
+    : `is proven for ${name}, and not for ${role.name === name ? "another class of that name" : `its subclass ${role.name}`}`;
+  fail(`The rewrite ${problem}. Run a class that has @Role() in the protocol's folder, and build again.`);
 }
 
 /** Refuses components that were built for other types. They would misread input and durable state that have the current ones. */

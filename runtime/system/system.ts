@@ -111,6 +111,8 @@ export interface Invariant {
 /** The default export of `rewritten/index.ts`: the class of each component, and the table that routes to them. */
 export interface RewrittenSystem {
   readonly components: { readonly [role: string]: { readonly [component: string]: NodeClass } };
+  /** The classes for which the rewrite is proven. A system with any other role does not start. */
+  readonly roles?: readonly RoleClass[];
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */
   readonly schema?: ProtocolSchema;

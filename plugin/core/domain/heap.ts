@@ -297,7 +297,7 @@ export class Heap {
       written: new Set(),
       flags: new Set(),
       homes: [],
-      createdAt: this.loading,
+      createdAt: origin === "library" ? undefined : this.loading,
     };
     this.#objects.set(key, object);
     initialize?.(object);

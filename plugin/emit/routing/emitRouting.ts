@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
 import type { Component, Draw, Forward, Rewrite } from "../../model/component.ts";
 import {
-  opaqueDecorators,
   findColumn,
   findHandler,
   findRole,
@@ -160,7 +159,6 @@ function printComponent(
     : mayContinue && '"unknown"';
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
-    ...(opaqueDecorators(role).length > 0 ? ["hasOpaqueDecorator: true"] : []),
     `partitioned: ${String(partitioning !== undefined)}`,
     ...(fields.length === 0
       ? []

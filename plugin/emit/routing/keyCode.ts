@@ -21,7 +21,7 @@ export type KeyCode = (partitioning: Partitioning) => string | undefined;
 export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
   let scope: { readonly sources: Sources; readonly graph: ModuleGraph } | undefined;
   const openScope = (): NonNullable<typeof scope> => {
-    // Unlike a component, a key also depends on the modules behind path aliases and workspace packages.
+    // Unlike a component, a key also depends on the sources of installed packages.
     const sources = new Sources(open, (specifier) => specifier.split("/")[0] !== "riven");
     const roles = protocol.roles.map((role) => sources.classOf(role));
     return { sources, graph: new ModuleGraph(sources, roles, analyseProject(open).loading) };

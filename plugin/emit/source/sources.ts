@@ -3,22 +3,22 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { modulesReached } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
+import { isProjectImport } from "../../frontend/syntax/source/isProjectImport.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { largestNodes, type Range } from "../text/ranges.ts";
-import { isRelative } from "../text/specifiers.ts";
 
 export class Sources {
   readonly checker: ts.TypeChecker;
-  /** The files of the project that the protocol imports by relative paths, directly or not. */
+  /** The files of the project that the protocol imports, directly or not. */
   readonly modules: ReadonlySet<ts.SourceFile>;
   private readonly program: ts.Program;
   private readonly root: string;
 
-  /** @param follows Decides by its specifier whether an import leads to one of the {@link modules}. */
-  constructor(open: OpenProject, follows = isRelative) {
+  /** @param follows Decides whether an import leads to one of the {@link modules}. */
+  constructor(open: OpenProject, follows = isProjectImport) {
     this.program = open.project.getProgram().compilerObject;
     this.checker = this.program.getTypeChecker();
     this.root = open.root;

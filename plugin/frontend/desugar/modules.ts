@@ -1,14 +1,14 @@
 /** The module graph. */
 import { ts } from "ts-morph";
-import { RIVEN } from "../syntax/riven/rivenName.ts";
+import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 import { forEachOperand } from "./nodes.ts";
 
 /** Returns the project file that a specifier names, or undefined for a package, a declaration file or JSON. */
 export function projectFile(program: ts.Program, specifier: ts.Expression): ts.SourceFile | undefined {
-  if (!ts.isStringLiteralLike(specifier) || specifier.text.split("/")[0] === RIVEN) return undefined;
+  if (!ts.isStringLiteralLike(specifier)) return undefined;
   const file = program.getTypeChecker().getSymbolAtLocation(specifier)?.declarations?.find(ts.isSourceFile);
   if (file === undefined || file.isDeclarationFile || file.fileName.endsWith(".json")) return undefined;
-  return !specifier.text.startsWith(".") && file.fileName.includes("/node_modules/") ? undefined : file;
+  return isProjectImport(specifier.text, file.fileName) ? file : undefined;
 }
 
 /** Lists the entries and the project files that they load, in the order of evaluation. */

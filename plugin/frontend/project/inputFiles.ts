@@ -7,8 +7,9 @@ import { dirname, join, resolve } from "node:path";
 import { ts } from "ts-morph";
 import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
+import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 
-/** File contents by absolute path, excluding packages. An imported file that does not exist maps to undefined. */
+/** File contents by absolute path, excluding installed packages. An imported file that does not exist maps to undefined. */
 export type InputFiles = ReadonlyMap<string, string | undefined>;
 
 /** @param folder Absolute path of the protocol's folder. */
@@ -66,7 +67,7 @@ function importsOf(file: string, text: string, options: ts.CompilerOptions): rea
   const references = referencedFiles.map(({ fileName }) => resolve(dirname(file), fileName));
   const imports = importedFiles.flatMap(({ fileName: name }) => {
     const found = ts.resolveModuleName(name, file, options, ts.sys).resolvedModule;
-    if (found !== undefined) return found.isExternalLibraryImport === true ? [] : [found.resolvedFileName];
+    if (found !== undefined) return isProjectImport(name, found.resolvedFileName) ? [found.resolvedFileName] : [];
     return name.startsWith(".") ? [resolve(dirname(file), name)] : [];
   });
   return [...references, ...imports];

@@ -10,11 +10,11 @@ export interface ModuleReference {
 /**
  * Lists the plan, the sources of a protocol and the modules that they reach, in this order, each with its references.
  *
- * @param follows Decides by its specifier whether a reference is followed.
+ * @param follows Decides whether a reference is followed.
  */
 export function modulesReached(
   { project, plan, sources }: OpenProject,
-  follows: (specifier: string) => boolean,
+  follows: (specifier: string, path: string) => boolean,
 ): ReadonlyMap<ts.SourceFile, readonly ModuleReference[]> {
   const checker = project.getProgram().compilerObject.getTypeChecker();
   const own = (plan === undefined ? sources : [plan, ...sources]).map(({ compilerNode }) => compilerNode);
@@ -30,7 +30,8 @@ export function modulesReached(
     reached.set(file, references);
     for (const { specifier, module } of references) {
       const target = module.declarations?.find(ts.isSourceFile);
-      if (target?.isDeclarationFile === false && follows(specifier) && !reached.has(target)) reached.set(target, []);
+      if (target?.isDeclarationFile === false && follows(specifier, target.fileName) && !reached.has(target))
+        reached.set(target, []);
     }
   }
   return reached;

@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Replica, Till } from "../protocol.ts";
 import { ReplicaHerald } from "./replica.herald.ts";
 import { ReplicaMain } from "./replica.main.ts";
 import { routing } from "./routing.ts";
@@ -17,6 +18,7 @@ const rewritten: RewrittenSystem = {
     Replica: { main: ReplicaMain, herald: ReplicaHerald },
     Till: { main: TillMain, closer: TillCloser },
   },
+  roles: [Replica, Till],
   routing,
   schema,
 };

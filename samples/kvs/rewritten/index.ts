@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Leader, Storage } from "../protocol.ts";
 import { LeaderBroadcaster } from "./leader.broadcaster.ts";
 import { LeaderCollector } from "./leader.collector.ts";
 import { LeaderDetector } from "./leader.detector.ts";
@@ -18,6 +19,7 @@ const rewritten: RewrittenSystem = {
     Leader: { main: LeaderMain, broadcaster: LeaderBroadcaster, collector: LeaderCollector, detector: LeaderDetector },
     Storage: { main: StorageMain },
   },
+  roles: [Leader, Storage],
   routing,
   schema,
 };

@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Directory, LockServer, Store } from "../protocol.ts";
 import { DirectoryMain } from "./directory.main.ts";
 import { LockServerAnnouncer } from "./lock-server.announcer.ts";
 import { LockServerMain } from "./lock-server.main.ts";
@@ -18,6 +19,7 @@ const rewritten: RewrittenSystem = {
     Store: { main: StoreMain },
     Directory: { main: DirectoryMain },
   },
+  roles: [LockServer, Store, Directory],
   routing,
   schema,
 };

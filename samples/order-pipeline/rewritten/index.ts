@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Inventory, Orders, Payments, Shipping } from "../protocol.ts";
 import { InventoryMain } from "./inventory.main.ts";
 import { OrdersBestsellers } from "./orders.bestsellers.ts";
 import { OrdersMain } from "./orders.main.ts";
@@ -20,6 +21,7 @@ const rewritten: RewrittenSystem = {
     Payments: { main: PaymentsMain },
     Shipping: { main: ShippingMain },
   },
+  roles: [Orders, Inventory, Payments, Shipping],
   routing,
   schema,
 };

@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Acceptor, Proposer, Replica } from "../protocol.ts";
 import { AcceptorMain } from "./acceptor.main.ts";
 import { ProposerBroadcaster } from "./proposer.broadcaster.ts";
 import { ProposerCollector } from "./proposer.collector.ts";
@@ -20,6 +21,7 @@ const rewritten: RewrittenSystem = {
     Acceptor: { main: AcceptorMain },
     Replica: { main: ReplicaMain, executor: ReplicaExecutor },
   },
+  roles: [Proposer, Acceptor, Replica],
   routing,
   schema,
 };

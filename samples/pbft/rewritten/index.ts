@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Replica } from "../protocol.ts";
 import { ReplicaCollector } from "./replica.collector.ts";
 import { ReplicaMain } from "./replica.main.ts";
 import { routing } from "./routing.ts";
@@ -14,6 +15,7 @@ const rewritten: RewrittenSystem = {
   components: {
     Replica: { main: ReplicaMain, collector: ReplicaCollector },
   },
+  roles: [Replica],
   routing,
   schema,
 };

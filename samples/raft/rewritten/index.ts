@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Server } from "../protocol.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 import { ServerConsensus } from "./server.consensus.ts";
@@ -14,6 +15,7 @@ const rewritten: RewrittenSystem = {
   components: {
     Server: { consensus: ServerConsensus, store: ServerStore },
   },
+  roles: [Server],
   routing,
   schema,
 };

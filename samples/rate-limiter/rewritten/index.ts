@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { RateLimiter } from "../protocol.ts";
 import { RateLimiterMain } from "./rate-limiter.main.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
@@ -13,6 +14,7 @@ const rewritten: RewrittenSystem = {
   components: {
     RateLimiter: { main: RateLimiterMain },
   },
+  roles: [RateLimiter],
   routing,
   schema,
 };

@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Agency, Flights, Hotels } from "../protocol.ts";
 import { AgencyMain } from "./agency.main.ts";
 import { FlightsMain } from "./flights.main.ts";
 import { HotelsMain } from "./hotels.main.ts";
@@ -17,6 +18,7 @@ const rewritten: RewrittenSystem = {
     Flights: { main: FlightsMain },
     Agency: { main: AgencyMain },
   },
+  roles: [Hotels, Flights, Agency],
   routing,
   schema,
 };

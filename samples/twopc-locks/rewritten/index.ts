@@ -5,7 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
-import { Participant } from "../protocol.ts";
+import { Coordinator, Participant } from "../protocol.ts";
 import { CoordinatorCommitter } from "./coordinator.committer.ts";
 import { CoordinatorMain } from "./coordinator.main.ts";
 import { CoordinatorRequester } from "./coordinator.requester.ts";
@@ -17,6 +17,7 @@ const rewritten: RewrittenSystem = {
     Coordinator: { main: CoordinatorMain, requester: CoordinatorRequester, committer: CoordinatorCommitter },
     Participant: { main: Participant },
   },
+  roles: [Coordinator, Participant],
   routing,
   schema,
 };

@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Coordinator, Participant } from "../protocol.ts";
 import { CoordinatorCommitter } from "./coordinator.committer.ts";
 import { CoordinatorEnder } from "./coordinator.ender.ts";
 import { CoordinatorMain } from "./coordinator.main.ts";
@@ -24,6 +25,7 @@ const rewritten: RewrittenSystem = {
     },
     Participant: { voter: ParticipantVoter, acker: ParticipantAcker },
   },
+  roles: [Coordinator, Participant],
   routing,
   schema,
 };

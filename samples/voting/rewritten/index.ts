@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Leader, Participant } from "../protocol.ts";
 import { LeaderBroadcaster } from "./leader.broadcaster.ts";
 import { LeaderCollector } from "./leader.collector.ts";
 import { LeaderMain } from "./leader.main.ts";
@@ -17,6 +18,7 @@ const rewritten: RewrittenSystem = {
     Leader: { main: LeaderMain, collector: LeaderCollector, broadcaster: LeaderBroadcaster },
     Participant: { main: ParticipantMain },
   },
+  roles: [Leader, Participant],
   routing,
   schema,
 };

@@ -134,15 +134,21 @@ describe("a built rewrite", () => {
   class Stranger {
     @On() greet(): void {}
   }
-  const role = { external: false, handlers: {}, durable: {}, parameters: [] };
-  const schema: ProtocolSchema = { roles: { Bank: role, Auditor: role }, definitions: {} };
+  const Namesake = ((base) => {
+    @Role()
+    class Bank extends base {}
+    return Bank;
+  })(Bank);
 
   it.each([
     [Branch, "proven for Bank, and not for its subclass Branch"],
     [Trainee, "proven for Auditor, and not for its subclass Trainee"],
+    [Namesake, "proven for Bank, and not for another class of that name"],
     [Stranger, "built without the role Stranger"],
   ])("refuses %p, which the compiler has not seen", (unseen, message) => {
     const roles = [{ ...instances(Stranger, 1), role: unseen }];
-    expect(() => deploy({ ...banking, roles }, { rewritten: { ...rewrittenBanking, schema } })).toThrow(message);
+    expect(() => deploy({ ...banking, roles }, { rewritten: { ...rewrittenBanking, roles: [Bank, Auditor] } })).toThrow(
+      message,
+    );
   });
 });

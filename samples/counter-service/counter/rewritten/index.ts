@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Counters } from "../protocol.ts";
 import { CountersMain } from "./counters.main.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
@@ -13,6 +14,7 @@ const rewritten: RewrittenSystem = {
   components: {
     Counters: { main: CountersMain },
   },
+  roles: [Counters],
   routing,
   schema,
 };

@@ -5,7 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
-import { Leader } from "../protocol.ts";
+import { Leader, Replica } from "../protocol.ts";
 import { ReplicaMain } from "./replica.main.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
@@ -15,6 +15,7 @@ const rewritten: RewrittenSystem = {
     Leader: { main: Leader },
     Replica: { main: ReplicaMain },
   },
+  roles: [Leader, Replica],
   routing,
   schema,
 };

@@ -5,6 +5,7 @@
  * The entry point of the rewritten system: its component classes and its routing table.
  */
 import type { RewrittenSystem } from "riven/runtime";
+import { Leader } from "../protocol.ts";
 import { LeaderAnswerer } from "./leader.answerer.ts";
 import { LeaderMain } from "./leader.main.ts";
 import { routing } from "./routing.ts";
@@ -14,6 +15,7 @@ const rewritten: RewrittenSystem = {
   components: {
     Leader: { main: LeaderMain, answerer: LeaderAnswerer },
   },
+  roles: [Leader],
   routing,
   schema,
 };

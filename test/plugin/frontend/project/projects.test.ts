@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nearestConfig } from "../../../../plugin/frontend/config/nearestConfig.ts";
+import { readInputFiles } from "../../../../plugin/frontend/project/inputFiles.ts";
 import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
 import { NORMAL, storeProtocol } from "../../../support/storeProtocol.ts";
@@ -108,6 +109,47 @@ test.each([
     expect(emitted("routing.ts")).toContain('import { lower as normal } from "@example/keys";');
   },
 );
+
+describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that is imported as %s", (specifier) => {
+  function write(shared: string, role: string): void {
+    writeFiles(root, {
+      "tsconfig.json": { compilerOptions: { ...OPTIONS, paths: { "@app/*": ["./shared/*"] } } },
+      "shared/package.json": { type: "module", exports: "./index.ts" },
+      "shared/index.ts": shared,
+      "p/protocol.ts": `import { Ask, Role } from "riven"; import { Shared } from "${specifier}";
+        @Role({ external: true }) export abstract class Web {}
+        ${role}
+          private readonly counts = new Map<string, number>();
+          @Ask() add({ key }: { key: string }): void { this.counts.set(key, (this.counts.get(key) ?? 0) + this.step()); }
+        }`,
+      "p/riven.plan.ts": `import { plan } from "riven"; import { Store } from "./protocol.js";
+        export default plan(Store, { main: { by: "key", into: 2 } });`,
+    });
+    symlinkSync(join(root, "shared"), join(root, "node_modules/shared"));
+  }
+
+  test("is an input, and no component may repeat a change to its objects", () => {
+    write(
+      "export const Shared = [1, 2];",
+      "const STEPS = Shared.reverse(); @Role() export class Store { step() { return STEPS[0]; }",
+    );
+    expect([...readInputFiles(join(root, "p")).keys()]).toContain(join(root, "shared/index.ts"));
+    expect(codes()).toEqual(["RVN431"]);
+  });
+
+  test("may declare a base class that uses its constants", () => {
+    const base = "const ONE = 1; export const TWO = 2; export class Shared { step() { return ONE + TWO; } }";
+    write(base, "@Role() export class Store extends Shared {");
+    expect(emitted("store.main.ts")).toContain(`import { TWO } from "${specifier.replace("..", "../..")}"`);
+  });
+
+  test("may export an instance of a class that the role's module instantiates too", () => {
+    const shared = `export class Shared { readonly seen = new Map<string, number>(); note(key: string) { this.seen.set(key, 1); } }
+      export const shared = new Shared();`;
+    write(shared, "export const own = new Shared(); @Role() export class Store { step() { return 1; }");
+    expect(codes()).toEqual([]);
+  });
+});
 
 describe("the digest of the code that a key reaches", () => {
   const FILES = {

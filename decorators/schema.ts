@@ -248,3 +248,6 @@ export function initialInterval(n: number): string {
 export function isInitialTimer(handler: string): boolean {
   return handler.startsWith("constructor#");
 }
+
+/** What a rejection carries besides the name and the message of its error. HTTP frameworks read the last two. */
+export const ERROR_CODES: readonly string[] = ["code", "status", "statusCode"];

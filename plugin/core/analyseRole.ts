@@ -88,9 +88,12 @@ export function prepare(
     },
     definitions,
   );
-  const written = [...heap.all()].flatMap((object) =>
-    isOfModule(object) && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
-  );
+  // What only a sink can change matters once the role uses it, which `used` reports.
+  const written = [...heap.all()]
+    .flatMap((object) =>
+      isOfModule(object) && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],
+    )
+    .filter(({ isSink }) => isSink !== true);
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const input = construction.events.find(({ kind }) => kind === "input");
   const why =

@@ -401,7 +401,7 @@ const entries = {
     severity: "warning",
     group: "language",
     label: "this is false for an error that another role has thrown",
-    help: "give the error a `code`, and test that. A reply carries only the `name`, `message` and `code` of an error.",
+    help: "give the error a `code`, and test that. A reply carries only the `name`, `message`, `code` and HTTP status of an error.",
   },
   RVN175: {
     name: "decorated-reply",

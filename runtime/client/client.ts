@@ -104,7 +104,7 @@ export interface Client<C> {
   /**
    * Calls an `@Ask` handler, and waits for its reply.
    *
-   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message` and `code`.
+   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message`, `code`, `status` and `statusCode`.
    * @example
    * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
    */

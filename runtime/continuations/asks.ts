@@ -2,6 +2,7 @@
  * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the instance
  * that asked, whose payload is `{ value }` or `{ error }`.
  */
+import { ERROR_CODES } from "../../decorators/schema.ts";
 import type { DeployedAsk } from "../system/deployment.ts";
 import type { Target } from "../system/references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
@@ -120,17 +121,18 @@ export function replyTo({ ask, asker, address }: Request, from: DeployedNode, ou
 const LONGEST_TEXT = 10_000;
 
 /** Selects what the asker learns about an error. A stack would reveal paths, and differ between components. */
-export function describeError(error: unknown): {
-  readonly name: string;
-  readonly message: string;
-  readonly code?: unknown;
-} {
-  const { name, message, code } = Object(error) as { readonly [property: string]: unknown };
+export function describeError(error: unknown): { readonly name: string; readonly message: string } {
+  const properties = Object(error) as { readonly [property: string]: unknown };
+  const { name, message } = properties;
   const textOf = (text: unknown, otherwise: string): string =>
     (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
+  const codes = ERROR_CODES.flatMap((key): readonly (readonly [string, unknown])[] => {
+    const code = properties[key];
+    return typeof code === "string" ? [[key, textOf(code, "")]] : Number.isFinite(code) ? [[key, code]] : [];
+  });
   return {
     name: textOf(name, "Error"),
     message: textOf(message, Object(error) === error ? "" : String(error)),
-    ...(typeof code === "string" ? { code: textOf(code, "") } : Number.isFinite(code) && { code }),
+    ...Object.fromEntries(codes),
   };
 }

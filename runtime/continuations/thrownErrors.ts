@@ -2,6 +2,7 @@
 import { isNativeError } from "node:util/types";
 import { isBound } from "../../decorators/binding.ts";
 import { descriptorOf } from "../../decorators/metadata.ts";
+import { ERROR_CODES } from "../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
 
 export const LANGUAGE_ERRORS: readonly ErrorConstructor[] = [TypeError, RangeError, ReferenceError, SyntaxError];
@@ -18,7 +19,12 @@ export function printableError(error: unknown): unknown {
       : name === "stack" && isNativeError(raw) && Object.hasOwn(raw, name);
   };
   // V8 formats the stack when it is first read, from the name and the message.
-  const names = ["name", "message", "code", ...(isPrimitive("name") && isPrimitive("message") ? ["stack"] : [])];
+  const names = [
+    "name",
+    "message",
+    ...ERROR_CODES,
+    ...(isPrimitive("name") && isPrimitive("message") ? ["stack"] : []),
+  ];
   const toText = descriptorOf(raw, "toString")?.value;
   const isOrdinary = toText === Error.prototype.toString || toText === Object.prototype.toString;
   if (raw === error && isOrdinary && !(Symbol.toPrimitive in raw) && names.every(isPrimitive)) return error;

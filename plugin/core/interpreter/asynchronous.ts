@@ -1,4 +1,5 @@
 /** Calls of `async` functions and of resolvers, and the replies to requests. */
+import { ERROR_CODES } from "../../../decorators/schema.ts";
 import { CONTINUATION, REPLY } from "../../model/effect.ts";
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
@@ -118,7 +119,7 @@ export function reply(run: Activation, result: Value): void {
   const errors = run.exits.splice(0);
   for (const { guard, value: error } of errors.filter((exit) => !isPrimitive(exit.value))) {
     // The asker receives these properties of an error; see `describeError` in the runtime.
-    for (const name of ["name", "message", "code"]) {
+    for (const name of ["name", "message", ...ERROR_CODES]) {
       [run.guard, run.reachable] = [guard, true];
       load(run, error, run.constant(name));
     }

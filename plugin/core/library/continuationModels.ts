@@ -21,7 +21,7 @@ export const CONTINUATION_ROWS: Entries = [
   ...rows("new ", "Promise AggregateError", MODEL),
   ...rows("Promise.", "resolve reject all allSettled race any prototype.then prototype.catch prototype.finally", MODEL),
   ...rows("timers#", TIMERS, MODEL),
-  ...rows("timers/promises#", "setTimeout", MODEL),
+  ...rows("timers/promises#", "setTimeout setImmediate", MODEL),
 ];
 
 /** Tests whether a member of the library, given by its canonical name, starts a timer or leads to a member that does. */
@@ -65,6 +65,11 @@ const continuationModels = {${["", "timers#"].map(timers).join("")}
   async "timers/promises#setTimeout"(delay: unknown, value: unknown, options: { signal?: unknown } | undefined) {
     if (options?.signal !== undefined) throw new TypeError("A timer of a node cannot take an AbortSignal.");
     $timeout(delay);
+    return await Promise.resolve(value);
+  },
+  async "timers/promises#setImmediate"(value: unknown, options: { signal?: unknown } | undefined) {
+    if (options?.signal !== undefined) throw new TypeError("A timer of a node cannot take an AbortSignal.");
+    $timeout(0);
     return await Promise.resolve(value);
   },
   "queueMicrotask"(f: Function) {

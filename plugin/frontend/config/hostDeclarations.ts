@@ -50,7 +50,7 @@ declare module "node:fs" {
   export function readFileSync(path: string, encoding: string): string;
   export function writeFileSync(path: string, text: string): void;
 }
-declare module "node:timers/promises" { export function setTimeout(milliseconds: number): Promise<void> }
+declare module "node:timers/promises" { export function setTimeout(milliseconds: number): Promise<void>; export function setImmediate(): Promise<void> }
 declare module "node:net" { export function isIP(text: string): number; export function connect(port: number): { write(text: string): boolean } }
 declare module "net" { export * from "node:net" }
 declare module "node:crypto" {

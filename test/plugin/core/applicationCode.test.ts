@@ -740,3 +740,27 @@ it.each([
   const top = 'import { HttpStatus, statuses } from "@nestjs/common"; import * as nest from "@nestjs/common";';
   expect(codesOf({ top, body: `${COUNT} return ${member};` })).toEqual(codes);
 });
+
+it.each([
+  ["nothing else", "", "0", []],
+  ["a handler", "", "SEEN.length", ["RVN108", "RVN315"]],
+  ["the constructor", "private readonly seen = SEEN.length;", "this.seen", ["RVN108", "RVN315"]],
+])("checks a sink in a field whose code changes a table that %s reads", (_, field, result, codes) => {
+  const top = `export const SEEN: string[] = [];
+    export class Audit { note(text: string): void { SEEN.push(text); } }`;
+  const fields = `${field} private readonly audit = sink(new Audit());`;
+  expect(codesOf({ top, fields, body: `${COUNT} this.audit.note(m.k); return ${result};` })).toEqual(codes);
+});
+
+it.each(["status", "statusCode"])("counts the reads of an error's `%s`, which the caller receives", (name) => {
+  const rejecting = (key: string): Service => ({
+    body: `const { counts } = this; if (m.n < 0) throw { get ${name}() { return counts.get(${key}); } }; ${COUNT} return 0;`,
+  });
+  expect(codesOf(rejecting("m.k"))).toEqual([]);
+  expect(codesOf(rejecting('"other"'))).not.toEqual([]);
+});
+
+it("accepts `setImmediate` of `node:timers/promises`", () => {
+  const top = 'import { setImmediate as later } from "node:timers/promises";';
+  expect(codesOf({ top, body: `await later(); ${COUNT} return 0;` })).toEqual([]);
+});

@@ -255,6 +255,12 @@ describe("requests", () => {
       ),
     );
 
+  it("are rejected with the HTTP status of the error, and without its other properties", () => {
+    const [stage, sent] = [new Stage(), { name: "Busy", message: "later", status: 429, statusCode: 503 }];
+    stage.ask(() => Promise.reject(Object.assign(new Error(), sent, { code: {}, secret: "s" })));
+    expect(stage.payloadsOf("answer@reply")).toEqual([{ error: sent }]);
+  });
+
   it("are matched with their replies in any order", () => {
     const stage = new Stage();
     fetching(stage);

@@ -1,4 +1,5 @@
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
+import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
@@ -119,7 +120,10 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
   const owner = ts.isInterfaceDeclaration(declaration.parent) ? declaration.parent.name.text : undefined;
   if (owner === "Promise" || owner === "PromiseLike" || owner === "PromiseConstructor") return false;
   const name = externalName(node.getExpression());
-  if (name?.module === "timers/promises" && name.path.join() === "setTimeout") return false;
+  const module = ts.findAncestor(declaration, ts.isModuleDeclaration)?.name.text ?? "";
+  // The declaration also identifies a function that the project exports again.
+  const member = ts.isFunctionDeclaration(declaration) ? declaration.name?.text : undefined;
+  if (findRow(canonicalName(`${module}#${String(member)}`))?.class === "model") return false;
   // A forbidden API has its own diagnostic.
   return name === undefined || restrictionOn(name) === undefined;
 }

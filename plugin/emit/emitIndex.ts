@@ -31,7 +31,8 @@ export function emitIndex(
       typeOnly: false,
     })),
   ];
-  const roles = protocol.roles
+  // Without a plan, nothing is proven, and a role need not be exported.
+  const roles = (rewrite.roles.length === 0 ? [] : protocol.roles)
     .filter(({ external }) => !external)
     .map((role) => originalRole(sources, role, folder, ending));
   const lines = rewrite.roles.flatMap((rewritten) => {

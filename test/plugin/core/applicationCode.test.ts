@@ -743,11 +743,11 @@ it.each([
 
 it.each([
   ["nothing else", "", "0", []],
-  ["a handler", "", "SEEN.length", ["RVN108", "RVN315"]],
-  ["the constructor", "private readonly seen = SEEN.length;", "this.seen", ["RVN108", "RVN315"]],
+  ["a handler", "", "SEEN.length", ["RVN315"]],
+  ["the constructor", "private readonly seen = SEEN.length;", "this.seen", ["RVN315"]],
 ])("checks a sink in a field whose code changes a table that %s reads", (_, field, result, codes) => {
-  const top = `export const SEEN: string[] = [];
-    export class Audit { note(text: string): void { SEEN.push(text); } }`;
+  const top = `const SEEN: string[] = [];
+    class Audit { note(text: string): void { SEEN.push(text); } }`;
   const fields = `${field} private readonly audit = sink(new Audit());`;
   expect(codesOf({ top, fields, body: `${COUNT} this.audit.note(m.k); return ${result};` })).toEqual(codes);
 });

@@ -110,7 +110,9 @@ const OUTSIDE: Entries = [
   ...rows("crypto", ".randomUUID #randomUUID", { class: "input", source: "random", result: "string", bits: 122 }),
   ...rows("crypto#", "randomInt", { class: "input", source: "random", result: "number", bounded: true }),
   ...rows("crypto#", "randomBytes", { class: "input", source: "random", result: "buffer", bits: "per byte" }),
-  ...rows("console.", "log info warn error debug trace dir table group groupEnd assert", { class: "sink" }),
+  ...rows("console.", "log info warn error debug trace dir table group groupEnd assert time timeEnd", {
+    class: "sink",
+  }),
 ];
 
 const VALUES: Entries = [

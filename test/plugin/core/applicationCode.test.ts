@@ -764,3 +764,17 @@ it("accepts `setImmediate` of `node:timers/promises`", () => {
   const top = 'import { setImmediate as later } from "node:timers/promises";';
   expect(codesOf({ top, body: `await later(); ${COUNT} return 0;` })).toEqual([]);
 });
+
+it("accepts `console.time` as a sink", () => {
+  const top = "const terminal: any = console;";
+  expect(codesOf({ top, body: `terminal.time(m.k); ${COUNT} terminal.timeEnd(m.k); return 0;` })).toEqual([]);
+});
+
+it("says how to replace a JSON module", () => {
+  const files = filesOf({
+    top: 'import limits from "./limits.json" with { type: "json" };',
+    body: `${COUNT} return limits.max;`,
+  });
+  const { errors } = checkFixture({ name: "json", files: { ...files, "limits.json": '{ "max": 5 }' } });
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("import it in `run.ts`")]);
+});

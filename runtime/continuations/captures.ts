@@ -12,10 +12,16 @@ export type Captures = () => readonly Capture[];
 
 export const capturesOf = new WeakMap<object, Captures>();
 
+/** Tests for a function or a promise, through which code may reach objects that no search finds. */
+export function mayHideLocals(value: unknown): boolean {
+  return typeof value === "function" || (isObject(value) && !isView(value) && OPAQUE in value && "then" in value);
+}
+
 /** Tests whether a callback knows no more of the state than a new handler of `instance` could. */
 export function holdsNothing(captures: Captures, instance: object | undefined): boolean {
   const isHarmless = ([value, name, ...rest]: Capture): boolean => {
-    if (!isObject(value)) return typeof value !== "function";
+    if (mayHideLocals(value)) return false;
+    if (!isObject(value)) return true;
     if (value === instance || isView(value) || isBound(value) || OPAQUE in value) return true;
     // Even a frozen object has an identity, so only its primitive parts qualify.
     const property = name === undefined ? undefined : Object.getOwnPropertyDescriptor(value, name);

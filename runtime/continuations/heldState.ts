@@ -16,7 +16,7 @@ import { needsAnchor } from "../state/anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../state/walkReferences.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
-import { holdsNothing, type Captures } from "./captures.ts";
+import { holdsNothing, mayHideLocals, type Captures } from "./captures.ts";
 import { contentOf, forEachEntry, isCollection, put, Replaced, type Content } from "./heldContent.ts";
 import { FEW_SHARED, isAlive, isContainer, isObject, leaderOf, merge, type Holder } from "./holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
@@ -179,8 +179,7 @@ export class HeldState {
       const order = before.keys();
       let isSame = true as boolean;
       forEachEntry(container, (value, key) => {
-        if ((isContainer(key) || typeof key === "function") && !before.has(key))
-          tracker.adopt(key, container, undefined);
+        if ((isContainer(key) || mayHideLocals(key)) && !before.has(key)) tracker.adopt(key, container, undefined);
         const held = withoutView(before.get(key));
         const isKept = Object.is(withoutView(value), held);
         const raw = isKept ? held : tracker.adopt(value, container, key as CellStep);
@@ -272,12 +271,13 @@ export class HeldState {
       if (!isOwned) list(container, current, knowing);
     };
     for (const container of stored) {
+      tracker.hasStoredCode ||= mayHideLocals(container);
       if (!isContainer(container)) continue;
       // The commit turns an instance with arrow members into a view.
       if (!needsAnchor(container)) pin(container, container);
       tracker.hasStoredCode ||= mayCapture(container);
       for (const [key, value] of contentOf(container)) {
-        tracker.hasStoredCode ||= typeof key === "function" || typeof value === "function";
+        tracker.hasStoredCode ||= mayHideLocals(key) || mayHideLocals(value);
         if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
         if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
         if (tracker.tracksPaths) tracker.noteHolder(value, container, key as CellStep);

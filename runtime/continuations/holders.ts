@@ -43,7 +43,7 @@ export interface Holder {
   /** The holder that stands for this one since a {@link merge}. */
   leader?: Holder | undefined;
   followers?: readonly Holder[] | undefined;
-  /** True if it may have stored a function, through which any code can reach its locals. */
+  /** True if it may have stored a function or a promise, through which any code can reach its locals. */
   storesCode?: boolean;
   /** True for the constructor, whose objects are state although no activation has stored them. */
   isInitial?: boolean;

@@ -8,7 +8,6 @@ import type { Component } from "../../model/component.ts";
 import { reservedNames, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { OutputClass } from "../outputClasses.ts";
-import type { ViaPackage } from "../packageImports.ts";
 import { FileScope, localTypesOf, usesInType, type ScopeContext } from "../source/fileScope.ts";
 import { typesOfOuterValues } from "../source/localValues.ts";
 import { usesIn, type Use } from "../source/moduleSlice.ts";
@@ -36,7 +35,6 @@ import { incomingRanges, slicesIn, type MovedText } from "./slices.ts";
 import { boundsOf, requiresRole } from "./wholeRole.ts";
 
 export interface ComponentToEmit extends MemberContext, Omit<ScopeContext, "files"> {
-  readonly viaPackage: ViaPackage;
   readonly classes: readonly OutputClass[];
 }
 
@@ -259,13 +257,13 @@ function typeArgumentsOf(owner: ts.ClassLikeDeclaration | undefined): string {
 }
 
 function writeTopLevel({ input, writer, scope, neighbours, connect }: Emission): void {
-  const { folder, ending, viaPackage } = input;
+  const { folder, ending } = input;
   const generated: readonly ImportedName[] = neighbours.flatMap(({ output: { name, path } }) => [
     { specifier: "riven", name: "component", local: connect, typeOnly: false },
     { specifier: specifierOf(path, folder, ending), name, local: name, typeOnly: true },
   ]);
   for (const source of scope.effectImports()) writer.generated(`import ${source};\n`);
-  writer.generated(printImports([...scope.imports.map(viaPackage), ...generated]));
+  writer.generated(printImports([...scope.namedImports(), ...generated]));
   const copied = scope.copiedStatements();
   if (copied.length > 0) {
     const what = copied.length === 1 ? "this declaration" : "these declarations";

@@ -82,7 +82,7 @@ export function emitRouting(
   ].join("\n");
   const imports = printImports([
     { specifier: "riven/runtime", name: "RoutingTable", local: "RoutingTable", typeOnly: true },
-    ...names.imports.map(viaPackage),
+    ...names.imports.map((one) => viaPackage(one)),
   ]);
   const header = printHeader(filesOf(protocol), [
     ["The routing table: the component that handles each message, and the key that selects a partition."],

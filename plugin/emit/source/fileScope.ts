@@ -3,6 +3,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
+import type { ViaPackage } from "../packageImports.ts";
 import type { ImportedName } from "../text/imports.ts";
 import { terminate, withComments } from "../text/layout.ts";
 import { insertAt, removeFromList, type Edit } from "../text/pieceWriter.ts";
@@ -19,6 +20,7 @@ export interface ScopeContext extends SliceScope {
   /** The output folder, relative to the project root. */
   readonly folder: string;
   readonly ending: ImportEnding;
+  readonly viaPackage: ViaPackage;
 }
 
 export interface CopiedStatement extends Range {
@@ -26,7 +28,7 @@ export interface CopiedStatement extends Range {
 }
 
 export class FileScope {
-  readonly imports: ImportedName[] = [];
+  private readonly imports: (ImportedName & { readonly original: ts.Node })[] = [];
   private readonly slice: ModuleSlice;
   /** The local name of each top-level symbol, by its first declaration. */
   private readonly names = new Map<ts.Node | undefined, string>();
@@ -95,9 +97,10 @@ export class FileScope {
     const file = declaration.getSourceFile();
     const path = sources.pathOf(file);
     const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
+    const original = ts.getNameOfDeclaration(declaration) ?? declaration;
     if (statement === undefined) {
       const name = sources.exportName(symbol, file, asValue) ?? local;
-      this.imports.push({ specifier: specifierOf(path, folder, ending), name, local, typeOnly: !asValue });
+      this.imports.push({ specifier: specifierOf(path, folder, ending), name, local, typeOnly: !asValue, original });
     } else {
       const specifier = rebaseSpecifier(specifierText(statement), path, folder);
       const typeOnly = !asValue || ts.isTypeOnlyImportDeclaration(declaration);
@@ -107,6 +110,7 @@ export class FileScope {
         local,
         typeOnly,
         attributes: attributesOf(statement),
+        original,
       });
     }
   }
@@ -146,18 +150,22 @@ export class FileScope {
     return this.names.get(symbol?.declarations?.[0]);
   }
 
+  namedImports(): readonly ImportedName[] {
+    return this.imports.map(({ original, ...imported }) => this.context.viaPackage(imported, original));
+  }
+
   /** Prints what follows `import` for each module that is loaded for its effects, in the original order. */
   effectImports(): readonly string[] {
-    const { sources, files, folder, ending } = this.context;
+    const { sources, files, folder, ending, viaPackage } = this.context;
     const own = files.flatMap((file) =>
       file.statements
         .filter(ts.isImportDeclaration)
         .filter(({ importClause }) => importClause === undefined)
-        .map(
-          (statement) =>
-            JSON.stringify(rebaseSpecifier(specifierText(statement), sources.pathOf(file), folder)) +
-            attributesOf(statement),
-        ),
+        .map((statement) => {
+          const specifier = rebaseSpecifier(specifierText(statement), sources.pathOf(file), folder);
+          const imported = viaPackage({ specifier, name: "", local: "", typeOnly: false }, statement.moduleSpecifier);
+          return JSON.stringify(imported.specifier) + attributesOf(statement);
+        }),
     );
     const original = this.slice.loadsOriginal ? files.slice(-1) : [];
     return [

@@ -775,6 +775,6 @@ it("says how to replace a JSON module", () => {
     top: 'import limits from "./limits.json" with { type: "json" };',
     body: `${COUNT} return limits.max;`,
   });
-  const { errors } = checkFixture({ name: "json", files: { ...files, "limits.json": '{ "max": 5 }' } });
+  const { errors } = checkFixture({ files: { ...files, "limits.json": '{ "max": 5 }' } });
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("import it in `run.ts`")]);
 });

@@ -40,6 +40,14 @@ it.each<readonly [string, Start]>([
   ["an argument", (_, entry) => setTimeout((one) => one.n++, 1, entry)],
   ["a default", (_, entry) => setTimeout((one = entry) => one.n++, 1, undefined as Entry | undefined)],
   ["a frozen record", (_, entry, box = Object.freeze({ entry })) => setTimeout(() => box.entry.n++)],
+  ["a promise", (_, entry, later = Promise.resolve(() => entry.n++)) => setTimeout(async () => (await later)())],
+  [
+    "a stored promise",
+    (node, entry) => {
+      node.promise = Promise.resolve(() => entry.n++);
+      setTimeout(async () => ((await node.promise) as () => void)());
+    },
+  ],
   ["a local function", (_, entry, change = () => entry.n++) => setTimeout(() => change())],
   [
     "`this`",

@@ -143,6 +143,22 @@ describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that 
     expect(emitted("store.main.ts")).toContain(`import { TWO } from "${specifier.replace("..", "../..")}"`);
   });
 
+  test.each(["./inner/index.js", "#limits"])(
+    "exports what its base class imports from %s, unless a path reaches it",
+    (inner) => {
+      write('export * from "./base.js";', "@Role() export class Store extends Shared {");
+      writeFiles(root, {
+        "shared/package.json": { type: "module", exports: "./index.ts", imports: { "#limits": "./inner/limits.ts" } },
+        "shared/base.ts": `import { STEP } from "${inner}"; export class Shared { step() { return STEP; } }`,
+        "shared/inner/index.ts": 'export * from "./limits.js";',
+        "shared/inner/limits.ts": "export const STEP = 1;",
+      });
+      expect(codes()).toEqual(specifier.startsWith(".") && inner.startsWith(".") ? [] : ["RVN431"]);
+      writeFiles(root, { "shared/index.ts": 'export * from "./base.js"; export * from "./inner/limits.js";' });
+      expect(codes()).toEqual([]);
+    },
+  );
+
   test("may export an instance of a class that the role's module instantiates too", () => {
     const shared = `export class Shared { readonly seen = new Map<string, number>(); note(key: string) { this.seen.set(key, 1); } }
       export const shared = new Shared();`;

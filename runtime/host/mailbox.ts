@@ -75,10 +75,11 @@ export class Mailbox {
     }
     try {
       this.#work();
-      this.#endTurn();
     } finally {
       this.#running = false;
     }
+    // This may need a further turn, as when a local acknowledgement makes another one due.
+    this.#endTurn();
     if (this.depth > 0) this.wake();
   };
 

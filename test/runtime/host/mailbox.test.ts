@@ -137,3 +137,14 @@ it("handles no message in a turn that was scheduled before the mailbox closed", 
   await turn();
   expect(turns).toEqual([]);
 });
+
+it("takes another turn if ending one has made more work due", async () => {
+  let turns = 0;
+  const mailbox: Mailbox = new Mailbox(
+    () => undefined,
+    () => void (++turns < 3 && mailbox.wake()),
+  );
+  mailbox.open();
+  for (let i = 0; i < 5; i++) await turn();
+  expect(turns).toBe(3);
+});

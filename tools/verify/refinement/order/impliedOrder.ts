@@ -127,16 +127,19 @@ function putInterruptedLast(
   { activations }: SimulatedRun,
   graph: ActivationGraph,
 ): void {
-  for (const last of activations) {
-    const holder = last.fragments.find(({ durability }) => durability.held > 0)?.instance;
-    if (!last.isInterrupted && holder === undefined) continue;
-    const wasMissed = (instance: DeployedInstance): boolean =>
-      last.missed.includes(instance) || (holder !== undefined && instance.component !== holder.component);
+  const putLast = (last: Activation, wasMissed: (instance: DeployedInstance) => boolean): void => {
     const unaware = activations.filter(
       ({ node, incarnation, fragments }) =>
         node === last.node && incarnation === last.incarnation && fragments.some(({ instance }) => wasMissed(instance)),
     );
     putAfter(successors, graph, last, unaware);
+  };
+  for (const last of activations)
+    if (last.missed.length > 0) putLast(last, (instance) => last.missed.includes(instance));
+  // These edges are only guesses, so they must not displace one of the above.
+  for (const last of activations) {
+    const holder = last.fragments.find(({ durability }) => durability.held > 0)?.instance;
+    if (holder !== undefined) putLast(last, ({ component }) => component !== holder.component);
   }
 }
 

@@ -11,7 +11,7 @@ import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
-import { assertClassIsHidden, assertKnownBases } from "./component/ownClass.ts";
+import { assertClassIsHidden, assertKnownBases, assertSameFields } from "./component/ownClass.ts";
 import { selectCode } from "./component/selectCode.ts";
 import { ModuleGraph } from "./source/moduleGraph.ts";
 import { Sources } from "./source/sources.ts";
@@ -64,6 +64,7 @@ export function emitComponents(
       const selected = selectCode(role, rewritten, component, sources, identities);
       if (options.isProven !== false) {
         assertKnownBases({ role, component, selected, sources });
+        assertSameFields({ role, component, selected, sources });
         assertClassIsHidden({ role, component, selected, sources }, rewritten);
       }
       return { role, component, identities, selected };

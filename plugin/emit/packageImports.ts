@@ -3,6 +3,7 @@
  * workspace, a relative path to it breaks once the package is installed, so generated code imports it by the package
  * name that the author uses.
  */
+import { realpathSync } from "node:fs";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
@@ -10,8 +11,8 @@ import { modulesReached } from "../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
-import { memoise } from "../model/term.ts";
 import { EmissionError } from "./emissionError.ts";
+import { modulesLoadedByName } from "./source/modulesLoadedByName.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "./text/specifiers.ts";
 
@@ -28,59 +29,89 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
   const program = open.project.getProgram().compilerObject;
   const checker = program.getTypeChecker();
   const modules = modulesReached(open, isRelative);
-  const target = (symbol: ts.Symbol): ts.Symbol =>
-    (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
-  const declares = ({ specifier, name }: ImportedName, declaration: ts.Declaration): boolean => {
-    const file = declaration.getSourceFile();
-    const declared = ts.getNameOfDeclaration(declaration);
-    if (modules.has(file) || declared === undefined || !ts.isIdentifier(declared) || declared.text !== name)
-      return false;
-    const endings = [".ts", ".js", ""] as const;
-    return endings.some((ending) => specifierOf(file.fileName, `${open.root}/${folder}`, ending) === specifier);
-  };
-  const output = posix.join(open.root, folder, "index.ts");
-  const packageOf = memoise(({ fileName }: { readonly fileName: string }) =>
-    folderWith("package.json", posix.dirname(fileName)),
+  const output = posix.join(open.root, folder);
+  const packageOf = (path: string): string | undefined => folderWith("package.json", path);
+  const folderOf = ({ fileName }: ts.SourceFile): string => posix.dirname(fileName);
+  // Only an alias of `tsconfig.json` within one package is certain to mean the same module as a path.
+  const withoutAliases = { ...program.getCompilerOptions(), paths: {}, baseUrl: "" };
+  const named = modulesLoadedByName(
+    open,
+    (specifier, importer, loaded) =>
+      packageOf(folderOf(importer)) !== packageOf(folderOf(loaded)) ||
+      ts.resolveModuleName(
+        specifier,
+        importer.fileName,
+        withoutAliases,
+        ts.sys,
+        undefined,
+        undefined,
+        importer.impliedNodeFormat,
+      ).resolvedModule !== undefined,
   );
-  const own = packageOf({ fileName: output });
-  const resolve = (specifier: string, from: string): string | undefined =>
-    ts.resolveModuleName(
-      specifier,
-      from,
-      program.getCompilerOptions(),
-      ts.sys,
-      undefined,
-      undefined,
-      ts.ModuleKind.ESNext,
-    ).resolvedModule?.resolvedFileName;
-  /** Another package may run its compiled files instead of its sources, and has dependencies and `imports` of its own. */
+  const isHidden = (file: ts.SourceFile): boolean =>
+    named.has(file) && !open.sources.some(({ compilerNode }) => compilerNode === file);
+  /** Tests whether an import in `file` could mean another module in the output. */
   const mayDiffer = (specifier: string, file: ts.SourceFile): boolean =>
-    packageOf(file) !== own &&
-    (isRelative(specifier) ? !modules.has(file) : resolve(specifier, file.fileName) !== resolve(specifier, output));
+    isRelative(specifier) ? isHidden(file) : providerOf(specifier, folderOf(file)) !== providerOf(specifier, output);
   const usable = [...modules].flatMap(([file, references]) =>
     references
       .filter(({ specifier }) => !mayDiffer(specifier, file))
-      .map(({ specifier, module }) => ({
-        specifier: rebaseSpecifier(specifier, file.fileName, posix.dirname(output)),
-        module,
-      })),
+      .filter(
+        ({ specifier, module }) =>
+          !isRelative(specifier) || !module.declarations?.filter(ts.isSourceFile).some(isHidden),
+      )
+      .map(({ specifier, module }) => ({ specifier: rebaseSpecifier(specifier, file.fileName, output), module })),
   );
   const packages = usable.filter(({ specifier }) => !isRelative(specifier));
-  return (imported, original) => {
+  const target = (symbol: ts.Symbol): ts.Symbol =>
+    (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
+  const leadsTo = ({ specifier }: ImportedName, { fileName }: ts.SourceFile): boolean =>
+    ([".ts", ".js", ""] as const).some((ending) => specifierOf(fileName, output, ending) === specifier);
+  const declares = (imported: ImportedName, declaration: ts.Declaration): boolean => {
+    const [file, name] = [declaration.getSourceFile(), ts.getNameOfDeclaration(declaration)];
+    return (
+      !modules.has(file) &&
+      name !== undefined &&
+      ts.isIdentifier(name) &&
+      name.text === imported.name &&
+      leadsTo(imported, file)
+    );
+  };
+  const hiddenDeclaration = (imported: ImportedName): ts.Node | undefined => {
+    const file = [...named].find((one) => leadsTo(imported, one));
+    const module = file && checker.getSymbolAtLocation(file);
+    const [declaration] = (module && checker.tryGetMemberInModuleExports(imported.name, module))?.declarations ?? [];
+    return ts.getNameOfDeclaration(declaration) ?? declaration;
+  };
+  return (imported, original = hiddenDeclaration(imported)) => {
     const isForeign = original !== undefined && mayDiffer(imported.specifier, original.getSourceFile());
     const meant = isForeign ? checker.getSymbolAtLocation(original) : undefined;
     const matches = (symbol: ts.Symbol): boolean =>
       symbol === (meant && target(meant)) || symbol.declarations?.some((one) => declares(imported, one)) === true;
-    for (const { specifier, module } of isForeign ? usable : isRelative(imported.specifier) ? packages : []) {
+    for (const { specifier, module } of isForeign
+      ? [...packages, ...usable]
+      : isRelative(imported.specifier)
+        ? packages
+        : []) {
+      // Two versions of an installed package may share one file of types.
+      if (isForeign && module.declarations?.some((one) => one.getSourceFile().isDeclarationFile) === true) continue;
       const exported = checker.getExportsOfModule(module).find((symbol) => matches(target(symbol)));
       if (exported !== undefined) return { ...imported, specifier, name: exported.name };
     }
     if (!isForeign || imported.typeOnly) return imported;
     const file = original.getSourceFile();
     const span = placeIn(file, original.getStart(), original.end, relativePath(open.root, file.fileName));
-    throw new EmissionError(`a component cannot import \`${original.getText()}\` from inside another package`, span, {
-      label: "the role inherits code that needs this",
+    throw new EmissionError("generated code cannot import a value from inside another package", span, {
+      label: "an inherited member or a routing key needs this",
       help: `${ts.isStringLiteral(original) ? "move this import to" : "export it from"} the module by which the protocol imports that package.`,
     });
   };
+}
+
+/** Returns the folder of the package that resolves a specifier that is no path. It is undefined for an alias and for a module of Node. */
+function providerOf(specifier: string, from: string): string | undefined {
+  if (specifier.startsWith("#")) return folderWith("package.json", from);
+  const installed = posix.join("node_modules", ...specifier.split("/").slice(0, specifier.startsWith("@") ? 2 : 1));
+  const owner = folderWith(installed, from);
+  return owner && realpathSync(posix.join(owner, installed));
 }

@@ -44,9 +44,13 @@ const OWN = ["decorators", "runtime", "plugin", "tools"].map(
   (folder) => join(dirname(fileURLToPath(import.meta.url)), "..", "..", folder) + sep,
 );
 
+export function isRivenFile(file: string): boolean {
+  return OWN.some((folder) => file.startsWith(folder));
+}
+
 /** Tests whether a file is code of the author's project, as opposed to an installed package or Riven itself. */
 export function isProjectModule(file: string): boolean {
-  const isInstalled = /[\\/]node_modules[\\/]/.test(file) || OWN.some((folder) => file.startsWith(folder));
+  const isInstalled = /[\\/]node_modules[\\/]/.test(file) || isRivenFile(file);
   // tsx appends a query to the name of a CommonJS module that an ES module imports.
   return !isInstalled && /\.[cm]?[jt]sx?(?:(?:\?|%3F)tsx-.*)?$/.test(file);
 }

@@ -20,6 +20,7 @@ import type { Rewrite } from "../../model/component.ts";
 import type { Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { outputClasses } from "../outputClasses.ts";
+import { modulesLoadedByName } from "../source/modulesLoadedByName.ts";
 import { Sources } from "../source/sources.ts";
 import type { EmittedFile } from "../text/emittedFile.ts";
 import { isRelative } from "../text/specifiers.ts";
@@ -130,8 +131,9 @@ function programOf(open: OpenProject, sources: Sources, hosted: ReadonlySet<ts.C
     { ...open, plan: undefined, sources: roots.flatMap((path) => open.project.getSourceFile(path) ?? []) },
     isRelative,
   );
+  const named = modulesLoadedByName(open);
   const isOwn = (file: ts.SourceFile): boolean =>
-    reached.has(file) && /\.m?ts$/.test(file.fileName) && !file.fileName.includes("/node_modules/");
+    reached.has(file) && !named.has(file) && /\.m?ts$/.test(file.fileName) && !file.fileName.includes("/node_modules/");
   const fileOf = ({ module }: ModuleReference): readonly ts.SourceFile[] =>
     module.declarations?.filter(ts.isSourceFile) ?? [];
   const riven = new Map(

@@ -1,6 +1,10 @@
 /** A component has classes of its own, which are copies. These checks refuse a role for which that makes a difference. */
+import { dirname } from "node:path";
 import { ts } from "ts-morph";
 import { workOf } from "../../analysis/slicing/work.ts";
+import { nearestConfig } from "../../frontend/config/nearestConfig.ts";
+import { hasStandardFields } from "../../frontend/desugar/classes.ts";
+import { compilerOptionsIn } from "../../frontend/project/openProject.ts";
 import type { RewrittenRole } from "../../model/component.ts";
 import { callOf, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
@@ -17,6 +21,25 @@ export function assertKnownBases({ role, selected: { classes }, sources }: Membe
     throw new EmissionError(`cannot copy the base class of \`${role.name}\``, sources.spanOf(base), {
       label: "the type of this expression does not determine its class",
       help: "extend a class by its name.",
+    });
+  }
+}
+
+/** A copy is compiled with the options of the role's project, whereas the original may come from the build of another one. */
+export function assertSameFields({ role, selected: { classes }, sources }: MemberContext): void {
+  const own = dirname(sources.classOf(role).getSourceFile().fileName);
+  for (const file of classes.map((one) => one.getSourceFile())) {
+    const folder = dirname(file.fileName);
+    if (folder === own || [undefined, nearestConfig(own)].includes(nearestConfig(folder))) continue;
+    const [field] = findNodes([rangeOf(file)], ts.isPropertyDeclaration);
+    if (
+      field === undefined ||
+      hasStandardFields(compilerOptionsIn(folder)) === hasStandardFields(compilerOptionsIn(own))
+    )
+      continue;
+    throw new EmissionError(`cannot copy the base class of \`${role.name}\``, sources.spanOf(field), {
+      label: "the role's project would compile this field differently",
+      help: "give `useDefineForClassFields` the same value in both projects.",
     });
   }
 }

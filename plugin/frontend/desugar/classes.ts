@@ -71,9 +71,15 @@ function describeUnsupported(member: ts.ClassElement): string | undefined {
 }
 
 /** Tests whether fields have the semantics of JavaScript, rather than being assignments in the constructor. */
-function definesFields(b: Builder): boolean {
-  const { useDefineForClassFields, target = ts.ScriptTarget.ESNext } = b.bindings.program.getCompilerOptions();
+export function hasStandardFields({
+  useDefineForClassFields,
+  target = ts.ScriptTarget.ESNext,
+}: ts.CompilerOptions): boolean {
   return useDefineForClassFields ?? target >= ts.ScriptTarget.ES2022;
+}
+
+function definesFields(b: Builder): boolean {
+  return hasStandardFields(b.bindings.program.getCompilerOptions());
 }
 
 function membersOf(b: Builder, node: ts.ClassLikeDeclaration): readonly ts.ClassElement[] {

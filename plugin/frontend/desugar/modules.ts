@@ -24,15 +24,25 @@ export function evaluationOrder(
       return;
     }
     started.add(file);
-    for (const statement of file.statements) {
-      if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) continue;
-      const loaded = statement.moduleSpecifier && projectFile(program, statement.moduleSpecifier);
-      if (loaded !== undefined && !isElided(program, statement)) visit(loaded);
-    }
+    for (const loaded of loadedBy(program, file)) visit(loaded.file);
     finished.add(file);
   };
   entries.forEach(visit);
   return { files: [...finished], cyclic };
+}
+
+/** Lists the project files that a module imports at run time. */
+export function loadedBy(
+  program: ts.Program,
+  { statements }: ts.SourceFile,
+): readonly { readonly specifier: string; readonly file: ts.SourceFile }[] {
+  return statements.flatMap((statement) => {
+    if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) return [];
+    const literal = statement.moduleSpecifier;
+    if (literal === undefined || !ts.isStringLiteralLike(literal)) return [];
+    const file = projectFile(program, literal);
+    return file === undefined || isElided(program, statement) ? [] : [{ specifier: literal.text, file }];
+  });
 }
 
 /** Without `verbatimModuleSyntax`, the compiler also drops an import whose names are never used as values. */

@@ -4,12 +4,12 @@
  */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
 import { withCheapNames } from "../../loader/binding/keepNames.ts";
-import { bindModule, isProjectModule, withInlineMap } from "../../loader/bindModule.ts";
+import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
 import { COMPILED_CODE_PATH, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {
@@ -149,7 +149,7 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig, compiled }: Bundl
  */
 const installedPackages = (
   inputs: Set<string>,
-  { withPackages = false, standaloneRoot, external = [] }: BundleOptions,
+  { withPackages = false, standaloneRoot, external = [], tsconfig }: BundleOptions,
 ): Plugin => ({
   name: "installed-packages",
   setup(builder) {
@@ -165,6 +165,8 @@ const installedPackages = (
         if (!isInstalledJavaScript(found.path)) {
           // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer it.
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
+          // esbuild finds the nearest configuration only for a path that it has resolved itself.
+          if (tsconfig === undefined && source === found.path) return undefined;
           return existsSync(source) ? { ...found, path: source } : found;
         }
         if (external.some((name) => `${path}/`.startsWith(`${name}/`)))
@@ -173,7 +175,7 @@ const installedPackages = (
             : { path, namespace: COMMONJS };
         // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a default import means.
         if (standaloneRoot !== undefined) return undefined;
-        if (withPackages && !found.path.startsWith(RIVEN) && path !== "riven" && !path.startsWith("riven/"))
+        if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
           return undefined;
         const manifest = manifestIn(dirname(found.path));
         for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
@@ -191,11 +193,8 @@ const installedPackages = (
 const RESOLVING = "resolving";
 const COMMONJS = "commonjs";
 
-/** Riven's own code is outside `node_modules` when the package is linked. */
-const RIVEN = join(dirname(childMainPath), "..", "..") + sep;
-
 function isInstalledJavaScript(path: string): boolean {
-  const isInstalled = /[\\/]node_modules[\\/]/.test(path) || path.startsWith(RIVEN);
+  const isInstalled = /[\\/]node_modules[\\/]/.test(path) || isRivenFile(path);
   return isInstalled && !/\.[cm]?tsx?$/.test(path);
 }
 

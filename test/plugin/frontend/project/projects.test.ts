@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { nearestConfig } from "../../../../plugin/frontend/config/nearestConfig.ts";
 import { readInputFiles } from "../../../../plugin/frontend/project/inputFiles.ts";
 import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
+import { compile, compileProject, hotPathOf } from "../../../../plugin/pipeline.ts";
 import { NORMAL, storeProtocol } from "../../../support/storeProtocol.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
 
@@ -164,6 +165,67 @@ describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that 
       export const shared = new Shared();`;
     write(shared, "export const own = new Shared(); @Role() export class Store { step() { return 1; }");
     expect(codes()).toEqual([]);
+  });
+});
+
+describe("a workspace package whose sources a type import also reaches", () => {
+  function write(inner: string, role: string, more: Parameters<typeof writeFiles>[1] = {}): void {
+    writeFiles(root, {
+      "tsconfig.json": { compilerOptions: OPTIONS },
+      "shared/package.json": { type: "module", exports: { types: "./index.ts", default: "./dist/index.js" } },
+      "shared/index.ts": 'export { Counts } from "./inner.js";',
+      "shared/inner.ts": `${inner}
+        export interface Keyed { key: string }
+        export class Counts {
+          private readonly counts = new Map<string, number>();
+          raise(key: string): void { this.counts.set(normal(key), (this.counts.get(normal(key)) ?? 0) + 1); }
+        }`,
+      "p/protocol.ts": `import { On, Role } from "riven"; import { Counts } from "shared"; import type { Keyed } from "../shared/inner.js";
+        @Role({ external: true }) export abstract class Web {}
+        @Role() export class Store ${role}`,
+      "p/riven.plan.ts": `import { plan } from "riven"; import { Store } from "./protocol.js";
+        export default plan(Store, { main: { into: 2 } });`,
+      ...more,
+    });
+    symlinkSync(join(root, "shared"), join(root, "node_modules/shared"));
+  }
+  const HOLDS = "{ private readonly all = new Counts(); @On() add({ key }: Keyed): void { this.all.raise(key); } }";
+  const INHERITS = "extends Counts { @On() add({ key }: Keyed): void { this.raise(key); } }";
+  const IDENTITY = "const normal = (key: string) => key;";
+
+  test.each([
+    ["routing.ts", HOLDS],
+    ["store.main.ts", INHERITS],
+  ])("must export the function that %s needs", (file, role) => {
+    write("export function normal(key: string): string { return key.replace(/-.+/, ''); }", role);
+    expect(codes()).toEqual(["RVN431"]);
+    writeFiles(root, { "shared/index.ts": 'export * from "./inner.js";' });
+    expect(emitted(file)).toMatch(/normal.* from "shared"/);
+  });
+
+  test("keeps a role off the fast path, because its compiled files would run", () => {
+    write(IDENTITY, HOLDS);
+    const { project } = openProject(join(root, "p")) as { readonly project: OpenProject };
+    const { classes = [] } = hotPathOf(project, compileProject(project)) ?? {};
+    expect(classes.map(({ blocker }) => blocker !== undefined)).toEqual([true, true]);
+  });
+
+  test.each([
+    ["es2021", ["RVN431"]],
+    ["es2022", []],
+  ])("checks the fields of a base class that targets %s", (target, expected) => {
+    write(IDENTITY, INHERITS, { "shared/tsconfig.json": { compilerOptions: { target } } });
+    expect(codes()).toEqual(expected);
+  });
+
+  test("must not need its own version of a dependency in a base class", () => {
+    write(`import "setup"; ${IDENTITY}`, INHERITS, {
+      "node_modules/@types/setup/index.d.ts": "",
+      "node_modules/setup/index.js": "",
+    });
+    expect(codes()).toEqual([]);
+    writeFiles(root, { "shared/node_modules/setup/index.js": "" });
+    expect(codes()).toEqual(["RVN431"]);
   });
 });
 

@@ -20,6 +20,9 @@ beforeAll(() => {
     "node_modules/files/answer.txt": "42",
     "node_modules/files/index.js": 'module.exports = require("fs").readFileSync(__dirname + "/answer.txt", "utf8");',
     "usesFiles.ts": 'import answer from "files"; import "dual"; console.log(answer);',
+    "old/tsconfig.json": { compilerOptions: { target: "es2021" } },
+    "old/options.ts": "export class Options { limit?: number; }",
+    "usesOld.ts": 'import { Options } from "./old/options.js"; console.log("limit" in new Options());',
     "usesMissing.ts": 'require("optional-peer");',
   });
 });
@@ -38,6 +41,11 @@ it("bundles a package whose optional peer is not installed", async () => {
 it("gives an ES module of a package the default import that Node would", async () => {
   await bundle("usesDual.ts");
   expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("42\n");
+});
+
+it("compiles each module with its nearest configuration", async () => {
+  await bundle("usesOld.ts");
+  expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("false\n");
 });
 
 it("refuses a missing package that the project itself loads", async () => {

@@ -24,9 +24,12 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
     }
   }
   const restartsCallbacks = [...restored].some(({ body }) => body?.continues !== undefined);
-  return role.handlers.flatMap((handler): readonly LostTimer[] => {
+  // A restart runs the constructor again, and so starts these timers.
+  const repeated = role.handlers
+    .filter(({ name }) => isInitialTimer(name))
+    .flatMap(({ span, body }) => [span, ...(body?.timedWrites ?? []).map(({ timer }) => timer)]);
+  const lost = role.handlers.flatMap((handler): readonly LostTimer[] => {
     const { name, trigger, body, nameSpan } = handler;
-    // A restart runs the constructor again.
     if (isInitialTimer(name)) return [];
     const writes = inferFootprint(role, handler).accesses.filter(
       (access) => access.write !== undefined && findStateField(role, access.cell.field)?.durable === true,
@@ -36,6 +39,9 @@ export function findLostTimers(role: Role): readonly LostTimer[] {
     const callbacks = (restartsCallbacks ? [] : (body?.timedWrites ?? [])).flatMap(({ timer: span, write: at }) =>
       writes.filter((write) => contains(at, write.span)).map((write) => ({ timer: undefined, span, write })),
     );
-    return callbacks.slice(0, 1);
+    return callbacks
+      .filter(({ span }) => !repeated.some((one) => contains(one, span) && contains(span, one)))
+      .slice(0, 1);
   });
+  return [...new Map(lost.map((one) => [JSON.stringify(one.span), one])).values()];
 }

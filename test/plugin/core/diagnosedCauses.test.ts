@@ -77,7 +77,8 @@ it("recommends `async` for a request without a result whose promise is used", ()
 
 it.each([
   ["constructor() { this.start(); }", []],
-  ["@Ask() begin(): void { this.start(); }", ["RVN165"]],
+  ["constructor() { this.start(); } @Ask() begin(): void { this.start(); }", []],
+  ["@Ask() begin(): void { this.start(); } @Ask() again(): void { this.start(); }", ["RVN165"]],
 ])("warns that a restart loses the timer of `%s` only if no constructor starts it again", (starter, codes) => {
   const protocol = `import { Ask, Durable, Role } from "riven";
     @Role({ external: true }) export abstract class Web {}

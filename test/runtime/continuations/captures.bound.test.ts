@@ -18,7 +18,7 @@ const recovered = (stage: Stage): unknown => stage.restart().read(({ stored }) =
 
 it.each<readonly [string, Start]>([
   ["the role", (node) => setTimeout(() => raise(node.stored.get("a")))],
-  ["a view", ({ stored }) => setTimeout(async () => raise(stored.get(await Promise.resolve("a"))))],
+  ["a view", ({ stored }) => setTimeout(() => raise(stored.get("a")))],
   ["a column", (node, _, m = Object.freeze({ id: "a", list: [] })) => setInterval(() => raise(node.stored.get(m.id)))],
   [
     "its own handle",
@@ -40,12 +40,15 @@ it.each<readonly [string, Start]>([
   ["an argument", (_, entry) => setTimeout((one) => one.n++, 1, entry)],
   ["a default", (_, entry) => setTimeout((one = entry) => one.n++, 1, undefined as Entry | undefined)],
   ["a frozen record", (_, entry, box = Object.freeze({ entry })) => setTimeout(() => box.entry.n++)],
-  ["a promise", (_, entry, later = Promise.resolve(() => entry.n++)) => setTimeout(async () => (await later)())],
+  [
+    "a promise",
+    (_, entry, later = Promise.resolve(() => entry.n++)) => setTimeout(() => void later.then((change) => change())),
+  ],
   [
     "a stored promise",
     (node, entry) => {
       node.promise = Promise.resolve(() => entry.n++);
-      setTimeout(async () => ((await node.promise) as () => void)());
+      setTimeout(() => void node.promise?.then((change) => (change as () => void)()));
     },
   ],
   ["a local function", (_, entry, change = () => entry.n++) => setTimeout(() => change())],

@@ -142,7 +142,9 @@ it("takes another turn if ending one has made more work due", async () => {
   let turns = 0;
   const mailbox: Mailbox = new Mailbox(
     () => undefined,
-    () => void (++turns < 3 && mailbox.wake()),
+    () => {
+      if (++turns < 3) mailbox.wake();
+    },
   );
   mailbox.open();
   for (let i = 0; i < 5; i++) await turn();

@@ -2,7 +2,6 @@ import { On, Role } from "../../../decorators/index.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { printInstance, printLogical } from "../../../runtime/wire/address.ts";
 import { instances, system, type ClientDriver, type SystemDefinition } from "../../../runtime/system/system.ts";
-import type { ProtocolSchema } from "../../../decorators/schema.ts";
 import { Auditor, Bank, banking, Customer, Depositor, rewrittenBanking } from "../host/banking.ts";
 
 describe("a deployment", () => {

@@ -227,7 +227,7 @@ function explainDrawn({ access, reason }: DrawBlocker): Refusal {
     },
     "not-the-key": {
       label: `the partition of this entry is not decided by the id alone`,
-      help: `use the id unchanged as the key of \`${field}\`, and partition by that key alone.`,
+      help: `use the whole id, unshortened, as the key of \`${field}\`, and partition by that key alone.`,
     },
     "two-forms": {
       label: "the handler also uses a random id in another form",

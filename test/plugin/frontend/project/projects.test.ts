@@ -206,7 +206,7 @@ describe("a workspace package whose sources a type import also reaches", () => {
   test("keeps a role off the fast path, because its compiled files would run", () => {
     write(IDENTITY, HOLDS);
     const { project } = openProject(join(root, "p")) as { readonly project: OpenProject };
-    const { classes = [] } = hotPathOf(project, compileProject(project)) ?? {};
+    const { classes } = hotPathOf(project, compileProject(project));
     expect(classes.map(({ blocker }) => blocker !== undefined)).toEqual([true, true]);
   });
 

@@ -4,15 +4,18 @@
  * name that the author uses.
  */
 import { realpathSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
+import { RIVEN } from "../frontend/syntax/riven/rivenName.ts";
+import { roleDeclarations } from "../frontend/syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
 import { EmissionError } from "./emissionError.ts";
-import { modulesLoadedByName } from "./source/modulesLoadedByName.ts";
+import { listLoads, loadsSource, modulesBehind } from "./source/loads.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "./text/specifiers.ts";
 
@@ -30,39 +33,29 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
   const checker = program.getTypeChecker();
   const modules = modulesReached(open, isRelative);
   const output = posix.join(open.root, folder);
-  const packageOf = (path: string): string | undefined => folderWith("package.json", path);
-  const folderOf = ({ fileName }: ts.SourceFile): string => posix.dirname(fileName);
-  // Only an alias of `tsconfig.json` within one package is certain to mean the same module as a path.
-  const withoutAliases = { ...program.getCompilerOptions(), paths: {}, baseUrl: "" };
-  const named = modulesLoadedByName(
-    open,
-    (specifier, importer, loaded) =>
-      packageOf(folderOf(importer)) !== packageOf(folderOf(loaded)) ||
-      ts.resolveModuleName(
-        specifier,
-        importer.fileName,
-        withoutAliases,
-        ts.sys,
-        undefined,
-        undefined,
-        importer.impliedNodeFormat,
-      ).resolvedModule !== undefined,
-  );
-  const isHidden = (file: ts.SourceFile): boolean =>
-    named.has(file) && !open.sources.some(({ compilerNode }) => compilerNode === file);
+  const loads = listLoads(open);
+  const byName = loads.filter((one) => !loadsSource(one, program.getCompilerOptions()));
+  /** The modules that generated code must not reach by a path. It always reaches those of the roles that way. */
+  const hidden = new Set(modulesBehind(open, byName));
+  for (const { node, external } of roleDeclarations(open.sources))
+    if (!external) hidden.delete(node.getSourceFile().compilerNode);
   /** Tests whether an import in `file` could mean another module in the output. */
-  const mayDiffer = (specifier: string, file: ts.SourceFile): boolean =>
-    isRelative(specifier) ? isHidden(file) : providerOf(specifier, folderOf(file)) !== providerOf(specifier, output);
-  const usable = [...modules].flatMap(([file, references]) =>
-    references
-      .filter(({ specifier }) => !mayDiffer(specifier, file))
-      .filter(
-        ({ specifier, module }) =>
-          !isRelative(specifier) || !module.declarations?.filter(ts.isSourceFile).some(isHidden),
-      )
-      .map(({ specifier, module }) => ({ specifier: rebaseSpecifier(specifier, file.fileName, output), module })),
+  const mayDiffer = (specifier: string, file: ts.SourceFile): boolean => {
+    if (isRelative(specifier)) return hidden.has(file);
+    const provider = providerOf(specifier, posix.dirname(file.fileName));
+    const isAlias = provider === undefined && !isBuiltin(specifier) && specifier.split("/")[0] !== RIVEN;
+    return provider !== providerOf(specifier, output) || (isAlias && hidden.has(file));
+  };
+  /** The imports that the output can repeat, to load the same modules as the protocol. */
+  const entries = [...byName, ...loads.filter(({ file }) => !hidden.has(file))].flatMap(
+    ({ importer, specifier, file }) => {
+      const module = mayDiffer(specifier, importer) ? undefined : checker.getSymbolAtLocation(file);
+      return module === undefined ? [] : [{ specifier: rebaseSpecifier(specifier, importer.fileName, output), module }];
+    },
   );
-  const packages = usable.filter(({ specifier }) => !isRelative(specifier));
+  const packages = [...modules].flatMap(([file, references]) =>
+    references.filter(({ specifier }) => !isRelative(specifier) && !mayDiffer(specifier, file)),
+  );
   const target = (symbol: ts.Symbol): ts.Symbol =>
     (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
   const leadsTo = ({ specifier }: ImportedName, { fileName }: ts.SourceFile): boolean =>
@@ -78,7 +71,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
     );
   };
   const hiddenDeclaration = (imported: ImportedName): ts.Node | undefined => {
-    const file = [...named].find((one) => leadsTo(imported, one));
+    const file = [...hidden].find((one) => leadsTo(imported, one));
     const module = file && checker.getSymbolAtLocation(file);
     const [declaration] = (module && checker.tryGetMemberInModuleExports(imported.name, module))?.declarations ?? [];
     return ts.getNameOfDeclaration(declaration) ?? declaration;
@@ -88,13 +81,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
     const meant = isForeign ? checker.getSymbolAtLocation(original) : undefined;
     const matches = (symbol: ts.Symbol): boolean =>
       symbol === (meant && target(meant)) || symbol.declarations?.some((one) => declares(imported, one)) === true;
-    for (const { specifier, module } of isForeign
-      ? [...packages, ...usable]
-      : isRelative(imported.specifier)
-        ? packages
-        : []) {
-      // Two versions of an installed package may share one file of types.
-      if (isForeign && module.declarations?.some((one) => one.getSourceFile().isDeclarationFile) === true) continue;
+    for (const { specifier, module } of isForeign ? entries : isRelative(imported.specifier) ? packages : []) {
       const exported = checker.getExportsOfModule(module).find((symbol) => matches(target(symbol)));
       if (exported !== undefined) return { ...imported, specifier, name: exported.name };
     }

@@ -14,8 +14,8 @@ export interface ModuleToStore {
 
 type StoredModule = Omit<ModuleToStore, "source"> & { readonly digest: string };
 
-/** Changes with the interface between compiled code and the runtime. */
-const FORMAT = 2;
+/** Changes with the interface between compiled code and the runtime, and when earlier code must not be reused. */
+const FORMAT = 3;
 const here = fileURLToPath(import.meta.url);
 
 /** The module that `riven:compiled` stands for. It belongs to the same copy of the runtime as the hosts. */
@@ -43,14 +43,14 @@ export function storeCompiled(folder: string, modules: readonly ModuleToStore[])
  * Returns the compiled TypeScript of a protocol, by the real path of the module that it replaces. The result is empty if
  * `RIVEN_COMPILE` is 0, or if any source has changed: a compiled class must never call code that was not compiled with it.
  */
-export function readCompiled(folder: string): { readonly [path: string]: string } {
+export function readCompiled(folder: string, withGenerated = true): { readonly [path: string]: string } {
   if (process.env["RIVEN_COMPILE"] === "0") return {};
   const stored = inThisProcess.get(resolve(folder)) ?? readStored(folder);
   const changed = stored.filter(
     ({ path, digest }) => !existsSync(path) || digestOf(readFileSync(path, "utf8")) !== digest,
   );
   if (changed.some(({ isGenerated }) => !isGenerated)) return {};
-  const current = stored.filter(({ isGenerated }) => !isGenerated || changed.length === 0);
+  const current = stored.filter(({ isGenerated }) => !isGenerated || (withGenerated && changed.length === 0));
   return Object.fromEntries(
     current.flatMap(({ path, text }) => (text === undefined ? [] : [[realpathSync(path), text]])),
   );

@@ -20,7 +20,7 @@ import type { Rewrite } from "../../model/component.ts";
 import type { Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { outputClasses } from "../outputClasses.ts";
-import { modulesLoadedByName } from "../source/modulesLoadedByName.ts";
+import { isByPath, listLoads, modulesBehind } from "../source/loads.ts";
 import { Sources } from "../source/sources.ts";
 import type { EmittedFile } from "../text/emittedFile.ts";
 import { isRelative } from "../text/specifiers.ts";
@@ -95,7 +95,10 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
       return { role: role.name, ...component, ...(blocker && { blocker }) };
     });
     const edited = instrumentAll(reached, program);
-    const needed = new Set([...reached.keys()].flatMap((node) => program.importedBy(node.getSourceFile())));
+    const needed = new Set([
+      ...[...reached.keys()].flatMap((node) => program.importedBy(node.getSourceFile())),
+      ...edited.keys(),
+    ]);
     const modules = [...needed].map((file): CompiledModule => {
       const text = edited.get(file)?.text;
       const map =
@@ -131,7 +134,10 @@ function programOf(open: OpenProject, sources: Sources, hosted: ReadonlySet<ts.C
     { ...open, plan: undefined, sources: roots.flatMap((path) => open.project.getSourceFile(path) ?? []) },
     isRelative,
   );
-  const named = modulesLoadedByName(open);
+  const named = modulesBehind(
+    open,
+    listLoads(open).filter((one) => !isByPath(one)),
+  );
   const isOwn = (file: ts.SourceFile): boolean =>
     reached.has(file) && !named.has(file) && /\.m?ts$/.test(file.fileName) && !file.fileName.includes("/node_modules/");
   const fileOf = ({ module }: ModuleReference): readonly ts.SourceFile[] =>
@@ -156,7 +162,7 @@ function programOf(open: OpenProject, sources: Sources, hosted: ReadonlySet<ts.C
     importedBy: (root) => {
       const files = new Set([root]);
       for (const file of files)
-        for (const other of reached.get(file)?.flatMap(fileOf) ?? []) if (isOwn(other)) files.add(other);
+        for (const other of reached.get(file)?.flatMap(fileOf) ?? []) if (reached.has(other)) files.add(other);
       return [...files];
     },
   };

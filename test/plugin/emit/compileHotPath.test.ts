@@ -281,3 +281,13 @@ it("maps a compiled component back to the author's source", () => {
   expect(text).toContain("collection(this.counts).set(");
   expect(originalPositionFor(map, positionIn(text))).toMatchObject({ source: "../protocol.ts", ...positionIn(source) });
 });
+
+it("replaces a module that only a barrel of another kind leads to", () => {
+  const source = sourceOf("raise(this.counts, m.key);", 'import { raise } from "./barrel.cts";');
+  const { modules } = compileAlone(source, {
+    "barrel.cts": 'export * from "./raise.ts";',
+    "raise.ts": "export function raise(counts: Map<string, number>, key: string): void { counts.set(key, 1); }",
+  });
+  expect(modules.find(({ path }) => path.endsWith("/raise.ts"))?.text).toBeDefined();
+  expect(modules.some(({ path }) => path.endsWith("/barrel.cts"))).toBe(true);
+});

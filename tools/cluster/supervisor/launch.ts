@@ -12,7 +12,7 @@ export interface LaunchOptions extends RunOptions {
   /**
    * The configuration with which the modules are compiled.
    *
-   * @defaultValue The nearest `tsconfig.json` of each module.
+   * @defaultValue The nearest `tsconfig.json` of `modulePath`.
    */
   readonly tsconfig?: string | undefined;
   /**

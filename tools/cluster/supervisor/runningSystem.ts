@@ -20,6 +20,7 @@ import { RUN_CLUSTER, type ProcessAddress, type ProcessPlan, type RunPlan } from
 import type { LaunchOptions } from "./launch.ts";
 import { planProcesses } from "./planProcesses.ts";
 import type { ProfileEntry } from "./profile.ts";
+import { manifestIn } from "./bundleModules.ts";
 import { writeProgram, type Program } from "./program.ts";
 
 /** A process that crashes this often within the period is broken, and fails the run. */
@@ -125,7 +126,8 @@ export class RunningSystem {
         ...(system.generated?.modules ?? [modulePath]),
         ...(rewrittenPath === undefined ? [] : [rewrittenPath]),
       ];
-      running.#program = await writeProgram(modules, options.tsconfig, dirname(modulePath));
+      const { tsconfig = manifestIn(dirname(modulePath), "tsconfig.json") } = options;
+      running.#program = await writeProgram(modules, tsconfig, dirname(modulePath));
       if (options.plainTcp !== true) await running.#certify();
       await running.#begin([...running.#plans.values()]);
       await running.#await("running", running.#group.members);

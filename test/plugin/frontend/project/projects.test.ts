@@ -145,7 +145,7 @@ describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that 
   });
 
   test.each(["./inner/index.js", "#limits"])(
-    "exports what its base class imports from %s, unless a path reaches it",
+    "exports what its base class imports from %s, unless a path loads the same module",
     (inner) => {
       write('export * from "./base.js";', "@Role() export class Store extends Shared {");
       writeFiles(root, {
@@ -154,7 +154,7 @@ describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that 
         "shared/inner/index.ts": 'export * from "./limits.js";',
         "shared/inner/limits.ts": "export const STEP = 1;",
       });
-      expect(codes()).toEqual(specifier.startsWith(".") && inner.startsWith(".") ? [] : ["RVN431"]);
+      expect(codes()).toEqual(specifier !== "@app/index.js" && inner.startsWith(".") ? [] : ["RVN431"]);
       writeFiles(root, { "shared/index.ts": 'export * from "./base.js"; export * from "./inner/limits.js";' });
       expect(codes()).toEqual([]);
     },
@@ -202,6 +202,32 @@ describe("a workspace package whose sources a type import also reaches", () => {
     writeFiles(root, { "shared/index.ts": 'export * from "./inner.js";' });
     expect(emitted(file)).toMatch(/normal.* from "shared"/);
   });
+
+  test.each(["../shared", "#own/index.js", "shared"])(
+    "is reached as the protocol reaches it, through %s",
+    (specifier) => {
+      const folder = specifier.startsWith("#") ? "p" : "shared";
+      write(IDENTITY, "", {
+        "package.json": { type: "module", imports: { "#own/*.js": { types: "./p/*.ts", default: "./dist/*.js" } } },
+        "tsconfig.json": {
+          compilerOptions: { ...OPTIONS, module: "preserve", paths: { "@app/*": [`./${folder}/*`] } },
+        },
+        "shared/package.json": { types: "index.ts", main: "dist/index.js" },
+        "shared/dist/index.js": "",
+        [`${folder}/index.ts`]: 'export * from "./base.js"; export * from "./limits.js";',
+        [`${folder}/limits.ts`]: "export const limits = { most: 1 }; export interface Keyed { key: string }",
+        [`${folder}/base.ts`]:
+          'import { limits } from "@app/limits.js"; export class Base { most() { return limits.most; } }',
+        "p/protocol.ts": `import { On, Role } from "riven"; import type { Keyed } from "@app/index.js"; import { Base } from "${specifier}";
+        @Role({ external: true }) export abstract class Web {}
+        @Role() export class Store extends Base {
+          private readonly all = new Map<string, number>();
+          @On() add({ key }: Keyed): void { this.all.set(key, this.most()); }
+        }`,
+      });
+      expect(emitted("store.main.ts")).toContain(`import { limits } from "${specifier.replace("..", "../..")}"`);
+    },
+  );
 
   test("keeps a role off the fast path, because its compiled files would run", () => {
     write(IDENTITY, HOLDS);

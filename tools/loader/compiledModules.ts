@@ -10,12 +10,14 @@ export interface ModuleToStore {
   readonly source: string;
   readonly isGenerated: boolean;
   readonly text?: string;
+  /** The other compiled modules that it loads, directly or not. */
+  readonly needs?: readonly string[];
 }
 
 type StoredModule = Omit<ModuleToStore, "source"> & { readonly digest: string };
 
 /** Changes with the interface between compiled code and the runtime, and when earlier code must not be reused. */
-const FORMAT = 3;
+const FORMAT = 4;
 const here = fileURLToPath(import.meta.url);
 
 /** The module that `riven:compiled` stands for. It belongs to the same copy of the runtime as the hosts. */
@@ -43,22 +45,36 @@ export function storeCompiled(folder: string, modules: readonly ModuleToStore[])
  * Returns the compiled TypeScript of a protocol, by the real path of the module that it replaces. The result is empty if
  * `RIVEN_COMPILE` is 0, or if any source has changed: a compiled class must never call code that was not compiled with it.
  */
-export function readCompiled(folder: string, withGenerated = true): { readonly [path: string]: string } {
+export function readCompiled(folder: string): { readonly [path: string]: string } {
   if (process.env["RIVEN_COMPILE"] === "0") return {};
-  const stored = inThisProcess.get(resolve(folder)) ?? readStored(folder);
+  const stored = readStored(folder);
   const changed = stored.filter(
     ({ path, digest }) => !existsSync(path) || digestOf(readFileSync(path, "utf8")) !== digest,
   );
   if (changed.some(({ isGenerated }) => !isGenerated)) return {};
-  const current = stored.filter(({ isGenerated }) => !isGenerated || (withGenerated && changed.length === 0));
+  const current = stored.filter(({ isGenerated }) => !isGenerated || changed.length === 0);
   return Object.fromEntries(
     current.flatMap(({ path, text }) => (text === undefined ? [] : [[realpathSync(path), text]])),
   );
 }
 
+/**
+ * Tests whether a program has a compiled module without one that it needs. An import has then led to another file than in the
+ * compiler, and that file would not log its writes.
+ *
+ * @param loaded The real paths of the program's modules.
+ */
+export function lacksCompiled(folder: string, loaded: ReadonlySet<string>): boolean {
+  const isLoaded = (path: string): boolean => existsSync(path) && loaded.has(realpathSync(path));
+  return readStored(folder).some(({ path, needs = [] }) => isLoaded(path) && !needs.every(isLoaded));
+}
+
 function readStored(folder: string): readonly StoredModule[] {
   try {
-    return JSON.parse(readFileSync(cacheFile(folder), "utf8")) as readonly StoredModule[];
+    return (
+      inThisProcess.get(resolve(folder)) ??
+      (JSON.parse(readFileSync(cacheFile(folder), "utf8")) as readonly StoredModule[])
+    );
   } catch {
     return [];
   }

@@ -39,6 +39,8 @@ export interface CompiledModule {
   readonly isGenerated: boolean;
   /** The TypeScript that replaces the source, with an inline source map. Absent if the module needs no change. */
   readonly text?: string;
+  /** The other compiled modules that it loads, directly or not. */
+  readonly needs?: readonly string[];
 }
 
 export interface CompiledClass {
@@ -104,9 +106,11 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
       const map =
         text && mapOf(text.generateMap({ hires: "boundary" }).mappings, file, textOf(`${sources.pathOf(file)}.map`));
       const module = { path: file.fileName, source: file.text, isGenerated: generated.has(file.fileName) };
-      return text === undefined
-        ? module
-        : { ...module, text: `${text.toString().replace(MAP_COMMENT, "")}\n${map ?? ""}` };
+      if (text === undefined) return module;
+      const needs = [...modulesBehind(changed, [{ file }])].flatMap((one) =>
+        one !== file && edited.has(one) ? one.fileName : [],
+      );
+      return { ...module, needs, text: `${text.toString().replace(MAP_COMMENT, "")}\n${map ?? ""}` };
     });
     return { modules, classes };
   });

@@ -1,5 +1,5 @@
 /** Finds the imports that may lead to compiled files at run time, so that a path to the source would load a second copy. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
@@ -25,7 +25,10 @@ export function listLoads({ project, sources }: OpenProject): readonly Load[] {
 }
 
 /** Lists the modules that some imports load, directly or not. */
-export function modulesBehind({ project }: OpenProject, loads: readonly Load[]): ReadonlySet<ts.SourceFile> {
+export function modulesBehind(
+  { project }: OpenProject,
+  loads: readonly Pick<Load, "file">[],
+): ReadonlySet<ts.SourceFile> {
   return new Set(
     evaluationOrder(
       project.getProgram().compilerObject,
@@ -46,9 +49,10 @@ export function isByPath({ importer, specifier, file }: Load): boolean {
 export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
   const { importer, specifier, file } = load;
   if (isByPath(load)) return true;
-  const spellings = [specifier, specifier.replace(/\.([cm]?)js$/, ".$1ts")];
-  if (spellings.some((one) => resolveInNode(one, importer.fileName) === file.fileName)) return true;
   const [own, other] = [importer, file].map(({ fileName }) => folderWith("package.json", posix.dirname(fileName)));
+  const spellings = [specifier, specifier.replace(/\.([cm]?)js$/, ".$1ts")];
+  if (spellings.some((one) => resolveInNode(one, importer.fileName) === file.fileName))
+    return !hasImportCondition(other);
   const withoutAliases = { ...options, paths: {}, baseUrl: "" };
   const { resolvedModule } = ts.resolveModuleName(
     specifier,
@@ -60,6 +64,11 @@ export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
     importer.impliedNodeFormat,
   );
   return own === other && resolvedModule === undefined;
+}
+
+/** Node resolves from a given file only as `require` does, and such a package may send `import` elsewhere. */
+function hasImportCondition(folder: string | undefined): boolean {
+  return folder !== undefined && /"import"\s*:/.test(readFileSync(posix.join(folder, "package.json"), "utf8"));
 }
 
 function resolveInNode(specifier: string, importer: string): string | undefined {

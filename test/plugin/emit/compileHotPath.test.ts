@@ -289,5 +289,6 @@ it("replaces a module that only a barrel of another kind leads to", () => {
     "raise.ts": "export function raise(counts: Map<string, number>, key: string): void { counts.set(key, 1); }",
   });
   expect(modules.find(({ path }) => path.endsWith("/raise.ts"))?.text).toBeDefined();
+  expect(modules.flatMap(({ needs = [] }) => needs)).toEqual([expect.stringContaining("/raise.ts")]);
   expect(modules.some(({ path }) => path.endsWith("/barrel.cts"))).toBe(true);
 });

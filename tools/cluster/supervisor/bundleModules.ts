@@ -10,7 +10,7 @@ import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
 import { withCheapNames } from "../../loader/binding/keepNames.ts";
 import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
-import { COMPILED_CODE_PATH, readCompiled } from "../../loader/compiledModules.ts";
+import { COMPILED_CODE_PATH, lacksCompiled, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
@@ -70,9 +70,8 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
       ...(tsconfig !== undefined && { tsconfig }),
     });
-    // If an import has led to another file than in the compiler, a compiled class would call code that logs no writes.
-    const expected = options.compiled === undefined ? [] : Object.keys(readCompiled(options.compiled, false));
-    if (expected.some((path) => !inputs.has(path))) return await bundleModules({ ...options, compiled: undefined });
+    if (options.compiled !== undefined && lacksCompiled(options.compiled, inputs))
+      return await bundleModules({ ...options, compiled: undefined });
     for (const { path, text } of outputFiles) writeFileSync(path, withCheapNames(text));
     return [...inputs].sort();
   } catch (error) {
@@ -152,7 +151,7 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig, compiled }: Bundl
  */
 const installedPackages = (
   inputs: Set<string>,
-  { withPackages = false, standaloneRoot, external = [] }: BundleOptions,
+  { withPackages = false, standaloneRoot, external = [], tsconfig }: BundleOptions,
 ): Plugin => ({
   name: "installed-packages",
   setup(builder) {
@@ -161,7 +160,6 @@ const installedPackages = (
       async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
         if (pluginData === RESOLVING || kind === "entry-point") return undefined;
         if (namespace === COMMONJS) return { path, external: true };
-        if (namespace === FROM_ES_MODULE) return { path, namespace: COMMONJS };
         const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
         // A package may load an optional peer when it needs one. That fails only then, as it would without a bundle.
         if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))
@@ -169,8 +167,8 @@ const installedPackages = (
         if (!isInstalledJavaScript(found.path)) {
           // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer it.
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
-          // esbuild finds the nearest configuration and the package's `type` only for a path that it has resolved itself.
-          if (source === found.path) return undefined;
+          // esbuild finds the nearest configuration only for a path that it has resolved itself.
+          if (tsconfig === undefined && source === found.path) return undefined;
           return existsSync(source) ? { ...found, path: source } : found;
         }
         if (external.some((name) => `${path}/`.startsWith(`${name}/`)))
@@ -185,23 +183,17 @@ const installedPackages = (
         for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
         if (kind === "require-call") return { path: found.path, external: true };
         // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
-        if (!isEsModule(found.path))
-          return { path: found.path, namespace: isEsModule(importer) ? FROM_ES_MODULE : COMMONJS };
+        if (!isEsModule(found.path)) return { path: found.path, namespace: COMMONJS };
         return { path: pathToFileURL(found.path).href, external: true };
       },
     );
     builder.onLoad({ filter: /./, namespace: COMMONJS }, ({ path }) => ({
       contents: `module.exports = require(${JSON.stringify(path)});`,
     }));
-    // In Node, the default import is all of `module.exports`. esbuild cannot know the format of an overlaid importer.
-    builder.onLoad({ filter: /./, namespace: FROM_ES_MODULE }, ({ path }) => ({
-      contents: `export * from ${JSON.stringify(path)}; export default require(${JSON.stringify(path)});`,
-    }));
   },
 });
 const RESOLVING = "resolving";
 const COMMONJS = "commonjs";
-const FROM_ES_MODULE = "commonjs-from-es-module";
 
 function isInstalledJavaScript(path: string): boolean {
   const isInstalled = /[\\/]node_modules[\\/]/.test(path) || isRivenFile(path);
@@ -209,7 +201,7 @@ function isInstalledJavaScript(path: string): boolean {
 }
 
 function isEsModule(path: string): boolean {
-  return /\.m[jt]s$/.test(path) || (/\.[jt]sx?$/.test(path) && packageType(dirname(path)) === "module");
+  return extname(path) === ".mjs" || (extname(path) === ".js" && packageType(dirname(path)) === "module");
 }
 
 function packageType(folder: string): unknown {

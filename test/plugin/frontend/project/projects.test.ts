@@ -229,6 +229,15 @@ describe("a workspace package whose sources a type import also reaches", () => {
     },
   );
 
+  test("counts as compiled if only the condition `import` leads to compiled files", () => {
+    const exports = { types: "./index.ts", import: "./dist/index.js", default: "./index.ts" };
+    write(`export ${IDENTITY}`, INHERITS, {
+      "shared/package.json": { type: "module", exports },
+      "shared/dist/index.js": "",
+    });
+    expect(codes()).toEqual(["RVN431"]);
+  });
+
   test("keeps a role off the fast path, because its compiled files would run", () => {
     write(IDENTITY, HOLDS);
     const { project } = openProject(join(root, "p")) as { readonly project: OpenProject };

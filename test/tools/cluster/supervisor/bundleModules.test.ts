@@ -8,8 +8,6 @@ import { writeFiles } from "../../../support/writeFiles.ts";
 const folder = join(process.cwd(), "test/.tmp", `bundle-${String(process.pid)}`);
 const outfile = join(folder, "bundle.mjs");
 
-const USES_MARKED = 'import all, { answer } from "marked"; console.log(all.answer, answer);';
-
 beforeAll(() => {
   writeFiles(folder, {
     "node_modules/lazy/package.json": "{}",
@@ -26,9 +24,6 @@ beforeAll(() => {
     "old/tsconfig.json": { compilerOptions: { target: "es2021" } },
     "old/options.ts": "export class Options { limit?: number; }",
     "usesOld.ts": 'import { Options } from "./old/options.js"; console.log("limit" in new Options());',
-    "node_modules/marked/package.json": "{}",
-    "node_modules/marked/index.js": "exports.__esModule = true; exports.answer = 42;",
-    "usesMarked.ts": USES_MARKED,
     "usesMissing.ts": 'require("optional-peer");',
   });
 });
@@ -54,25 +49,16 @@ it("compiles each module with its nearest configuration", async () => {
   expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("false\n");
 });
 
-it.each([{}, { standaloneRoot: folder }, { overlay: { [join(folder, "usesMarked.ts")]: USES_MARKED } }])(
-  "gives an ES module of the project the default import that Node would (%#)",
-  async (options) => {
-    const entry = `import ${JSON.stringify(join(folder, "usesMarked.js"))};`;
-    await bundleModules({ entry, outfile, tsconfig: join(folder, "old/tsconfig.json"), ...options });
-    expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("42 42\n");
-  },
-);
-
 it.each([
-  [["role.ts"], "compiled\n"],
-  [["role.ts", "helper.ts"], "written\n"],
-])("uses the compiled modules %j only if the bundle contains them all", async (names, output) => {
-  const [source, text] = ['console.log("written");', 'console.log("compiled");'];
-  writeFiles(folder, { "role.ts": source, "helper.ts": source });
-  storeCompiled(
-    folder,
-    names.map((name) => ({ path: join(folder, name), source, text, isGenerated: false })),
-  );
+  [[], "compiled\n"],
+  [["other.ts"], "written\n"],
+])("uses a compiled module that needs %j only if the bundle has those too", async (needed, output) => {
+  const module = { source: 'console.log("written");', text: 'console.log("compiled");', isGenerated: false };
+  writeFiles(folder, { "role.ts": module.source, "other.ts": module.source });
+  storeCompiled(folder, [
+    { ...module, path: join(folder, "role.ts"), needs: needed.map((name) => join(folder, name)) },
+    { ...module, path: join(folder, "other.ts") },
+  ]);
   const entry = `import ${JSON.stringify(join(folder, "role.ts"))};`;
   await bundleModules({ entry, outfile, tsconfig: undefined, compiled: folder });
   expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe(output);

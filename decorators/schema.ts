@@ -249,5 +249,5 @@ export function isInitialTimer(handler: string): boolean {
   return handler.startsWith("constructor#");
 }
 
-/** What a rejection carries besides the name and the message of its error. HTTP frameworks read the last two. */
+/** The properties of an error that a rejection carries, besides `name` and `message`. HTTP frameworks read the last two. */
 export const ERROR_CODES: readonly string[] = ["code", "status", "statusCode"];

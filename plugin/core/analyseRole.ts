@@ -88,7 +88,7 @@ export function prepare(
     },
     definitions,
   );
-  // What only a sink can change matters once the role uses it, which `used` reports.
+  // An object that only a sink can change matters only if the role uses it. `used` reports that case.
   const written = [...heap.all()]
     .flatMap((object) =>
       isOfModule(object) && !escapedBefore.has(object) && object.kind !== "foreign" ? (object.escape ?? []) : [],

@@ -82,7 +82,10 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
     const matches = (symbol: ts.Symbol): boolean =>
       symbol === (meant && target(meant)) || symbol.declarations?.some((one) => declares(imported, one)) === true;
     for (const { specifier, module } of isForeign ? entries : isRelative(imported.specifier) ? packages : []) {
-      const exported = checker.getExportsOfModule(module).find((symbol) => matches(target(symbol)));
+      // The type of a module omits the names that it exports with `export type`.
+      const isUsable = ({ name }: ts.Symbol): boolean =>
+        imported.typeOnly || checker.getTypeOfSymbol(module).getProperty(name) !== undefined;
+      const exported = checker.getExportsOfModule(module).find((symbol) => matches(target(symbol)) && isUsable(symbol));
       if (exported !== undefined) return { ...imported, specifier, name: exported.name };
     }
     if (!isForeign || imported.typeOnly) return imported;

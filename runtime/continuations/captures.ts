@@ -14,7 +14,9 @@ export const capturesOf = new WeakMap<object, Captures>();
 
 /** Tests for a function or a promise, through which code may reach objects that no search finds. */
 export function mayHideLocals(value: unknown): boolean {
-  return typeof value === "function" || (isObject(value) && !isView(value) && OPAQUE in value && "then" in value);
+  return (
+    typeof value === "function" || (isObject(value) && !isView(value) && OPAQUE in value && value[OPAQUE] !== "timer")
+  );
 }
 
 /** Tests whether a callback knows no more of the state than a new handler of `instance` could. */

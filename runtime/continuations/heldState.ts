@@ -67,7 +67,7 @@ export class HeldState {
   constructor(tracker: StateTracker, log?: ContainerLog) {
     this.#log = log;
     this.#tracker = tracker;
-    this.#needsChanges = tracker.tracksPaths || tracker.dependencies !== undefined;
+    this.#needsChanges = tracker.seesEveryWrite || tracker.dependencies !== undefined;
   }
 
   /** Returns the object by which a continuation knows a container, if one may hold it. */
@@ -106,8 +106,8 @@ export class HeldState {
       const owner = this.#pins.get(container)?.owner;
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
-    const { tracksPaths, lent, fresh } = this.#tracker;
-    if ((leader.idle !== undefined || seen.size > FEW_HELD) && !tracksPaths && !this.#hasRevived) {
+    const { seesEveryWrite, lent, fresh } = this.#tracker;
+    if ((leader.idle !== undefined || seen.size > FEW_HELD) && !seesEveryWrite && !this.#hasRevived) {
       this.#hasIdle = true;
       const unused = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
       leader.held = [];
@@ -280,7 +280,7 @@ export class HeldState {
         tracker.hasStoredCode ||= mayHideLocals(key) || mayHideLocals(value);
         if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
         if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
-        if (tracker.tracksPaths) tracker.noteHolder(value, container, key as CellStep);
+        if (tracker.seesEveryWrite) tracker.noteHolder(value, container, key as CellStep);
         stored.add(value);
       }
     }

@@ -91,8 +91,8 @@ class Timeout {
     return "Timeout";
   }
 
-  get [OPAQUE](): true {
-    return true;
+  get [OPAQUE](): "timer" {
+    return "timer";
   }
 
   #setRef(hasRef: boolean): this {

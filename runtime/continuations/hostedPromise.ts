@@ -132,8 +132,8 @@ export class HostedPromise {
     return "Promise";
   }
 
-  get [OPAQUE](): true {
-    return true;
+  get [OPAQUE](): "promise" {
+    return "promise";
   }
 
   /** Calls `executor` with a pair of resolving functions, of which only the first call counts. */

@@ -59,7 +59,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   );
   const restorable = describeDurableClasses(instance.constructor as RoleClass);
   tracker.isCompiled =
-    !tracker.tracksPaths &&
+    !tracker.seesEveryWrite &&
     compiledReadsOf(instance.constructor) !== undefined &&
     holdsOnlyCompiled(initial.values(), restorable);
   for (const [name, value] of stateOf(instance)) {

@@ -114,7 +114,7 @@ export function anchorInitial(
     }
     const raw = known?.raw ?? (isOfClass(value) && canAnchor(value) ? anchor(value, tracker) : value);
     // A closure reaches the instance without a path, so the observer must know the path beforehand.
-    if (tracker.tracksPaths) tracker.noteHolder(raw, holder, key);
+    if (tracker.seesEveryWrite) tracker.noteHolder(raw, holder, key);
     seen.add(raw);
     return raw;
   };

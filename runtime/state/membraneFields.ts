@@ -73,7 +73,7 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   const lend = (container: object): unknown => {
     const lent = tracker.lend(container, slot, undefined, place);
     const isPermanent = lent === quickViewOf(container) || isLattice(container);
-    if (!tracker.tracksPaths && isPermanent) [viewed, view] = [container, lent];
+    if (!tracker.seesEveryWrite && isPermanent) [viewed, view] = [container, lent];
     return lent;
   };
   return {

@@ -132,12 +132,12 @@ export class StateTracker implements StateActivity {
 
   /**
    * @param dependencies Present when the component has durable state.
-   * @param tracksPaths True if every write must pass a view or be logged by its continuation, as an observer and `@Forget` require.
+   * @param seesEveryWrite True if every write must pass a view or be logged by its continuation, as an observer and `@Forget` require.
    */
   constructor(
     readonly observer: StateObserver | undefined,
     readonly dependencies: FieldDependencies | undefined,
-    readonly tracksPaths = observer !== undefined,
+    readonly seesEveryWrite = observer !== undefined,
     readonly guard?: StateGuard,
   ) {}
 
@@ -205,7 +205,7 @@ export class StateTracker implements StateActivity {
   lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (this.isCompiled && place === undefined) return value;
-    if (this.tracksPaths) this.noteHolder(value, holder, key);
+    if (this.seesEveryWrite) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
     const held = this.held?.lend(value);
@@ -239,13 +239,13 @@ export class StateTracker implements StateActivity {
 
   /** Lends a container that has no view in this activation yet. */
   private lendOther(value: object, holder: object, key: CellStep): unknown {
-    if (!this.tracksPaths && isImmutable(value)) return value;
+    if (!this.seesEveryWrite && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
       const isOpen =
         this.opensRecords &&
         !this.hasFixedProperties &&
-        !this.tracksPaths &&
+        !this.seesEveryWrite &&
         !isLattice(holder) &&
         this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
@@ -271,7 +271,7 @@ export class StateTracker implements StateActivity {
       return value;
     }
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
-    if (this.tracksPaths) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
+    if (this.seesEveryWrite) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
     this.fresh.add(this.lendFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
@@ -291,7 +291,7 @@ export class StateTracker implements StateActivity {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
     if (raw === undefined) return undefined;
     if (this.dependencies !== undefined) this.dependencies.shared = true;
-    if (this.tracksPaths) this.noteHolder(raw, holder, key);
+    if (this.seesEveryWrite) this.noteHolder(raw, holder, key);
     return raw;
   }
 
@@ -374,7 +374,7 @@ export class StateTracker implements StateActivity {
   anchorNew(value: object, holder: object, key: CellStep): object | undefined {
     if (!needsAnchor(value)) return undefined;
     const raw = anchor(value, this);
-    if (this.tracksPaths) this.noteHolder(raw, holder, key);
+    if (this.seesEveryWrite) this.noteHolder(raw, holder, key);
     return raw;
   }
 

@@ -1,5 +1,5 @@
 /** Finds the imports that may lead to compiled files at run time, so that a path to the source would load a second copy. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
@@ -68,7 +68,12 @@ export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
 
 /** Node resolves from a given file only as `require` does, and such a package may send `import` elsewhere. */
 function hasImportCondition(folder: string | undefined): boolean {
-  return folder !== undefined && /"import"\s*:/.test(readFileSync(posix.join(folder, "package.json"), "utf8"));
+  const hasCondition = (target: unknown): boolean =>
+    typeof target === "object" && target !== null && ("import" in target || Object.values(target).some(hasCondition));
+  if (folder === undefined) return false;
+  const manifest = ts.readConfigFile(posix.join(folder, "package.json"), (path) => ts.sys.readFile(path));
+  const { exports, imports } = (manifest.config ?? {}) as { readonly exports?: unknown; readonly imports?: unknown };
+  return hasCondition([exports, imports]);
 }
 
 function resolveInNode(specifier: string, importer: string): string | undefined {

@@ -203,6 +203,13 @@ describe("a workspace package whose sources a type import also reaches", () => {
     expect(emitted(file)).toMatch(/normal.* from "shared"/);
   });
 
+  test.each(["*", "{ normal }"])("does not export a function with `export type %s`", (names) => {
+    write(`export ${IDENTITY}`, INHERITS, {
+      "shared/index.ts": `export type ${names} from "./inner.js"; export { Counts } from "./inner.js";`,
+    });
+    expect(codes()).toEqual(["RVN431"]);
+  });
+
   test.each(["../shared", "#own/index.js", "shared"])(
     "is reached as the protocol reaches it, through %s",
     (specifier) => {

@@ -80,6 +80,8 @@ export class LocalHost {
   #names = 0;
   /** The description that applies while the instance may have a continuation. */
   #path = "";
+  /** All inputs so far, unless `#path` is kept. */
+  readonly #inputs: Input[] = [];
   readonly #mayContinue: boolean;
 
   /** @throws Error if the class cannot be constructed. */
@@ -101,6 +103,7 @@ export class LocalHost {
 
   perform(input: Input): Outcome {
     if (this.#mayContinue) this.#path = `${this.describe()}\n${describeInput(input)}`;
+    else this.#inputs.push(input);
     switch (input.kind) {
       case "arrival":
         this.#ensureStarted();
@@ -170,7 +173,7 @@ export class LocalHost {
     const { fields, runtime, hasContinued } = this.#host.describe();
     if (hasContinued && this.#isSuspended(fields.map(({ value }) => value))) return `after ${this.#path}`;
     const gate = this.#host.channels?.stopped.map(describeMessage);
-    return canonicalText([
+    const state = [
       fields.flatMap(({ name, value }) => [name, value]),
       runtime,
       gate,
@@ -181,7 +184,14 @@ export class LocalHost {
       this.#names,
       [...this.#inFlight].sort(),
       this.#limits.mayCrash ? this.#describeLog() : 0,
-    ]);
+    ];
+    try {
+      return canonicalText(state);
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+      // The state hides something, such as the variables of a function, but the inputs determine it.
+      return `after ${this.#path}${this.#inputs.map(describeInput).join("\n")}`;
+    }
   }
 
   /** Returns a view for invariants. Reading every field now prevents the lazy view from showing later changes. */

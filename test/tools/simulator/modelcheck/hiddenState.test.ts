@@ -68,7 +68,19 @@ class WithClosure extends Listener {
   }
 }
 
-type Driver = typeof Open | typeof WithPrivateField | typeof WithClosure;
+class WithClosureInRecord extends Listener {
+  private readonly memory = { recall: (): string => "" };
+
+  protected get first(): string {
+    return this.memory.recall();
+  }
+
+  override receive({ word }: { word: string }): void {
+    if (this.first === "") this.memory.recall = () => word;
+  }
+}
+
+type Driver = typeof WithClosureInRecord | typeof Open | typeof WithPrivateField | typeof WithClosure;
 
 function checkWith(driver: Driver, invariants: readonly Invariant[] = []): ModelCheckResult {
   const listening = system({ name: "listening", roles: [instances(Server, 1)], clients: { driver } });
@@ -76,13 +88,14 @@ function checkWith(driver: Driver, invariants: readonly Invariant[] = []): Model
 }
 
 test.each(["left", "right"])(
-  "tracks a client's ordinary fields, and finds the run in which %s arrives first",
+  "tracks a client's ordinary fields and the functions in its records, and finds the run in which %s arrives first",
   (word) => {
     const never: Invariant = {
       name: "never reports the word",
       holds: (history) => history.every(({ payload }) => (payload as { readonly first?: string }).first !== word),
     };
     expect(checkWith(Open, [never]).verdict).toBe("violated");
+    expect(checkWith(WithClosureInRecord, [never]).verdict).toBe("violated");
   },
 );
 

@@ -120,8 +120,10 @@ export function enter(
   const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
   if (recurs && !isFixed && !isModel) return skip(`${code.name}, which calls itself in this way`);
   // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has proved opaque.
-  const isInRole = run.phase === "handler" && run.coverage === undefined && !run.speculates;
-  const mayStop = (isLarge && run.phase === "handler") || (isInRole && !isModel && !hasCallback);
+  // An exported function goes on, because a skipped call would let the module objects escape that a role uses too.
+  const isOfRole = run.phase === "handler" && run.coverage === undefined;
+  const isInRole = isOfRole && !run.speculates;
+  const mayStop = (isLarge && isOfRole) || (isInRole && !isModel && !hasCallback);
   const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;
   const opaque = outer && run.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
   if (opaque?.kind === "opaque") return skip(opaque.construct.why, opaque.construct.span);

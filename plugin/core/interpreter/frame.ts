@@ -50,7 +50,7 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   const binding = bindingOf(run, frame, slot);
   if (binding !== undefined) run.noteRead(binding);
   if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
-    const why = `the module variable ${slot.name}: every node in the process shares it`;
+    const why = `the module variable ${slot.name}: every node in the process shares it; instead, declare it with \`const\` if it never changes, and otherwise make it a field`;
     hide(run, binding, { why, span: run.span, reported: run.phase === "handler" });
     return run.giveUp(why);
   }

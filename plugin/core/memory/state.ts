@@ -125,7 +125,8 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   // A role's handler is opaque by now. Other code continues, and may keep the result, which differs between processes.
   const isInRole = run.phase === "handler" && run.coverage === undefined;
   const escaped = isInRole ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
-  if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
+  if (escaped !== undefined)
+    return run.foreign({ why: run.coverage ? READ_BY_EXPORT : UNSTABLE, span: run.span, reported: false });
   const { place } = container;
   const result = loaded(type);
   const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
@@ -378,6 +379,8 @@ function noteFrozenWrite(run: Activation, container: Data): void {
   const isDirect = place === undefined && received.length === objects.length;
   frozenWrites.set(run.span, { span: run.span, target: run.siteOf(container as Value), isDirect, storedAt });
 }
+
+const READ_BY_EXPORT = "a value that an exported function reads from an object that unanalysed code may have changed";
 
 export const UNSTABLE =
   "a value that initialisation takes from outside the program, and that may differ between processes";

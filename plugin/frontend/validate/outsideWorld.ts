@@ -121,6 +121,10 @@ function ofModule(module: string, member: string | undefined): Restriction | und
     const isRandom = member !== undefined && RANDOM_CRYPTO.test(member);
     return isRandom ? DRAWS : undefined;
   }
+  if (module === "console") {
+    const help = "remove the import, and call the methods of the global `console`.";
+    return { code: "RVN103", because: "is imported, but only the global `console` is a sink", help };
+  }
   if (module === "events") {
     const help = "call the listeners directly. If they only log or count, wrap the emitter in `sink`.";
     return { code: "RVN103", because: "runs listeners that are outside the protocol", help };

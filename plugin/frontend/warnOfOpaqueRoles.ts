@@ -19,19 +19,28 @@ export function warnOfOpaqueRoles(
 ): readonly Diagnostic[] {
   const found = roles
     .filter(({ external }) => !external)
-    .flatMap((role) => causesIn(role).map((construct) => ({ role: role.name, ...construct })))
+    .flatMap((role) =>
+      causesIn(role).map((construct) => ({
+        role: role.name,
+        isDurable: role.fields.some(({ durable }) => durable),
+        ...construct,
+      })),
+    )
     .filter(({ why }) => !breaksLanguage || why.startsWith("`"));
   const reported = found.filter(({ span, cause = span }) =>
     errors.some((error) => overlap(error, span) || overlap(error, cause)),
   );
   return found.flatMap((opaque) => {
-    const { role, why, span } = opaque;
+    const { role, isDurable, why, span } = opaque;
     if (reported.some((one) => one.why === why || overlap(one.span, span))) return [];
     reported.push(opaque);
     const { construct, fix, related } = explainOpaque(opaque);
     const scenario = [
       `the compiler cannot analyse ${construct}.`,
       `\`${role}\` runs as written, but no rewrite can involve this code.`,
+      ...(isDurable
+        ? ["if this code keeps a durable object and changes it later, a restart may lose that change."]
+        : []),
     ];
     const details = { related, scenario, help: `${fix}.` };
     return [createDiagnostic("RVN185", `\`${role}\` contains opaque code`, span, details)];

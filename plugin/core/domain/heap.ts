@@ -110,6 +110,8 @@ export type Flag =
   | "parsed"
   /** It is the cell of a stored function, and some caller uses the result. */
   | "used"
+  /** It comes from unanalysed code, and a handler assigns or deletes one of its properties. */
+  | "assigned"
   /** It is a set that the factory of a `GrowMap` creates with members. */
   | "filled"
   /** It is an iterator whose array may shrink during the loop. */

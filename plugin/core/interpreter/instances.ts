@@ -174,6 +174,11 @@ export function closuresWithState(instance: Instance, objects: Iterable<HeapObje
 
 /** Finds the functions that handlers store, and through which a write to a durable field could bypass the log. */
 export function closuresWithDurableState(instance: Instance, durable: readonly string[]): readonly Span[] {
-  const changing = durable.flatMap((field) => heldBy(instance, field)).filter((object) => isWritten(object));
+  const held = durable.flatMap((field) => heldBy(instance, field));
+  // Unanalysed code may return any object that it has received or returned before.
+  const returned = held.some(({ escape }) => escape !== undefined)
+    ? [...(instance.captured?.keys() ?? [])].filter(({ flags }) => flags.has("assigned"))
+    : [];
+  const changing = [...held.filter((object) => isWritten(object)), ...returned];
   return [...new Set(changing.flatMap((object) => instance.captured?.get(object) ?? []))];
 }

@@ -95,6 +95,7 @@ const IS_EXACT: { readonly [flag in Flag]: boolean } = {
   nameRead: false,
   received: false,
   used: false,
+  assigned: false,
   outruns: false,
 };
 

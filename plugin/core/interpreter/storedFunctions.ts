@@ -10,6 +10,7 @@ import { leavesOf } from "../domain/choices.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, isEmpty, loaded, NOTHING, primitive, UNDEFINED, type Type } from "../domain/types.ts";
 import type { Local, Value } from "../domain/values.ts";
+import { LIBRARY_FILE, type Instruction } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { StoredFunction } from "../memory/events.ts";
 import { branch, isReachable } from "../memory/branches.ts";
@@ -19,6 +20,7 @@ import { held, visitLocals } from "../memory/sharing.ts";
 import { allArguments, type Given } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
+import { heldBy } from "./instances.ts";
 
 const HELP = "instead, let it use only constants and `this`, and look the object up by its key";
 
@@ -84,10 +86,11 @@ export function runStoredFunctions(run: Activation): void {
     const kept = ownedBy(run.instance, cell.properties.get(OFFERED)?.objects ?? []);
     for (const one of kept)
       if (one.origin === "restored" || one.origin === "handler") run.heap.markWritten(one, undefined);
-    noteCaptures(run, object, kept);
+    noteFunction(run, object, kept);
     run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
   }
-  for (const object of run.keptFunctions) noteCaptures(run, object);
+  for (const object of run.keptFunctions) noteFunction(run, object);
+  noteKeptWrappers(run);
   run.storesFunctions = false;
   [run.guard, run.reachable, run.exits, run.context] = [guard, reachable, exits, context];
 }
@@ -153,23 +156,56 @@ function capturesState(run: Activation, start: Local): boolean {
   return isFound;
 }
 
+/** Notes a call of unanalysed code that returns a function, as `once(callback)` does. */
+export function noteWrapper(
+  run: Activation,
+  { returnsCode, span }: Extract<Instruction, { op: "call" }>,
+  result: Value,
+  receiver: Value,
+  args: Given,
+): void {
+  if (!run.storesFunctions || (run.instance.durable ?? []).length === 0) return;
+  const results = heapObjectsOf(run, result).filter(({ kind }) => kind === "foreign");
+  if (results.length > 0 && span.file !== LIBRARY_FILE && returnsCode?.() === true)
+    run.wrappers.push({ results, operands: [receiver, ...allArguments(args)], span });
+}
+
+/** A later wrapper may capture an earlier one, so the last comes first. */
+function noteKeptWrappers(run: Activation): void {
+  const { instance, wrappers } = run;
+  if (wrappers.length === 0) return;
+  const volatile = [...(instance.root?.properties.keys() ?? [])].filter((name) => !instance.durable?.includes(name));
+  const stored = new Set(volatile.flatMap((field) => heldBy(instance, field)));
+  for (const { results, operands, span } of wrappers.toReversed())
+    if (results.some((one) => stored.has(one) || instance.captured?.has(one))) noteCaptures(run, operands, span);
+}
+
+function heapObjectsOf({ terms }: Activation, value: Value): readonly HeapObject[] {
+  return leavesOf(terms, value).flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : []));
+}
+
+function noteFunction(run: Activation, object: Local, kept?: readonly HeapObject[]): void {
+  noteCaptures(run, [{ kind: "local", object }], object.closure?.code().span ?? run.span, kept);
+}
+
 /** Records the objects that a stored function reaches without passing `this` or a helper, and so without a view. */
-function noteCaptures(run: Activation, start: Local, kept: readonly HeapObject[] = []): void {
+function noteCaptures(run: Activation, values: readonly Value[], span: Span, kept: readonly HeapObject[] = []): void {
   const found = [...kept];
-  const add = (value: Value): void => {
-    for (const leaf of leavesOf(run.terms, value)) if (leaf.kind === "data") found.push(...leaf.objects);
-  };
+  const add = (value: Value): unknown => found.push(...heapObjectsOf(run, value));
+  values.forEach(add);
   visitLocals(
     run,
-    [{ kind: "local", object: start }],
+    values,
     ({ site, log }) => {
       found.push(site);
       for (const entry of log) partsOf(run, entry).forEach(add);
       return true;
     },
     (slot, { value }) => {
-      add(value ?? run.never);
-      found.push(...(run.world.sharedVariables.get(slot)?.elements.objects ?? []));
+      const shared = run.world.sharedVariables.get(slot)?.elements.objects ?? [];
+      // The result of unanalysed code may be a primitive, which only its declared type shows.
+      const isObject = ({ kind }: HeapObject): boolean => kind !== "foreign" || slot.isPrimitive?.() !== true;
+      found.push(...[...heapObjectsOf(run, value ?? run.never), ...shared].filter(isObject));
     },
   );
   // An initial collection has had its permanent view from the start.
@@ -179,5 +215,5 @@ function noteCaptures(run: Activation, start: Local, kept: readonly HeapObject[]
     run.instance,
     found.filter((one) => !hasView(one)),
   ))
-    (run.instance.captured ??= new Map()).set(object, start.closure?.code().span ?? run.span);
+    (run.instance.captured ??= new Map()).set(object, span);
 }

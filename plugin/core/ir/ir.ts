@@ -25,6 +25,8 @@ export interface Slot {
   readonly global?: string;
   /** Set for a variable that a namespace exports. It is a property of an object, and can change even if it is `const`. */
   readonly isProperty?: true;
+  /** Tests whether the declared type admits no object. Only diagnostics about unanalysed code rely on it. */
+  readonly isPrimitive?: () => boolean;
 }
 
 export type Constant = string | number | bigint | boolean | null | undefined;
@@ -151,6 +153,8 @@ type Call =
       readonly awaited?: true;
       /** The call is `Object.setPrototypeOf(value, C.prototype)` for a class `C`, which may have escaped. */
       readonly recasts?: true;
+      /** Tests whether the declared result is a function or has methods. Only diagnostics about unanalysed code rely on it. */
+      readonly returnsCode?: () => boolean;
     }
   /** Suspends an `async` function. */
   | { readonly op: "await"; readonly to: Temp; readonly value: Temp }

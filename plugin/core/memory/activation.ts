@@ -213,6 +213,12 @@ export class Activation {
   readonly storedConstants: { field: string; span: Span; stack: readonly Span[] }[] = [];
   /** The functions that outlive the activation, whether or not the analysis follows them. */
   readonly keptFunctions = new Set<Local>();
+  /** The functions that unanalysed calls have returned. Each may have captured the operands of its call. */
+  readonly wrappers: {
+    readonly results: readonly HeapObject[];
+    readonly operands: readonly Value[];
+    readonly span: Span;
+  }[] = [];
   /** The activation runs the callback of a timer that the constructor has started. */
   isInitialTimer = false;
   /** The execution records a trace. */

@@ -224,6 +224,7 @@ export function access(
       if (declares) return result;
       const [owners, member] = [objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined];
       if (writes) changeReflected(run, owners, cause);
+      if (writes && run.storesFunctions) for (const owner of owners) run.heap.flag(owner, "assigned");
       if (writes && bitsOf(key) !== NUMBER && !owners.every(hidesNoClass))
         for (const name of operands.length === 0 ? membersDeletedAs(member) : [member])
           writeUnknown(run, name, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);

@@ -1,5 +1,6 @@
 /** Resolves names to slots and to library values, by symbol. */
 import { ts } from "ts-morph";
+import { isScalar } from "../types/typeKinds.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import { moduleName } from "../../model/pureForm.ts";
 import { memoise } from "../../model/term.ts";
@@ -244,7 +245,7 @@ export class Bindings {
       hasModifier(ts.isVariableDeclaration(root) ? root.parent.parent : root, ts.SyntaxKind.ExportKeyword);
     const slot = isGlobal
       ? { name, mutable, global: this.globalName(declaration, name, symbol), ...(isProperty && { isProperty }) }
-      : { name, mutable };
+      : { name, mutable, isPrimitive: () => isScalar(this.checker.getTypeAtLocation(declaration)) };
     if (!isGlobal) this.scopes.set(slot, scope);
     this.slots.set(declaration, slot);
     return slot;

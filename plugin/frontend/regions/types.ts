@@ -1,18 +1,10 @@
 /** Type queries for the values that a forward may carry. They dominate the editor's time, so every result is cached. */
 import { ts } from "ts-morph";
 import { cached } from "../../model/lookUp.ts";
+import { SCALAR } from "../types/typeKinds.ts";
 
 /** A type without a name in scope is printed as an import, or else by its structure. */
 export const FORMAT: ts.TypeFormatFlags = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType;
-
-const SCALAR =
-  ts.TypeFlags.StringLike |
-  ts.TypeFlags.NumberLike |
-  ts.TypeFlags.BigIntLike |
-  ts.TypeFlags.BooleanLike |
-  ts.TypeFlags.VoidLike |
-  ts.TypeFlags.Null |
-  ts.TypeFlags.Never;
 
 const queriesOf = new WeakMap<ts.TypeChecker, TypeQueries>();
 

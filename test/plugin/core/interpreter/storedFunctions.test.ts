@@ -61,3 +61,47 @@ it("does not slice a handler that a stored function also calls", () => {
     @On() run(m: { id: string }): void { this.later.get(m.id)?.(); }`;
   expect(codesOf(members, '{ sender: { moves: ["count -> Client.got"] } }')).toEqual(["RVN209"]);
 });
+
+describe("a function beside the code of a package", () => {
+  const PACKAGE = `interface Job { n: number; inner: { n: number }; tags: string[] }
+    declare function parse(): Job;
+    declare function newId(): string;
+    declare function first<T>(items: Iterable<T>): T;
+    declare function once(task: () => unknown): () => unknown;
+    declare function sumBy<T>(items: T[], weight: (item: T) => number): number;`;
+  const PARSED = "const job = parse(); this.jobs.set(id, job);";
+  const OWN = "const job: Job = { n: 0, inner: { n: 0 }, tags: [] }; this.jobs.set(id, job);";
+
+  function isReported(body: string): boolean {
+    const members = `@Durable() private jobs = new Map<string, Job>();
+      private tasks = new Map<string, () => unknown>();
+      @On() plan({ id }: { id: string }): void { ${body} }
+      @On() run({ id }: { id: string }): void { this.tasks.get(id)?.(); }`;
+    const codes = codesOf(members, "{}", PACKAGE);
+    expect(codes).not.toContain("RVN100");
+    return codes.includes("RVN188");
+  }
+
+  it.each([
+    `${PARSED} this.tasks.set(id, () => job.n++);`,
+    `${PARSED} this.tasks.set(id, () => job.inner.n++);`,
+    `${PARSED} this.tasks.set(id, () => job.tags.push(id));`,
+    `${PARSED} this.tasks.set(id, () => Object.assign(job, { n: 1 }));`,
+    `${PARSED} const { inner } = job; this.tasks.set(id, () => inner.n++);`,
+    `${PARSED} const context = { job }; this.tasks.set(id, () => context.job.n++);`,
+    "const job = { ...parse() }; this.jobs.set(id, job); this.tasks.set(id, () => job.n++);",
+    `${OWN} const same = first([job]); this.tasks.set(id, () => same.n++);`,
+    `${OWN} this.tasks.set(id, once(() => job.n++));`,
+    `${OWN} this.tasks.set(id, once(once(() => job.n++)));`,
+    `${OWN} const task = once(() => job.n++); this.tasks.set(id, () => task());`,
+    `${PARSED} this.tasks.set(id, once(() => job.n++));`,
+  ])("may bypass the log in `%s`", (body) => expect(isReported(body)).toBe(true));
+
+  it.each([
+    `${PARSED} this.tasks.set(id, () => this.jobs.get(id)!.n++);`,
+    `${OWN} this.tasks.set(id, once(() => this.jobs.get(id)!.n++));`,
+    `${OWN} job.n = sumBy([1], (n) => n * job.n); this.tasks.set(id, () => id);`,
+    "const key = newId(); this.jobs.set(key, parse()); this.tasks.set(key, () => this.jobs.delete(key.trim()));",
+    `${PARSED} const { n } = job; job.n++; this.tasks.set(id, () => n);`,
+  ])("cannot bypass it in `%s`", (body) => expect(isReported(body)).toBe(false));
+});

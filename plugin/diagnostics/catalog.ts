@@ -494,6 +494,13 @@ const entries = {
     label: "the compiler does not know what this role sends or replies",
     help: "declare the class with `@Role()`, in a module inside the protocol's folder.",
   },
+  RVN192: {
+    name: "package-without-loader",
+    severity: "warning",
+    group: "language",
+    label: "this needs Riven's loader",
+    help: "list `riven` among the `peerDependencies` of the package.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

@@ -8,6 +8,7 @@ import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
+import { listLoads, loadsSource, modulesBehind } from "../frontend/project/loads.ts";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { RIVEN } from "../frontend/syntax/riven/rivenName.ts";
@@ -15,7 +16,6 @@ import { roleDeclarations } from "../frontend/syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
 import { EmissionError } from "./emissionError.ts";
-import { listLoads, loadsSource, modulesBehind } from "./source/loads.ts";
 import type { ImportedName } from "./text/imports.ts";
 import { isRelative, rebaseSpecifier, specifierOf } from "./text/specifiers.ts";
 

@@ -90,5 +90,6 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN191: [
     "only the classes with `@Role` in the protocol's folder are analysed, so a rewrite could not account for this one.",
   ],
+  RVN192: ["the loaders bind an installed package only if it depends on `riven`."],
   RVN144: ["the compiler can rely on a lattice being monotone only if it is never replaced or aliased."],
 };

@@ -126,7 +126,7 @@ function bindModules(): UnpluginOptions {
     bundlerKeepsNames = build.keepNames === true;
   };
   const last = { transform: { order: "post", handler } } as const;
-  const transform = { filter: { id: { include: /\.[cm]?[jt]sx?$/, exclude: /node_modules/ } }, handler };
+  const transform = { filter: { id: /\.[cm]?[jt]sx?$/ }, handler };
   return { name: "riven:bind", enforce: "post", transform, esbuild: { config }, rollup: last, rolldown: last };
 }
 

@@ -48,11 +48,30 @@ export function isRivenFile(file: string): boolean {
   return OWN.some((folder) => file.startsWith(folder));
 }
 
-/** Tests whether a file is code of the author's project, as opposed to an installed package or Riven itself. */
+const dependents = new Map<string, boolean>();
+
+/** Tests for a file of Riven, or of an installed package that does not depend on Riven. One that does may contain protocol code. */
+export function isLibraryFile(file: string): boolean {
+  const folder = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
+  if (folder === undefined) return isRivenFile(file);
+  if (!dependents.has(folder)) dependents.set(folder, dependsOnRiven(folder));
+  return dependents.get(folder) !== true;
+}
+
+function dependsOnRiven(folder: string): boolean {
+  try {
+    const text = readFileSync(join(folder, "package.json"), "utf8");
+    const { dependencies, peerDependencies } = JSON.parse(text) as { readonly [key: string]: object | undefined };
+    return "riven" in { ...dependencies, ...peerDependencies };
+  } catch {
+    return false; // a folder such as `.cache` has no manifest
+  }
+}
+
+/** Tests whether a file is code of the author's project, as opposed to a library. */
 export function isProjectModule(file: string): boolean {
-  const isInstalled = /[\\/]node_modules[\\/]/.test(file) || isRivenFile(file);
   // tsx appends a query to the name of a CommonJS module that an ES module imports.
-  return !isInstalled && /\.[cm]?[jt]sx?(?:(?:\?|%3F)tsx-.*)?$/.test(file);
+  return !isLibraryFile(file) && /\.[cm]?[jt]sx?(?:(?:\?|%3F)tsx-.*)?$/.test(file);
 }
 
 /**

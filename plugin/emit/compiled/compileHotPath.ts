@@ -13,6 +13,7 @@ import {
 import type { SourceMapSegment } from "@jridgewell/trace-mapping";
 import { ts } from "ts-morph";
 import { isInitialTimer } from "../../../decorators/schema.ts";
+import { isByPath, listLoads, modulesBehind } from "../../frontend/project/loads.ts";
 import { modulesReached, type ModuleReference } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { withTexts } from "../../frontend/project/withTexts.ts";
@@ -20,7 +21,6 @@ import type { Rewrite } from "../../model/component.ts";
 import type { Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { outputClasses } from "../outputClasses.ts";
-import { isByPath, listLoads, modulesBehind } from "../source/loads.ts";
 import { Sources } from "../source/sources.ts";
 import type { EmittedFile } from "../text/emittedFile.ts";
 import { isRelative } from "../text/specifiers.ts";

@@ -35,13 +35,13 @@ export function evaluationOrder(
 export function loadedBy(
   program: ts.Program,
   { statements }: ts.SourceFile,
-): readonly { readonly specifier: string; readonly file: ts.SourceFile }[] {
+): readonly { readonly specifier: string; readonly literal: ts.Node; readonly file: ts.SourceFile }[] {
   return statements.flatMap((statement) => {
     if (!ts.isImportDeclaration(statement) && !ts.isExportDeclaration(statement)) return [];
     const literal = statement.moduleSpecifier;
     if (literal === undefined || !ts.isStringLiteralLike(literal)) return [];
     const file = projectFile(program, literal);
-    return file === undefined || isElided(program, statement) ? [] : [{ specifier: literal.text, file }];
+    return file === undefined || isElided(program, statement) ? [] : [{ specifier: literal.text, literal, file }];
   });
 }
 

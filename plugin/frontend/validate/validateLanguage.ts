@@ -9,6 +9,7 @@ import type { Check, Validator } from "./check.ts";
 import { findLiveCode } from "./liveCode.ts";
 import { entriesOf, roleCode } from "./roleCode.ts";
 import { SearchedCode } from "./searchedCode.ts";
+import { validateLoading } from "./validateLoading.ts";
 import { validateAsync } from "./checks/validateAsync.ts";
 import { validateDecorators } from "./checks/validateDecorators.ts";
 import { validateDynamicAccess } from "./checks/validateDynamicAccess.ts";
@@ -34,6 +35,7 @@ import { validateInstances } from "./checks/validateInstances.ts";
 const validators: readonly Validator[] = [
   validateTypes,
   validateRoles,
+  validateLoading,
   validateDecorators,
   validateMembers,
   validateHandlers,

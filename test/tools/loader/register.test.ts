@@ -11,9 +11,11 @@ const register = pathToFileURL(join(process.cwd(), "tools/loader/register.ts")).
 
 beforeAll(() => {
   writeFiles(folder, {
+    "node_modules/pause/package.json": { peerDependencies: { riven: "*" } },
+    "node_modules/pause/index.js": "exports.rest = async () => {};",
     "pause.cjs": `"use strict";
       const timers = require("node:timers/promises");
-      exports.pause = async function () { await timers.setTimeout(1); return this === undefined; };`,
+      exports.pause = async function () { await timers.setTimeout(1); await require("pause").rest(); return this === undefined; };`,
     "roles.ts": `import crypto, * as namespace from "node:crypto";
       import { performance as imported } from "node:perf_hooks";
       import assert, { ok } from "node:assert/strict";

@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
 import { withCheapNames } from "../../loader/binding/keepNames.ts";
-import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
+import { bindModule, isLibraryFile, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
 import { COMPILED_CODE_PATH, lacksCompiled, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {
@@ -196,8 +196,7 @@ const RESOLVING = "resolving";
 const COMMONJS = "commonjs";
 
 function isInstalledJavaScript(path: string): boolean {
-  const isInstalled = /[\\/]node_modules[\\/]/.test(path) || isRivenFile(path);
-  return isInstalled && !/\.[cm]?tsx?$/.test(path);
+  return isLibraryFile(path) && !/\.[cm]?tsx?$/.test(path);
 }
 
 function isEsModule(path: string): boolean {

@@ -154,7 +154,7 @@ describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that 
         "shared/inner/index.ts": 'export * from "./limits.js";',
         "shared/inner/limits.ts": "export const STEP = 1;",
       });
-      expect(codes()).toEqual(specifier !== "@app/index.js" && inner.startsWith(".") ? [] : ["RVN431"]);
+      expect(codes()).toEqual(specifier.startsWith(".") && inner.startsWith(".") ? [] : ["RVN431"]);
       writeFiles(root, { "shared/index.ts": 'export * from "./base.js"; export * from "./inner/limits.js";' });
       expect(codes()).toEqual([]);
     },
@@ -236,14 +236,27 @@ describe("a workspace package whose sources a type import also reaches", () => {
     },
   );
 
-  test("counts as compiled if only the condition `import` leads to compiled files", () => {
-    const exports = { types: "./index.ts", import: "./dist/index.js", default: "./index.ts" };
+  test.each([
+    { types: "./index.ts", import: "./dist/index.js", default: "./index.ts" },
+    { production: "./dist/index.js", default: "./index.ts" },
+    "./index.ts",
+  ])("is never reached by a path if it exports %j", (exports) => {
     write(`export ${IDENTITY}`, INHERITS, {
       "shared/package.json": { type: "module", exports },
       "shared/dist/index.js": "",
     });
     expect(codes()).toEqual(["RVN431"]);
   });
+
+  test.each(["void Promise.resolve();", "void (async () => key)();", "Math.random();", "setTimeout(() => key, 1);"])(
+    "should depend on Riven if a role runs its `%s`",
+    (statement) => {
+      write(`const normal = (key: string) => { ${statement} return key; };`, HOLDS);
+      expect(codes()).toContain("RVN192");
+      writeFiles(root, { "shared/package.json": { exports: "./index.ts", peerDependencies: { riven: "*" } } });
+      expect(codes()).not.toContain("RVN192");
+    },
+  );
 
   test("keeps a role off the fast path, because its compiled files would run", () => {
     write(IDENTITY, HOLDS);
@@ -312,4 +325,21 @@ describe("the digest of the code that a key reaches", () => {
     const changed = text.replace('"y"', "('y' as string)");
     expect(digestWith({ "app/keys.ts": changed })).toBe(digestWith() ?? "none");
   });
+});
+
+test.each([
+  ["by one path", 'import "./linked/plain.js";', false],
+  ["by two paths", 'import "./linked/plain.js"; import "../lib/plain.js";', true],
+  ["whose import leaves the link", 'import "./linked/leaving.js";', true],
+])("a linked module %s", (_, imports, isRefused) => {
+  writeFiles(root, {
+    "tsconfig.json": { compilerOptions: OPTIONS },
+    "lib/plain.ts": "export {};",
+    "lib/leaving.ts": 'import "../limits.js";',
+    "limits.ts": "export {};",
+    "p/limits.ts": "export {};",
+    "p/protocol.ts": `import { Role } from "riven"; ${imports} @Role() export class Store {}`,
+  });
+  symlinkSync(join(root, "lib"), join(root, "p/linked"));
+  expect(codes().includes("RVN128")).toBe(isRefused);
 });

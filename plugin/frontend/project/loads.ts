@@ -3,15 +3,15 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
-import { folderWith } from "../../frontend/config/nearestConfig.ts";
-import { evaluationOrder, loadedBy } from "../../frontend/desugar/modules.ts";
-import type { OpenProject } from "../../frontend/project/project.ts";
-import { isRelative } from "../text/specifiers.ts";
+import { folderWith } from "../config/nearestConfig.ts";
+import { evaluationOrder, loadedBy } from "../desugar/modules.ts";
+import type { OpenProject } from "./project.ts";
 
 /** An import of a project file that is not erased. */
 export interface Load {
   readonly importer: ts.SourceFile;
   readonly specifier: string;
+  readonly literal: ts.Node;
   readonly file: ts.SourceFile;
 }
 
@@ -41,18 +41,21 @@ export function modulesBehind(
 export function isByPath({ importer, specifier, file }: Load): boolean {
   const stemOf = (path: string): string => path.replace(/\.[cm]?[jt]sx?$/, "");
   const [path, stem] = [posix.join(posix.dirname(importer.fileName), specifier), stemOf(file.fileName)];
-  if (!isRelative(specifier)) return false;
+  if (!ts.isExternalModuleNameRelative(specifier)) return false;
   return stem === stemOf(path) || (stem === posix.join(path, "index") && !existsSync(posix.join(path, "package.json")));
 }
 
-/** Also accepts a name that Node resolves to the source, and an alias of `tsconfig.json` within one package. */
+/**
+ * Also accepts an alias within one package: one of `tsconfig.json`, or a name that Node resolves to the source under all
+ * conditions. Another package may be installed elsewhere when the program is deployed.
+ */
 export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
   const { importer, specifier, file } = load;
   if (isByPath(load)) return true;
   const [own, other] = [importer, file].map(({ fileName }) => folderWith("package.json", posix.dirname(fileName)));
+  if (own !== other) return false;
   const spellings = [specifier, specifier.replace(/\.([cm]?)js$/, ".$1ts")];
-  if (spellings.some((one) => resolveInNode(one, importer.fileName) === file.fileName))
-    return !hasImportCondition(other);
+  if (spellings.some((one) => resolveInNode(one, importer.fileName) === file.fileName)) return !hasConditions(own);
   const withoutAliases = { ...options, paths: {}, baseUrl: "" };
   const { resolvedModule } = ts.resolveModuleName(
     specifier,
@@ -63,17 +66,26 @@ export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
     undefined,
     importer.impliedNodeFormat,
   );
-  return own === other && resolvedModule === undefined;
+  return resolvedModule === undefined;
 }
 
-/** Node resolves from a given file only as `require` does, and such a package may send `import` elsewhere. */
-function hasImportCondition(folder: string | undefined): boolean {
-  const hasCondition = (target: unknown): boolean =>
-    typeof target === "object" && target !== null && ("import" in target || Object.values(target).some(hasCondition));
-  if (folder === undefined) return false;
-  const manifest = ts.readConfigFile(posix.join(folder, "package.json"), (path) => ts.sys.readFile(path));
-  const { exports, imports } = (manifest.config ?? {}) as { readonly exports?: unknown; readonly imports?: unknown };
-  return hasCondition([exports, imports]);
+function hasConditions(folder: string | undefined): boolean {
+  const isCondition = ([key, target]: readonly [string, unknown]): boolean =>
+    !/^[.#]/.test(key) || typeof target !== "string";
+  const { exports, imports } = manifestOf(folder);
+  return [exports, imports].some((map) => map instanceof Object && Object.entries(map).some(isCondition));
+}
+
+interface Manifest {
+  readonly exports?: unknown;
+  readonly imports?: unknown;
+  readonly dependencies?: object;
+  readonly peerDependencies?: object;
+}
+
+export function manifestOf(folder: string | undefined): Manifest {
+  const file = folder && ts.readConfigFile(posix.join(folder, "package.json"), (path) => ts.sys.readFile(path));
+  return (file ? file.config : {}) as Manifest;
 }
 
 function resolveInNode(specifier: string, importer: string): string | undefined {

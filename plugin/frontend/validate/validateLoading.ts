@@ -1,0 +1,65 @@
+/** Checks that a running program has the modules that the analysis has read, and that a loader can bind them. */
+import { posix } from "node:path";
+import { Node, ts } from "ts-morph";
+import { CONTINUATION_ROWS } from "../../core/library/continuationModels.ts";
+import { canonicalName, findRow } from "../../core/library/table.ts";
+import { folderWith } from "../config/nearestConfig.ts";
+import { isByPath, listLoads, manifestOf, type Load } from "../project/loads.ts";
+import { externalName } from "../syntax/externalName.ts";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
+import { placeIn } from "../syntax/source/spanOf.ts";
+import type { Check, Validator } from "./check.ts";
+
+export const validateLoading: Validator = (check) => {
+  const loads = listLoads(check.open);
+  checkLinks(loads, check);
+  checkPackages(loads, check);
+};
+
+/** Node identifies a module by its real path, whereas TypeScript follows a symbolic link only to a package (RVN128). */
+function checkLinks(loads: readonly Load[], { open, roles, report }: Check): void {
+  const real = (path: string): string => ts.sys.realpath?.(path).replaceAll("\\", "/") ?? path;
+  const files = [...loads.map(({ file }) => file), ...roles.map(({ role }) => role.node.getSourceFile().compilerNode)];
+  const paths = [...new Set(files)].map(({ fileName }) => real(fileName));
+  for (const load of loads) {
+    const { importer, literal, file } = load;
+    const path = real(file.fileName);
+    const step = posix.relative(importer.fileName, file.fileName);
+    const isElsewhere = isByPath(load) && real(posix.join(real(importer.fileName), step)) !== path;
+    if (!isElsewhere && paths.indexOf(path) === paths.lastIndexOf(path)) continue;
+    const span = placeIn(importer, literal.getStart(), literal.end, relativePath(open.root, importer.fileName));
+    report("RVN128", "a symbolic link makes this import ambiguous", span, {
+      label: isElsewhere ? "Node resolves this from the real folder" : "the protocol also loads this by another path",
+      scenario: ["the compiler would analyse other modules than those that Node runs."],
+      help: `import \`${relativePath(open.root, isElsewhere ? real(importer.fileName) : path)}\` only by its real path.`,
+    });
+  }
+}
+
+/** The loaders skip an installed package unless it depends on Riven, and a deployment may install those of a workspace (RVN192). */
+function checkPackages(loads: readonly Load[], { open, roles, find, report }: Check): void {
+  const packageOf = (path: string): string | undefined => folderWith("package.json", posix.dirname(path));
+  const unbound = new Set(loads.filter((one) => !isByPath(one)).map(({ file }) => packageOf(file.fileName)));
+  for (const { role } of roles) unbound.delete(packageOf(role.node.getSourceFile().getFilePath()));
+  for (const folder of unbound) {
+    const { dependencies, peerDependencies } = manifestOf(folder);
+    if (folder === undefined || RIVEN in { ...dependencies, ...peerDependencies }) continue;
+    const use = find("needs a loader", needsLoader).find(
+      (one) => packageOf(one.getSourceFile().getFilePath()) === folder,
+    );
+    if (use === undefined) continue;
+    report("RVN192", "this code would fail if its package were installed in `node_modules`", use, {
+      help: `list \`riven\` among the \`peerDependencies\` in \`${relativePath(open.root, posix.join(folder, "package.json"))}\`.`,
+    });
+  }
+}
+
+function needsLoader(node: Node): boolean {
+  if (Node.isAsyncable(node)) return node.isAsync();
+  const { module, path: [first = "", ...rest] = [] } = externalName(node) ?? {};
+  const name = [module === undefined ? first : canonicalName(`${module}#${first}`), ...rest].join(".");
+  return findRow(name)?.class === "input" || HOSTED.has(name);
+}
+
+const HOSTED: ReadonlySet<string> = new Set(["structuredClone", ...CONTINUATION_ROWS.map(([name]) => name)]);

@@ -51,7 +51,7 @@ export function isRivenFile(file: string): boolean {
 const dependents = new Map<string, boolean>();
 
 /** Tests for a file of Riven, or of an installed package that does not depend on Riven. One that does may contain protocol code. */
-export function isLibraryFile(file: string): boolean {
+function isLibraryFile(file: string): boolean {
   const folder = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
   if (folder === undefined) return isRivenFile(file);
   if (!dependents.has(folder)) dependents.set(folder, dependsOnRiven(folder));

@@ -404,14 +404,12 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (run.phase === "handler") return awaitValue(run, operand);
       return unanalysed(run, "`await` at the top of a module", [operand]);
     }
-    case "construct":
-      return construct(
-        run,
-        inline,
-        value(instruction.callee),
-        given(run, frame, instruction.args),
-        optional(instruction.target),
-      );
+    case "construct": {
+      const [callee, args] = [value(instruction.callee), given(run, frame, instruction.args)];
+      const result = construct(run, inline, callee, args, optional(instruction.target));
+      noteWrapper(run, instruction, result, run.undefined, args);
+      return result;
+    }
     case "opaque": {
       const cause = { why: instruction.why, span: run.span, reported: run.phase === "handler" };
       const bindings = instruction.mentions.flatMap((slot) => bindingOf(run, frame, slot) ?? []);

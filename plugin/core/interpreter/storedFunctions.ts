@@ -156,10 +156,10 @@ function capturesState(run: Activation, start: Local): boolean {
   return isFound;
 }
 
-/** Notes a call of unanalysed code that returns a function, as `once(callback)` does. */
+/** Notes a call of unanalysed code whose result may hold a function, as those of `once(callback)` and `new Task(callback)` do. */
 export function noteWrapper(
   run: Activation,
-  { returnsCode, span }: Extract<Instruction, { op: "call" }>,
+  { returnsCode, span }: Extract<Instruction, { op: "call" | "construct" }>,
   result: Value,
   receiver: Value,
   args: Given,

@@ -153,7 +153,7 @@ type Call =
       readonly awaited?: true;
       /** The call is `Object.setPrototypeOf(value, C.prototype)` for a class `C`, which may have escaped. */
       readonly recasts?: true;
-      /** Tests whether the declared result is a function or has methods. Only diagnostics about unanalysed code rely on it. */
+      /** Tests whether the declared result may hold a function. Only diagnostics about unanalysed code rely on it. */
       readonly returnsCode?: () => boolean;
     }
   /** Suspends an `async` function. */
@@ -161,6 +161,7 @@ type Call =
   /** `Reflect.construct(callee, args, target ?? callee)`. `super(...)` passes its `new.target`. */
   | {
       readonly op: "construct";
+      readonly returnsCode?: () => boolean;
       readonly to: Temp;
       readonly callee: Temp;
       readonly args: Arguments;

@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import type { Arguments, Label, Temp } from "../../core/ir/ir.ts";
 import { isLibraryClass } from "../../core/library/reflectionRows.ts";
-import { hasCode } from "../types/typeKinds.ts";
+import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
 import { isRecast } from "./classUses.ts";
 import { arrayOf } from "./literals.ts";
@@ -91,7 +91,7 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
     args: argumentsOf(b, node),
     ...(ts.isAwaitExpression(node.parent) && { awaited: true }),
     ...(isRecast(b.bindings, node) && { recasts: true }),
-    returnsCode: () => hasCode(b.bindings.checker, b.bindings.checker.getTypeAtLocation(node)),
+    returnsCode: () => returnsCode(b.bindings.checker, node),
   });
 }
 

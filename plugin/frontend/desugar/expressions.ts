@@ -1,6 +1,7 @@
 /** Expressions. A kind of expression that is not listed here is opaque. */
 import { ts } from "ts-morph";
 import type { BinaryOperator, Temp, UnaryOperator } from "../../core/ir/ir.ts";
+import { returnsCode } from "../types/typeKinds.ts";
 import { describe, type Builder } from "./builder.ts";
 import { accessOrCall, argumentsOf, deletion } from "./calls.ts";
 import { arrayOf, objectLiteral, regularExpression, template } from "./literals.ts";
@@ -42,7 +43,12 @@ export function expression(b: Builder, wrapped: ts.Expression): Temp {
   if (ts.isFunctionExpression(node)) return functionExpression(b, node);
   if (ts.isClassExpression(node)) return b.unit.defineClass(b, node);
   if (ts.isNewExpression(node)) {
-    return b.compute(node, { op: "construct", callee: b.value(node.expression), args: argumentsOf(b, node) });
+    return b.compute(node, {
+      op: "construct",
+      callee: b.value(node.expression),
+      args: argumentsOf(b, node),
+      returnsCode: () => returnsCode(b.bindings.checker, node),
+    });
   }
   return operation(b, node) ?? b.opaque(node, describe(node));
 }

@@ -11,13 +11,39 @@ export function isScalar(given: ts.Type): boolean {
   return type.isIntersection() ? type.types.some(isScalar) : (type.flags & SCALAR) !== 0;
 }
 
-/** Tests for a function, or an object with a method that a module declares. The methods of arrays and other globals keep no variables. */
-export function hasCode(checker: ts.TypeChecker, given: ts.Type): boolean {
-  const type = given.getConstraint() ?? given;
-  if (type.isUnion()) return type.types.some((one) => hasCode(checker, one));
-  const isCallable = (one: ts.Type): boolean => one.getNonNullableType().getCallSignatures().length > 0;
-  const isMethod = (member: ts.Symbol): boolean =>
-    member.declarations?.some((one) => ts.isExternalModule(one.getSourceFile())) === true &&
-    isCallable(checker.getTypeOfSymbol(member));
-  return isCallable(type) || type.getProperties().some(isMethod);
+/** The classes of the library whose instances hold no more than their type arguments show. */
+const DATA_CLASSES = ["Map", "ReadonlyMap", "Set", "ReadonlySet", "Date", "RegExp", "Uint8Array", "Buffer"];
+/** A generic type may unfold without end. */
+const MAX_TYPES = 1000;
+
+/** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
+export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
+  const receivesCode = call.arguments?.some((one) => holdsCode(checker, one, false)) === true;
+  return holdsCode(checker, call, receivesCode);
+}
+
+function holdsCode(checker: ts.TypeChecker, node: ts.Node, ifUnknown: boolean): boolean {
+  const types = new Set([checker.getTypeAtLocation(node)]);
+  for (const given of types) {
+    const type = given.getConstraint() ?? given;
+    if (isScalar(type)) continue;
+    const isKnown = (type.flags & ts.TypeFlags.StructuredType) !== 0;
+    if (isKnown ? type.getCallSignatures().length > 0 || types.size > MAX_TYPES : ifUnknown) return true;
+    for (const part of partsOf(checker, type)) types.add(part);
+  }
+  return false;
+}
+
+function partsOf(checker: ts.TypeChecker, type: ts.Type): readonly ts.Type[] {
+  if (type.isUnionOrIntersection()) return type.types;
+  const global = (name: string): unknown => checker.resolveName(name, undefined, ts.SymbolFlags.Type, false) ?? null;
+  if (checker.isArrayType(type) || checker.isTupleType(type) || DATA_CLASSES.map(global).includes(type.getSymbol()))
+    return "target" in type ? checker.getTypeArguments(type as ts.TypeReference) : [];
+  // The methods of the author's classes reach an instance only through `this`.
+  const isOwnMethod = ({ valueDeclaration: node }: ts.Symbol): boolean =>
+    node !== undefined && ts.isMethodDeclaration(node) && ts.isClassLike(node.parent) && node.body !== undefined;
+  return [
+    ...type.getProperties().flatMap((member) => (isOwnMethod(member) ? [] : checker.getTypeOfSymbol(member))),
+    ...checker.getIndexInfosOfType(type).map((index) => index.type),
+  ];
 }

@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
 import { withCheapNames } from "../../loader/binding/keepNames.ts";
-import { bindModule, isLibraryFile, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
+import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
 import { COMPILED_CODE_PATH, lacksCompiled, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {
@@ -147,7 +147,7 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig, compiled }: Bundl
 
 /**
  * Keeps installed packages external. They may load adjacent files, and Riven must be the same copy that the system
- * imports.
+ * imports. A package that depends on Riven is bundled, because it must be bound.
  */
 const installedPackages = (
   inputs: Set<string>,
@@ -176,7 +176,7 @@ const installedPackages = (
             ? { path, external: true }
             : { path, namespace: COMMONJS };
         // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a default import means.
-        if (standaloneRoot !== undefined) return undefined;
+        if (standaloneRoot !== undefined || isProjectModule(found.path)) return undefined;
         if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
           return undefined;
         const manifest = manifestIn(dirname(found.path));
@@ -196,7 +196,8 @@ const RESOLVING = "resolving";
 const COMMONJS = "commonjs";
 
 function isInstalledJavaScript(path: string): boolean {
-  return isLibraryFile(path) && !/\.[cm]?tsx?$/.test(path);
+  const isInstalled = /[\\/]node_modules[\\/]/.test(path) || isRivenFile(path);
+  return isInstalled && !/\.[cm]?tsx?$/.test(path);
 }
 
 function isEsModule(path: string): boolean {

@@ -68,6 +68,8 @@ describe("a function beside the code of a package", () => {
     declare function newId(): string;
     declare function first<T>(items: Iterable<T>): T;
     declare function once(task: () => unknown): () => unknown;
+    declare class Task { constructor(body: () => unknown); run(): void }
+    declare function wrap<T>(task: () => unknown): T;
     declare function sumBy<T>(items: T[], weight: (item: T) => number): number;`;
   const PARSED = "const job = parse(); this.jobs.set(id, job);";
   const OWN = "const job: Job = { n: 0, inner: { n: 0 }, tags: [] }; this.jobs.set(id, job);";
@@ -95,6 +97,10 @@ describe("a function beside the code of a package", () => {
     `${OWN} this.tasks.set(id, once(once(() => job.n++)));`,
     `${OWN} const task = once(() => job.n++); this.tasks.set(id, () => task());`,
     `${PARSED} this.tasks.set(id, once(() => job.n++));`,
+    `${OWN} const task = new Task(() => job.n++); this.tasks.set(id, () => task.run());`,
+    ...["Function", "any", "unknown", "object", "[() => void]", "Map<string, { run?: () => void }>"].map(
+      (type) => `${OWN} const task = wrap<${type}>(() => job.n++); this.tasks.set(id, task as never);`,
+    ),
   ])("may bypass the log in `%s`", (body) => expect(isReported(body)).toBe(true));
 
   it.each([
@@ -103,5 +109,6 @@ describe("a function beside the code of a package", () => {
     `${OWN} job.n = sumBy([1], (n) => n * job.n); this.tasks.set(id, () => id);`,
     "const key = newId(); this.jobs.set(key, parse()); this.tasks.set(key, () => this.jobs.delete(key.trim()));",
     `${PARSED} const { n } = job; job.n++; this.tasks.set(id, () => n);`,
+    `${OWN} const data = wrap<Map<string, [Date, Job[]]>>(() => job.n); this.tasks.set(id, () => data.size);`,
   ])("cannot bypass it in `%s`", (body) => expect(isReported(body)).toBe(false));
 });

@@ -24,6 +24,11 @@ beforeAll(() => {
     "old/tsconfig.json": { compilerOptions: { target: "es2021" } },
     "old/options.ts": "export class Options { limit?: number; }",
     "usesOld.ts": 'import { Options } from "./old/options.js"; console.log("limit" in new Options());',
+    "node_modules/own/package.json": { type: "module", peerDependencies: { riven: "*" } },
+    "node_modules/own/index.js": `import all from "../dual/all.cjs";
+      export const trace = () => import("optional-peer");
+      console.log(all.answer, String(() => Date.now()).includes("$riven"));`,
+    "usesOwn.ts": 'import "own";',
     "usesMissing.ts": 'require("optional-peer");',
   });
 });
@@ -75,3 +80,16 @@ it.each([
   await bundle("usesFiles.ts", external);
   expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe(output);
 });
+
+it.each([
+  [{}, true],
+  [{ standaloneRoot: folder }, true],
+  [{ standaloneRoot: folder, external: ["own"] }, false],
+])(
+  "binds a package that depends on Riven unless it is external, and otherwise treats it as a package (%#)",
+  async (options, isBound) => {
+    const entry = `import ${JSON.stringify(join(folder, "usesOwn.ts"))};`;
+    await bundleModules({ entry, outfile, tsconfig: join(folder, "old/tsconfig.json"), ...options });
+    expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe(`42 ${String(isBound)}\n`);
+  },
+);

@@ -2,7 +2,13 @@
  * Decides refinement for small configurations by model checking: all schedules of the rewritten system against all
  * schedules of the original.
  */
-import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
+import {
+  deploy,
+  externalClientsOf,
+  type Deployment,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
 import {
   createStateSpace,
   randomScheduler,
@@ -150,9 +156,15 @@ function listConfigurations({
   clients = 2,
   operations = 2,
   salts = 3,
+  system,
   rewritten,
 }: ExactOptions): readonly ExactConfiguration[] {
-  const sizes = upTo(clients).flatMap((n) => upTo(operations).map((m) => ({ clients: n, operations: m })));
+  // A system that lists all of its clients ignores their requested number.
+  const listed = externalClientsOf(system).map(({ nodes }) =>
+    typeof nodes === "object" ? nodes.length : (nodes ?? 0),
+  );
+  const counts = listed.length === 0 || listed.includes(0) ? upTo(clients) : [Math.max(...listed)];
+  const sizes = counts.flatMap((n) => upTo(operations).map((m) => ({ clients: n, operations: m })));
   sizes.sort((a, b) => a.clients * a.operations - b.clients * b.operations);
   return sizes.flatMap((size) => upTo(rewritten === undefined ? 1 : salts).map((n) => ({ ...size, salt: n - 1 })));
 }

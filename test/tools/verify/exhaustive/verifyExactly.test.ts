@@ -1,4 +1,5 @@
 /** Model checks small configurations of a few protocol fixtures. */
+import { externalClientsOf } from "../../../../runtime/index.ts";
 import type { ContainmentBounds } from "../../../../tools/verify/exhaustive/bounds.ts";
 import { verifyExactly, type ExactVerification } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
 import { removeScratchFolder, checkFixture, loadBoth, readFixture } from "../../../support/fixtures.ts";
@@ -47,6 +48,14 @@ it("reports the bound that stopped the search", async () => {
   const { verdict, checks } = await verify("broker-with-held-subscriptions", 1, { pairs: 100 });
   expect(verdict).toBe("bound reached");
   expect(checks.at(-1)?.containment).toMatchObject({ bound: "100 pairs", coverage: { isComplete: false } });
+});
+
+it("checks only the number of clients that a system has fixed", async () => {
+  const fixture = readFixture("broker-with-held-subscriptions");
+  const both = await loadBoth(fixture, checkFixture(fixture));
+  const clients = externalClientsOf(both.system).map((one) => ({ ...one, nodes: 1 }));
+  const { checks } = verifyExactly({ ...both, system: { ...both.system, clients }, operations: 1, salts: 1 });
+  expect(checks).toHaveLength(1);
 });
 
 async function verify(

@@ -9,7 +9,7 @@
  * The entries of a constructor's argument and of the log are the base of that induction. The analysis assumes for them the key
  * properties that the handlers establish, and a rewritten system checks those on which it has relied before it starts.
  */
-import { writtenKey, type Term } from "../../model/term.ts";
+import { termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
 import { isWritten, keyPropertiesOf, type AssumedKeys, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
@@ -37,6 +37,12 @@ export function canonicalKey(run: Activation, key: Data, trust = assuming(run)):
   // Only a property that is present proves that its entry was.
   const term = (key.bits & NULLISH) === 0 ? canonicalTerm(run, key.term, trust) : key.term;
   return term === key.term ? key : run.data(term, key);
+}
+
+/** Relies on the assumed key properties that a comparator reads, because they show that no two entries tie. */
+export function relyOnKeyProperties(run: Activation, comparison: Term): void {
+  for (const term of termsWithin(comparison, (one) => (one.kind === "pure" ? one.args : [])))
+    canonicalTerm(run, term, assuming(run));
 }
 
 function canonicalTerm(run: Activation, term: Term, trust: Trust): Term {

@@ -18,7 +18,7 @@ import type { RearrangeRow } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { many } from "../memory/instantiate.ts";
-import { canonicalKey, keyPropertiesAfter } from "../memory/keyProperties.ts";
+import { canonicalKey, keyPropertiesAfter, relyOnKeyProperties } from "../memory/keyProperties.ts";
 import { liveEntries, lookup } from "../memory/locals.ts";
 import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
@@ -243,7 +243,10 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
       inputs = [...inputs, peek(run, result)];
     });
   });
-  if (by !== undefined) run.expressions.set(by, run.siteOf(compare));
+  if (by !== undefined) {
+    run.expressions.set(by, run.siteOf(compare));
+    relyOnKeyProperties(run, by);
+  }
   const acts = run
     .since(mark)
     .some(

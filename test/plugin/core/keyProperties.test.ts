@@ -189,3 +189,25 @@ it("routes a forward by a variable that holds the key of a loop's entry", async 
     @On() sweep(): void { for (const entry of this.table.values()) { const id = entry.id; this.seen.add(id); } }`;
   await expectVerified(members("") + sweep, '{ index: { moves: ["seen"], by: "id", into: 2 } }');
 });
+
+describe("a durable repository that is listed by id", () => {
+  const PLAN = "{ main: { into: 3 } }";
+  const repository = (stored: string): string => `@Durable() ${TABLE}
+    @Ask() open({ id }: { id: string }): void { this.table.set(id, { id, n: 0 }); }
+    @Ask() update({ id, patch }: { id: string; patch: { id?: string } }): void {
+      const entry = this.table.get(id) ?? null;
+      const changes = { ...entry, ...patch, n: (entry?.n ?? 0) + 1 };
+      this.table.set(id, ${stored});
+    }
+    @Ask() list() { return [...this.table.values()].sort((a, b) => (a.id < b.id ? -1 : 1)); }`;
+
+  it("is partitioned if an update sets the id last, and the restored entries are checked", async () => {
+    const safe = repository("{ ...entry, ...changes, id }");
+    await expectVerified(safe, PLAN);
+    expect(checkFixture(serverFixture(safe, PLAN)).protocol.roles.at(-1)?.keyProperties).toEqual({ table: ["id"] });
+  });
+
+  it("is refused if a patch may replace the id", () => {
+    expect(codesOf(repository("{ id, ...entry, ...changes }"), PLAN)).toEqual(["RVN335"]);
+  });
+});

@@ -398,7 +398,7 @@ function activate(
     run.awaits = false;
     if (handler.replies === true) reply(run, result);
     [run.traces, run.discards] = [false, false];
-    runStoredFunctions(run);
+    runStoredFunctions(run, role.fields);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return abandon(

@@ -67,6 +67,8 @@ export interface FieldDeclaration {
   readonly schema: () => Schema;
   /** The names of the timers, if the field holds timers. */
   readonly timers: () => readonly string[];
+  /** Tests whether the declared type admits no function at any depth. Only diagnostics about unanalysed code rely on it. */
+  readonly isData: () => boolean;
   readonly isDurable: boolean;
   /** The names of the classes that `@Durable` lists. `undefined` stands for any others. */
   readonly classes: readonly (string | undefined)[];

@@ -22,6 +22,12 @@ import { unanalysed } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
 import { heldBy } from "./instances.ts";
 
+interface Field {
+  readonly name: string;
+  readonly isDurable: boolean;
+  readonly isData: () => boolean;
+}
+
 const HELP = "instead, let it use only constants and `this`, and look the object up by its key";
 
 /** A cell holds this many arguments. */
@@ -58,7 +64,7 @@ export function callStored(run: Activation, cell: HeapObject, args: Given): Valu
 }
 
 /** Executes the functions that an activation has stored, including those that they store in turn. */
-export function runStoredFunctions(run: Activation): void {
+export function runStoredFunctions(run: Activation, fields: readonly Field[]): void {
   const { guard, reachable, exits, context } = run;
   const done = new Map<Local, { readonly span: Span; readonly cell: HeapObject }>();
   for (const event of run.events) {
@@ -90,7 +96,7 @@ export function runStoredFunctions(run: Activation): void {
     run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
   }
   for (const object of run.keptFunctions) noteFunction(run, object);
-  noteKeptWrappers(run);
+  noteKeptWrappers(run, fields);
   run.storesFunctions = false;
   [run.guard, run.reachable, run.exits, run.context] = [guard, reachable, exits, context];
 }
@@ -171,11 +177,13 @@ export function noteWrapper(
 }
 
 /** A later wrapper may capture an earlier one, so the last comes first. */
-function noteKeptWrappers(run: Activation): void {
+function noteKeptWrappers(run: Activation, fields: readonly Field[]): void {
   const { instance, wrappers } = run;
   if (wrappers.length === 0) return;
-  const volatile = [...(instance.root?.properties.keys() ?? [])].filter((name) => !instance.durable?.includes(name));
-  const stored = new Set(volatile.flatMap((field) => heldBy(instance, field)));
+  // One description stands for a wrapper and for the results of its methods, so only the type of a field tells them apart.
+  const ofData = fields.filter(({ isDurable, isData }) => isDurable || isData()).map(({ name }) => name);
+  const others = [...(instance.root?.properties.keys() ?? [])].filter((name) => !ofData.includes(name));
+  const stored = new Set(others.flatMap((field) => heldBy(instance, field)));
   for (const { results, operands, span } of wrappers.toReversed())
     if (results.some((one) => stored.has(one) || instance.captured?.has(one))) noteCaptures(run, operands, span);
 }

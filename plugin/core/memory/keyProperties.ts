@@ -16,7 +16,7 @@ import { NULLISH, type Type } from "../domain/types.ts";
 import { isPrimitive, type Data, type Place, type Reference, type Value } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 import { lookup } from "./locals.ts";
-import { fieldOf } from "./state.ts";
+import { fieldOf, isDurable } from "./state.ts";
 
 /** Decides whether to rely on an assumed key property. */
 type Trust = (assumed: AssumedKeys, name: string) => boolean;
@@ -39,10 +39,12 @@ export function canonicalKey(run: Activation, key: Data, trust = assuming(run)):
   return term === key.term ? key : run.data(term, key);
 }
 
-/** Relies on the assumed key properties that a comparator reads, because they show that no two entries tie. */
+/** Relies on the key properties of durable maps that a comparator reads, because they show that no two entries tie. */
 export function relyOnKeyProperties(run: Activation, comparison: Term): void {
+  // Partitions can list an injected map only if it starts empty, so its given entries need no check.
+  const trust: Trust = (assumed, name) => isDurable(run, assumed.field) && assuming(run)(assumed, name);
   for (const term of termsWithin(comparison, (one) => (one.kind === "pure" ? one.args : [])))
-    canonicalTerm(run, term, assuming(run));
+    canonicalTerm(run, term, trust);
 }
 
 function canonicalTerm(run: Activation, term: Term, trust: Trust): Term {

@@ -385,7 +385,7 @@ const READ_BY_EXPORT = "a value that an exported function reads from an object t
 export const UNSTABLE =
   "a value that initialisation takes from outside the program, and that may differ between processes";
 
-function isDurable({ instance }: Activation, field: string): boolean {
+export function isDurable({ instance }: Activation, field: string): boolean {
   return instance.durable?.includes(memberOfField(field)) === true;
 }
 

@@ -34,6 +34,7 @@ import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
 import { createTypeDescriber, named, unionOf } from "../types/describeType.ts";
+import { holdsCode } from "../types/typeKinds.ts";
 import { describeReply, describePayload } from "../types/payloadType.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
@@ -232,6 +233,7 @@ export function analyseClasses(
           name: field.getName(),
           schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
           timers: () => timerNames(field),
+          isData: () => type !== undefined && !holdsCode(checker, type, true),
           isDurable: durable.has(field.getName()),
           classes: listedClasses(field, checker),
         };

@@ -18,23 +18,25 @@ const MAX_TYPES = 1000;
 
 /** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
 export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
-  const receivesCode = call.arguments?.some((one) => holdsCode(checker, one, false)) === true;
-  return holdsCode(checker, call, receivesCode);
+  const receivesCode =
+    call.arguments?.some((one) => holdsCode(checker, checker.getTypeAtLocation(one), false)) === true;
+  return holdsCode(checker, checker.getTypeAtLocation(call), receivesCode);
 }
 
-function holdsCode(checker: ts.TypeChecker, node: ts.Node, ifUnknown: boolean): boolean {
-  const types = new Set([checker.getTypeAtLocation(node)]);
+/** @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate. */
+export function holdsCode(checker: ts.TypeChecker, root: ts.Type, ifUnknown: boolean): boolean {
+  const types = new Set([root]);
   for (const given of types) {
     const type = given.getConstraint() ?? given;
     if (isScalar(type)) continue;
     const isKnown = (type.flags & ts.TypeFlags.StructuredType) !== 0;
     if (isKnown ? type.getCallSignatures().length > 0 || types.size > MAX_TYPES : ifUnknown) return true;
-    for (const part of partsOf(checker, type)) types.add(part);
+    for (const part of partsOf(checker, type, !ifUnknown)) types.add(part);
   }
   return false;
 }
 
-function partsOf(checker: ts.TypeChecker, type: ts.Type): readonly ts.Type[] {
+function partsOf(checker: ts.TypeChecker, type: ts.Type, trustsClasses: boolean): readonly ts.Type[] {
   if (type.isUnionOrIntersection()) return type.types;
   const global = (name: string): unknown => checker.resolveName(name, undefined, ts.SymbolFlags.Type, false) ?? null;
   if (checker.isArrayType(type) || checker.isTupleType(type) || DATA_CLASSES.map(global).includes(type.getSymbol()))
@@ -43,7 +45,9 @@ function partsOf(checker: ts.TypeChecker, type: ts.Type): readonly ts.Type[] {
   const isOwnMethod = ({ valueDeclaration: node }: ts.Symbol): boolean =>
     node !== undefined && ts.isMethodDeclaration(node) && ts.isClassLike(node.parent) && node.body !== undefined;
   return [
-    ...type.getProperties().flatMap((member) => (isOwnMethod(member) ? [] : checker.getTypeOfSymbol(member))),
+    ...type
+      .getProperties()
+      .flatMap((member) => (trustsClasses && isOwnMethod(member) ? [] : checker.getTypeOfSymbol(member))),
     ...checker.getIndexInfosOfType(type).map((index) => index.type),
   ];
 }

@@ -211,3 +211,10 @@ describe("a durable repository that is listed by id", () => {
     expect(codesOf(repository("{ id, ...entry, ...changes }"), PLAN)).toEqual(["RVN335"]);
   });
 });
+
+it("assumes nothing about an injected map that a handler merely sorts", () => {
+  const sorting = `constructor(private table: Map<string, { id: string }>) {}
+    @Ask() open({ id }: { id: string }): void { this.table.set(id, { id }); }
+    @Ask() list() { return [...this.table.values()].sort((a, b) => (a.id < b.id ? -1 : 1)); }`;
+  expect(checkFixture(serverFixture(sorting, "{}")).protocol.roles.at(-1)).not.toHaveProperty("keyProperties");
+});

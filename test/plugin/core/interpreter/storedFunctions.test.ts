@@ -68,7 +68,8 @@ describe("a function beside the code of a package", () => {
     declare function newId(): string;
     declare function first<T>(items: Iterable<T>): T;
     declare function once(task: () => unknown): () => unknown;
-    declare class Task { constructor(body: () => unknown); run(): void }
+    declare class Task { constructor(body: () => unknown); run(): number }
+    class Step { run(): void {} }
     declare function wrap<T>(task: () => unknown): T;
     declare function sumBy<T>(items: T[], weight: (item: T) => number): number;`;
   const PARSED = "const job = parse(); this.jobs.set(id, job);";
@@ -77,6 +78,7 @@ describe("a function beside the code of a package", () => {
   function isReported(body: string): boolean {
     const members = `@Durable() private jobs = new Map<string, Job>();
       private tasks = new Map<string, () => unknown>();
+      private total = 0;
       @On() plan({ id }: { id: string }): void { ${body} }
       @On() run({ id }: { id: string }): void { this.tasks.get(id)?.(); }`;
     const codes = codesOf(members, "{}", PACKAGE);
@@ -98,7 +100,7 @@ describe("a function beside the code of a package", () => {
     `${OWN} const task = once(() => job.n++); this.tasks.set(id, () => task());`,
     `${PARSED} this.tasks.set(id, once(() => job.n++));`,
     `${OWN} const task = new Task(() => job.n++); this.tasks.set(id, () => task.run());`,
-    ...["Function", "any", "unknown", "object", "[() => void]", "Map<string, { run?: () => void }>"].map(
+    ...["Step", "Function", "any", "unknown", "object", "[() => void]", "Map<string, { run?: () => void }>"].map(
       (type) => `${OWN} const task = wrap<${type}>(() => job.n++); this.tasks.set(id, task as never);`,
     ),
   ])("may bypass the log in `%s`", (body) => expect(isReported(body)).toBe(true));
@@ -110,5 +112,6 @@ describe("a function beside the code of a package", () => {
     "const key = newId(); this.jobs.set(key, parse()); this.tasks.set(key, () => this.jobs.delete(key.trim()));",
     `${PARSED} const { n } = job; job.n++; this.tasks.set(id, () => n);`,
     `${OWN} const data = wrap<Map<string, [Date, Job[]]>>(() => job.n); this.tasks.set(id, () => data.size);`,
+    `${OWN} this.total = new Task(() => job.n).run();`,
   ])("cannot bypass it in `%s`", (body) => expect(isReported(body)).toBe(false));
 });

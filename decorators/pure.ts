@@ -1,6 +1,7 @@
 /**
  * Declares the assumption that `fn` is deterministic, free of side effects, and total: it returns a result for every
- * argument of its type. Use it for code that the compiler cannot analyse, such as a library call.
+ * argument of its type. Use it for code that the compiler cannot analyse, such as a library call. The compiler relies on one
+ * declared result type, so call a generic or overloaded function from an arrow function with concrete types.
  *
  * @returns `fn` itself.
  * @example

@@ -326,7 +326,11 @@ export function callTrusted(
     run.mayThrow("this function throws for some arguments");
   const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
   if (allArguments(args).some(hasFunction))
-    return unanalysed(run, "a function that is passed to a `pure` function", allArguments(args));
+    return unanalysed(
+      run,
+      "a function that is passed to a `pure` function; instead, move the callback into the function that `pure` wraps, and pass only data",
+      allArguments(args),
+    );
   const terms = termsOf();
   // A `throw` statement contradicts the author, and a caller may catch its value.
   for (const error of errors) {

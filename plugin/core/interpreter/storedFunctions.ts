@@ -121,7 +121,10 @@ function execute(run: Activation, { object, cell, stored }: StoredFunction): voi
   for (const event of run.since(mark)) {
     // The runtime repeats a draw until it fits the key of the running handler, which is the caller.
     if (event.kind === "input" && event.input.source === "random")
-      run.giveUp("a draw in a stored function", event.span);
+      run.giveUp(
+        "a draw in a stored function; instead, draw in the handler that stores or calls the function, and pass the value on",
+        event.span,
+      );
   }
 }
 

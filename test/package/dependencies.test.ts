@@ -44,7 +44,17 @@ test.each(Object.entries(packageJson.peerDependencies))(
   },
 );
 
-test("pins every version", () => {
-  const versions = Object.values({ ...packageJson.dependencies, ...packageJson.devDependencies });
+test("pins every version, except those of the peers that unpinned packages share", () => {
+  const versions = Object.entries({ ...packageJson.dependencies, ...packageJson.devDependencies })
+    .filter(([name]) => name !== "@peculiar/asn1-schema" && name !== "asn1js")
+    .map(([, version]) => version);
   expect(versions.filter((version) => !/^(npm:[a-z]+@)?\d+\.\d+\.\d+$/.test(version))).toEqual([]);
+});
+
+test("needs no package that is installed only as a peer", () => {
+  const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as {
+    readonly packages: { readonly [path: string]: object };
+  };
+  const isNeeded = (entry: object): boolean => !["dev", "optional", "devOptional"].some((flag) => flag in entry);
+  expect(Object.entries(packages).filter(([, entry]) => "peer" in entry && isNeeded(entry))).toEqual([]);
 });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { wrap } from "../diagnostics/renderText.ts";
 import { specifierOf, type ImportEnding } from "../emit/text/specifiers.ts";
-import type { Role } from "../model/protocol.ts";
+import { printImportOf, type Role } from "../model/protocol.ts";
 import type { ComponentRequest } from "../planner/trial.ts";
 
 export interface PlanText {
@@ -19,7 +19,7 @@ const MARK = /^\/\/ Written by `riven plan` \(([\da-f]{8})\)\..*\r?\n/;
 /** @param folder The folder of the plan, relative to the project's root. */
 export function printPlan({ summary, roles }: PlanText, folder: string, ending: ImportEnding): string {
   const imports = [...new Set(roles.map(({ role }) => role.file))].map((file) => {
-    const names = roles.filter(({ role }) => role.file === file).map(({ role }) => role.name);
+    const names = roles.filter(({ role }) => role.file === file).map(({ role }) => printImportOf(role));
     return `import { ${names.sort().join(", ")} } from ${JSON.stringify(specifierOf(file, folder, ending))};`;
   });
   const plans = roles.flatMap(({ role, components }) => [

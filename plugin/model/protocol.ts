@@ -171,6 +171,8 @@ export interface Role {
   readonly name: string;
   readonly external: boolean;
   readonly exported: boolean;
+  /** The name under which its module exports the class, such as `default`. @defaultValue its own */
+  readonly exportedAs?: string;
   readonly file: string;
   readonly span: Span;
   readonly nameSpan: Span;
@@ -315,4 +317,9 @@ export function isStored({ is, durable }: Field): boolean {
 /** Lists the decorators of a role that the analysis cannot follow. */
 export function opaqueDecorators({ opaque, foreignDecorators }: Role): Role["opaque"] {
   return opaque.filter(({ span }) => foreignDecorators.some((one) => contains(one, span)));
+}
+
+/** Prints the element of a named import that binds a role's class to its own name. */
+export function printImportOf({ name, exportedAs }: Role): string {
+  return exportedAs === undefined ? name : `${exportedAs} as ${name}`;
 }

@@ -11,7 +11,7 @@ import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { spanOf } from "../../frontend/syntax/source/spanOf.ts";
 import { textsOf, withEdits } from "../../frontend/project/withEdits.ts";
 import { withTexts } from "../../frontend/project/withTexts.ts";
-import type { Role } from "../../model/protocol.ts";
+import { printImportOf, type Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
@@ -116,7 +116,7 @@ function editsFor(open: OpenProject, role: Role, plan: RequestedPlan | undefined
   }
   if (open.plan === undefined) {
     const start = { file: relativePath(open.root, `${open.folder}/${PLAN_FILE}`), ...BEGINNING };
-    const from = `import { ${role.name} } from ${JSON.stringify(specifierOfRole(open, role))};`;
+    const from = `import { ${printImportOf(role)} } from ${JSON.stringify(specifierOfRole(open, role))};`;
     return [
       { span: start, newText: `import { plan } from "riven";\n${from}\n\nexport default ${planCall(role, entry)};\n` },
     ];
@@ -180,11 +180,15 @@ function indented(text: string): string {
 function importRole(open: OpenProject, file: SourceFile, role: Role): readonly Edit[] {
   const specifier = specifierOfRole(open, role);
   const imports = file.getImportDeclarations();
-  if (imports.some((one) => one.getNamedImports().some((named) => named.getName() === role.name))) return [];
+  const locals = imports.flatMap((one) => [
+    one.getDefaultImport()?.getText(),
+    ...one.getNamedImports().map((named) => named.compilerNode.name.text),
+  ]);
+  if (locals.includes(role.name)) return [];
   const same = imports.find((one) => one.getModuleSpecifierValue() === specifier && !one.isTypeOnly());
   const last = same?.getNamedImports().at(-1);
-  if (last !== undefined) return [{ span: endOf(last, open.root), newText: `, ${role.name}` }];
-  const line = `import { ${role.name} } from ${JSON.stringify(specifier)};`;
+  if (last !== undefined) return [{ span: endOf(last, open.root), newText: `, ${printImportOf(role)}` }];
+  const line = `import { ${printImportOf(role)} } from ${JSON.stringify(specifier)};`;
   const before = imports.at(-1);
   if (before === undefined) return [{ span: { ...spanOf(file, open.root), ...BEGINNING }, newText: `${line}\n` }];
   return [{ span: endOf(before, open.root), newText: `\n${line}` }];

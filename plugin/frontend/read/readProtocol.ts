@@ -186,6 +186,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     name: declaration.name,
     external: declaration.external,
     exported: owner.isExported(),
+    ...exportedAs(declaration),
     file: span(owner).file,
     span: span(owner),
     nameSpan: span(owner.getNameNode() ?? owner),
@@ -220,4 +221,11 @@ function assumptionsOf(name: string, all: readonly HandlerMethod[]): Pick<Handle
     )
     .filter(({ handlers }) => handlers.includes(name));
   return determines.length === 0 ? {} : { determines };
+}
+
+function exportedAs({ node: owner, name }: RoleDeclaration): Pick<Role, "exportedAs"> {
+  const names = (owner.getSourceFile().getSymbol()?.getExports() ?? [])
+    .filter((one) => (one.getAliasedSymbol() ?? one).compilerSymbol.valueDeclaration === owner.compilerNode)
+    .map((one) => one.getName());
+  return names[0] === undefined || names.includes(name) ? {} : { exportedAs: names[0] };
 }

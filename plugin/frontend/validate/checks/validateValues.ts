@@ -1,3 +1,4 @@
+import { isBuiltin } from "node:module";
 import {
   Node,
   SyntaxKind,
@@ -14,11 +15,13 @@ import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { contains } from "../../../model/span.ts";
 import { foreignDecorators } from "../../read/foreignDecorators.ts";
 import { externalName } from "../../syntax/externalName.ts";
+import { isAssigned } from "../../syntax/references.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
+import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { classesIn, comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
@@ -34,6 +37,7 @@ export const validateValues: Validator = (check) => {
     checkReplyTypes(code, check);
     if (!code.role.external) checkFields(code, check);
   }
+  checkPackageInstances(check);
   checkDecoratedReplies(check);
   checkEach(check, "sends or keeps what it cannot", (node, context) => {
     if (Node.isCallExpression(node)) checkSend(node, context);
@@ -162,6 +166,36 @@ function checkFields({ role, classes }: RoleCode, check: Check): void {
     const parameters = node.getConstructors().flatMap((constructor) => constructor.getParameters());
     for (const parameter of parameters) if (parameter.isParameterProperty()) checkField(parameter, role.name, check);
   }
+}
+
+/** Reports the instances of packages that the state holds behind a type that hides them, such as an interface or `any`. */
+function checkPackageInstances(check: Check): void {
+  const { roles, analysis, diagnostics, checker, open, report } = check;
+  if (diagnostics.some(({ code }) => code === "RVN122")) return;
+  const held = roles
+    .flatMap(({ role }) => analysis.role(role.node)?.classes ?? [])
+    .flatMap(({ name }) => analysis.classNamed(name) ?? []);
+  const owners = [...roles.flatMap(({ classes }) => classes), ...held.flatMap((one) => lineageOf(one).classes)];
+  for (const node of check.find("puts an instance of a package into a property", isKeptInstance)) {
+    const owner = node.getFirstAncestor(Node.isClassDeclaration);
+    const problem = owner && owners.includes(owner) ? notPlain(node.getType(), node, checker, "volatile") : undefined;
+    if (problem !== undefined && findLiveCode(check)(spanOf(node, open.root)))
+      reportNotPlain(problem, "RVN122", ["this part of a role's state", ...problem.path], node, report);
+  }
+}
+
+function isKeptInstance(node: Node): boolean {
+  const module = Node.isNewExpression(node) ? externalName(node.getExpression())?.module : undefined;
+  if (module === undefined || isBuiltin(module)) return false;
+  const holder = node.getParent();
+  if (Node.isPropertyDeclaration(holder)) return !holder.isStatic();
+  if (Node.isParameterDeclaration(holder)) return holder.isParameterProperty();
+  const target = Node.isBinaryExpression(holder) ? holder.getLeft() : undefined;
+  return (
+    Node.isPropertyAccessExpression(target) &&
+    Node.isThisExpression(target.getExpression()) &&
+    isAssigned(target.compilerNode)
+  );
 }
 
 const BINDINGS: ReadonlySet<string> = new Set(["peers", "peer", "self", "component", "journal", "timers"]);

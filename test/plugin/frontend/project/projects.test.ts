@@ -6,6 +6,7 @@ import { readInputFiles } from "../../../../plugin/frontend/project/inputFiles.t
 import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
 import { compile, compileProject, hotPathOf } from "../../../../plugin/pipeline.ts";
+import { compileWithPlan, planFile } from "../../../../plugin/withPlan.ts";
 import { NORMAL, storeProtocol } from "../../../support/storeProtocol.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
 
@@ -342,4 +343,42 @@ test.each([
   });
   symlinkSync(join(root, "lib"), join(root, "p/linked"));
   expect(codes().includes("RVN128")).toBe(isRefused);
+});
+
+test.each([
+  ["export default", ""],
+  ["", "export default Store;"],
+  ["", "export { Store as Other };"],
+])("a printed plan imports a role that is exported by `%s%s`", (modifiers, statement) => {
+  writeFiles(root, {
+    "tsconfig.json": { compilerOptions: OPTIONS },
+    "p/protocol.ts": `import { On, Role } from "riven";
+      @Role() ${modifiers} class Store { private ids = new Set<string>(); @On() add(m: { id: string }): void { this.ids.add(m.id); } }
+      ${statement}`,
+  });
+  const { project } = openProject(join(root, "p")) as { readonly project: OpenProject };
+  const { protocol } = compileProject(project);
+  const roles = protocol.roles.map((role) => ({ role, components: [{ name: "main", into: 2 }] }));
+  expect(compileWithPlan(project, protocol, planFile(project, protocol, { summary: [], roles })).diagnostics).toEqual(
+    [],
+  );
+});
+
+test.each([
+  ["private ids: Ids = new Cache();", true],
+  ["private ids: Ids = new Cached();", true],
+  ["private ids: any; constructor() { this.ids = new Cache(); }", true],
+  ["private ids: Ids = new Set<string>(); useCache(): void { this.ids = new Cache(); }", false],
+  ["private ids: Ids = new Set<string>(); @On() probe(m: { id: string }): void { new Cached().add(m.id); }", false],
+])("an instance of a package is in the state with `%s`: %s", (members, isInState) => {
+  writeFiles(root, {
+    "tsconfig.json": { compilerOptions: OPTIONS },
+    "node_modules/cache/index.d.ts": "export declare class Cache { add(id: string): void }",
+    "node_modules/cache/package.json": { types: "index.d.ts" },
+    "p/protocol.ts": `import { On, Role } from "riven"; import { Cache } from "cache";
+      interface Ids { add(id: string): void }
+      class Cached { private cache = new Cache(); add(id: string): void { this.cache.add(id); } }
+      @Role() export class Store { ${members} @On() add(m: { id: string }): void { this.ids.add(m.id); } }`,
+  });
+  expect(codes().filter((code) => code === "RVN122" || code === "RVN100")).toEqual(isInState ? ["RVN122"] : []);
 });

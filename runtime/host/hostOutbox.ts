@@ -175,11 +175,11 @@ export class HostOutbox implements Outbox {
     const sending = this.#host.coordination?.sendingOf(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
-    const { name: role, external, isRelayed } = this.#role;
+    const { name: role, external, isRelayed, isApplication } = this.#role;
     const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
     if (problem !== undefined) {
       if (!external || isRelayed === true || isNarrowed) this.#reject(target, handler.message, problem);
-      else this.#send(target, handler, input?.narrow(decodePayload(encoded)), true);
+      else this.#send(target, handler, input?.narrow(decodePayload(encoded), isApplication === true), true);
       return;
     }
     if (handler.variant !== undefined && discriminantOf(payload, handler.variant) !== handler.variant.value) {

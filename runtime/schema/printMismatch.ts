@@ -36,7 +36,8 @@ function printStep(step: string | number): string {
   return IDENTIFIER.test(step) ? `.${step}` : `[${quote(step)}]`;
 }
 
-function quote(text: string): string {
+/** Quotes the beginning of a text. */
+export function quote(text: string): string {
   return JSON.stringify(text.length > LONGEST_STRING ? `${text.slice(0, LONGEST_STRING)}…` : text);
 }
 

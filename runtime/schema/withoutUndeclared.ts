@@ -6,11 +6,18 @@ import { findMismatch } from "./findMismatch.ts";
  * Copies plain data without the properties that its type does not declare. TypeScript lets a driver pass an object of a
  * wider type, but only the declared properties belong in the message. A value that fits several members of a union is
  * unchanged, because choosing one would change its meaning.
+ *
+ * @param removed Receives the name of each property that the copy lacks.
  */
-export function withoutUndeclared(schema: Schema, value: unknown, definitions: Definitions): unknown {
+export function withoutUndeclared(
+  schema: Schema,
+  value: unknown,
+  definitions: Definitions,
+  removed?: Set<string>,
+): unknown {
   if (typeof value !== "object" || value === null) return value;
   const within = (inner: Schema | undefined, child: unknown): unknown =>
-    inner === undefined ? child : withoutUndeclared(inner, child, definitions);
+    inner === undefined ? child : withoutUndeclared(inner, child, definitions, removed);
   if (schema.kind === "reference") return within(definitions[schema.name], value);
   if (schema.kind === "typedArray" && schema.name === "Buffer" && value instanceof Uint8Array)
     return Buffer.from(value);
@@ -34,6 +41,7 @@ export function withoutUndeclared(schema: Schema, value: unknown, definitions: D
   return Object.fromEntries(
     Object.entries(value).flatMap(([key, property]) => {
       const declared = schema.properties.find(({ name }) => name === key)?.schema ?? schema.index?.value;
+      if (declared === undefined) removed?.add(key);
       return declared === undefined ? [] : [[key, within(declared, property)]];
     }),
   );

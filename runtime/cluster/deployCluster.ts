@@ -134,7 +134,7 @@ export function deployMembership(
 function requireSameNames(kind: string, declared: readonly string[], listed: object, hint = ""): void {
   const [ours, theirs] = [declared, Object.keys(listed)].map((names) => names.toSorted().join(", ") || "none");
   if (ours === theirs) return;
-  throw new Error(`The system has the ${kind} ${String(ours)}, but the cluster file lists ${String(theirs)}.${hint}`);
+  throw new Error(`The system has the ${kind} ${String(ours)}, but its configuration lists ${String(theirs)}.${hint}`);
 }
 
 /** Lists the instances of the roles that are not external. They precede those of external roles. */

@@ -26,7 +26,7 @@ export class OwnershipError extends Error {
   ) {
     const summary = `${printInstance(access.instance)} stopped, because its handler ${access.handler} ${did}.`;
     super(
-      `${summary} The activation had no effect. The rewrite is unsafe for this code: remove its step from the plan, and report a defect in Riven.`,
+      `${summary} The activation had no effect. The rewrite is unsafe for this code. Run riven build again, and resolve its warnings. If the error remains, remove the step from the plan, and report a defect in Riven.`,
     );
     this.summary = summary;
   }

@@ -54,6 +54,13 @@ describe("a plan step", () => {
     expect(stepsAt(`${VOTING}export const wrong: number = "";`, "Participant {")).toEqual([]);
   });
 
+  it("imports a role that is a default export", () => {
+    const protocol = VOTING.replace("export class Participant", "export default class Participant");
+    type(protocol, LEADER_ONLY.replace(", Participant }", " }"));
+    const [step] = assistant.stepsAt(file, protocol.indexOf("Participant {"));
+    expect(step?.edits.map(({ newText }) => newText)).toContain(", default as Participant");
+  });
+
   it("has the line endings of the plan", () => {
     type(VOTING, LEADER_ONLY.replaceAll("\n", "\r\n"));
     const [step] = assistant.stepsAt(file, VOTING.indexOf("Participant {"));

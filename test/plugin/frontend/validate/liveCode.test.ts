@@ -32,6 +32,20 @@ it.each([
   expect(codesOf(storing(value), BY_ID, TOP)).toContain(code);
 });
 
+it("says how to replace an imported console", () => {
+  const fixture = serverFixture(
+    "@Ask() get(m: { id: string }): void { log(m.id); }",
+    BY_ID,
+    'import { log } from "node:console";',
+  );
+  expect(checkFixture(fixture).errors).toContainEqual(
+    expect.objectContaining({
+      code: "RVN103",
+      help: "remove the import, and call the methods of the global `console`.",
+    }),
+  );
+});
+
 it("reports a method that only the constructor calls", () => {
   expect(codesOf(`${storing("1")} constructor() { this.tools.owner(); }`, BY_ID, TOP)).toContain("RVN102");
 });

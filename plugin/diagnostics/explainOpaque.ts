@@ -16,7 +16,12 @@ export interface OpaqueExplanation {
 /** Separates a reason from the fix with which it may end, and points at a cause that lies elsewhere. */
 export function explainOpaque({ why, cause }: Pick<OpaqueConstruct, "why" | "cause">): OpaqueExplanation {
   const [construct = why, fix = GENERAL_FIX] = why.split("; instead, ");
-  return { construct, fix, related: cause === undefined ? [] : [{ message: "the cause is here", span: cause }] };
+  // The values that a constructor leaves in the fields enter the heap at no place in the source.
+  return {
+    construct,
+    fix,
+    related: cause === undefined || cause.file === "" ? [] : [{ message: "the cause is here", span: cause }],
+  };
 }
 
 /** Omits each construct that is opaque only because of another one. */

@@ -198,8 +198,13 @@ function unknownMove(role: Role, move: RequestedMove, name: string): Diagnostic 
         ? `remove this entry; \`${role.name}\` has no handlers or state.`
         : `name one of ${names(known, "or")}.`;
   const message = headline(`\`${role.name}\` has no handler or field \`${name}\``, "unknown handler or field");
+  const whole = handlers.find((handler) => name.startsWith(`${handler}:`));
   return createDiagnostic("RVN450", message, move.span, {
     label: "unknown name",
+    scenario:
+      whole === undefined
+        ? []
+        : [`\`${whole}\` has variants only if its payload is a union of object types that it treats differently.`],
     related: [{ message: `\`${role.name}\` is declared here`, span: role.nameSpan }],
     help,
   });

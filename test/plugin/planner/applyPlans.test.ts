@@ -92,6 +92,7 @@ describe("applyPlans", () => {
 
   it.each<readonly [string, string, string, string]>([
     ["RVN450", "did you mean `voted`?", `"vote"`, `plan(Leader, { c: { moves: ["vote"] } })`],
+    ["RVN450", "`voted` has variants only if", `"voted:yes"`, `plan(Leader, { c: { moves: ["voted:yes"] } })`],
     ["RVN450", "did you mean `votes`?", `"vots"`, `plan(Leader, { c: { moves: ["vots"] } })`],
     ["RVN450", "name one of `propose`, `voted` or `votes`.", `"ledger"`, `plan(Leader, { c: { moves: ["ledger"] } })`],
     [
@@ -140,7 +141,7 @@ describe("applyPlans", () => {
   ])("reports %s: %s", (code, message, at, plan) => {
     const applied = applySource(voting, plan);
     const found = applied.diagnostics.find((diagnostic) => diagnostic.code === code);
-    expect([found?.message, found?.help].join("\n")).toContain(message);
+    expect([found?.message, found?.help, found?.scenario].join("\n")).toContain(message);
     const text = `import { plan } from "riven";\nimport { Client, Leader, Participant } from "./protocol.ts";\nexport default [${plan}];\n`;
     expect(text.slice(found?.span.start, found?.span.end)).toBe(at);
   });

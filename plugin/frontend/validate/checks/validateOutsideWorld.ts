@@ -1,4 +1,4 @@
-import { Node, SyntaxKind, type CallExpression, type NewExpression } from "ts-morph";
+import { Node, SyntaxKind, ts, type CallExpression, type NewExpression, type VariableDeclaration } from "ts-morph";
 import { ENGLISH } from "../../../core/library/pureRows.ts";
 import type { Span } from "../../../model/span.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
@@ -7,13 +7,23 @@ import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
+import { moduleDeclaration } from "../roleCode.ts";
 
 /** Reports clocks, randomness, I/O, locale dependence and dynamic code (RVN102 to RVN105, RVN128). */
 export const validateOutsideWorld: Validator = (check) => {
   let isInPure: ((span: Span) => boolean) | undefined;
+  const reportedSettings = new Set<Node>();
   // Senders may evaluate a `pure` function, in their own time zones, and the analysis may not see all of its code.
   const report: Check["report"] = (code, message, place, details) => {
     const span = Node.isNode(place) ? spanOf(place, check.open.root) : place;
+    // A configuration object reads many variables of the environment, but the author has to change only its uses.
+    const settings = code === "RVN102" && Node.isNode(place) ? constantAround(place) : undefined;
+    if (settings !== undefined) {
+      if (!reportedSettings.has(settings))
+        check.report(code, message, span, { ...details, related: usesOf(settings, check) });
+      reportedSettings.add(settings);
+      return;
+    }
     if (code !== "RVN105" || !(isInPure ??= findPureCode(check))(span))
       return check.report(code, message, span, details);
     check.report("RVN102", message, span, {
@@ -24,6 +34,25 @@ export const validateOutsideWorld: Validator = (check) => {
   };
   checkEach({ ...check, report }, "leaves the node", checkNode);
 };
+
+/** Finds the module variable whose initialiser evaluates a node. */
+function constantAround(node: Node): VariableDeclaration | undefined {
+  const owner = node.getFirstAncestor(
+    (one) => Node.isVariableDeclaration(one) || ts.isFunctionLike(one.compilerNode) || ts.isClassLike(one.compilerNode),
+  );
+  return Node.isVariableDeclaration(owner) && Node.isSourceFile(owner.getVariableStatement()?.getParent())
+    ? owner
+    : undefined;
+}
+
+function usesOf(constant: VariableDeclaration, { find }: Check): readonly { message: string; at: Node }[] {
+  return find("names code of a module", (node) => moduleDeclaration(node) !== undefined)
+    .filter((name) => moduleDeclaration(name) === constant)
+    .slice(0, MOST_USES)
+    .map((at) => ({ message: `a role depends on \`${at.getText()}\` here`, at }));
+}
+
+const MOST_USES = 5;
 
 function checkNode(node: Node, check: Check): void {
   if (isWholeName(node)) checkName(node, check);

@@ -38,12 +38,26 @@ it("says how to replace an imported console", () => {
     BY_ID,
     'import { log } from "node:console";',
   );
-  expect(checkFixture(fixture).errors).toContainEqual(
+  const files = {
+    ...fixture.files,
+    "console.d.ts": 'declare module "node:console" { export function log(text: string): void; }',
+  };
+  expect(checkFixture({ files }).errors).toContainEqual(
     expect.objectContaining({
       code: "RVN103",
       help: "remove the import, and call the methods of the global `console`.",
     }),
   );
+});
+
+it("reports a configuration object once, with its uses", () => {
+  const top = "const config = { port: process.pid + 1, limit: process.pid };";
+  const members = `${storing("this.limit")} constructor(private readonly limit = config.limit) {}`;
+  const { errors } = checkFixture(serverFixture(members, BY_ID, TOP + top));
+  expect(errors.filter(({ code }) => code === "RVN102")).toMatchObject([
+    { related: [{ message: "a role depends on `config` here" }] },
+  ]);
+  for (const { span } of errors.flatMap(({ related }) => related)) expect(span.file).toMatch(/\.ts$/);
 });
 
 it("reports a method that only the constructor calls", () => {

@@ -17,7 +17,7 @@ import { callExports, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { conforms } from "./operations/conformance.ts";
-import type { Declarations, RoleDeclaration, AnalysedRole, Analysis } from "./declarations.ts";
+import type { Declarations, Misuses, RoleDeclaration, AnalysedRole, Analysis } from "./declarations.ts";
 import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
 
 /**
@@ -52,10 +52,12 @@ export function analyse(program: Program, declarations: Declarations, span: Span
   );
   if (hasChanged()) return together(chosen[0]?.execution);
   const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
+  const dropped = new Map(alone.flatMap((one) => one.droppedCallbacks).map((span) => [keyOf(span), span]));
   return {
     roles: separate.map(({ role }) => role),
     alone,
     frozenWrites: [...frozenWrites.values()],
+    droppedCallbacks: [...dropped.values()],
     executed: alone.flatMap(({ executed }) => executed),
     ...queriesOf(world, declarations),
   };
@@ -112,8 +114,7 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   const known = moduleChanges(world);
   const execution = execute(world, [declaration], declarations);
   const [role] = execution.results;
-  const frozenWrites = [...world.violations.frozenWrites.values()];
-  const alone = { frozenWrites, called: [...world.called], executed: [...world.executed] };
+  const alone = { ...misusesIn(world), called: [...world.called], executed: [...world.executed] };
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
@@ -121,10 +122,14 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   };
 }
 
+function misusesIn({ violations }: LoadedWorld): Misuses {
+  return { frozenWrites: [...violations.frozenWrites.values()], droppedCallbacks: [...violations.droppedCallbacks] };
+}
+
 function analyseTogether(execution: Execution, declarations: Declarations): Analysis {
   const { world, converge } = execution;
   let { results, changes } = execution;
-  const frozenWrites = [...world.violations.frozenWrites.values()];
+  const misuses = misusesIn(world);
   const executed = [...world.executed];
   runExports(world, declarations, [...world.called]);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
@@ -132,7 +137,7 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
     changes = moduleChanges(world);
     results = converge();
   }
-  return { roles: results, alone: undefined, frozenWrites, executed, ...queriesOf(world, declarations) };
+  return { roles: results, alone: undefined, ...misuses, executed, ...queriesOf(world, declarations) };
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
@@ -215,7 +220,7 @@ function createWorld(
     roles: declarations.roles.map(({ slot }) => slot),
     decorators: [],
     clock: 0,
-    violations: { modified: new Map(), frozenWrites: new Map(), stored: new Map() },
+    violations: { modified: new Map(), frozenWrites: new Map(), droppedCallbacks: new Set(), stored: new Map() },
     called: new Set(),
     executed: new Set(),
     borrowed: new Set(),

@@ -53,9 +53,15 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
 }
 
-/** The further results of analysing a role without the other roles. */
-export interface Alone {
+/** The operations that behave differently in a node than in plain JavaScript. */
+export interface Misuses {
   readonly frozenWrites: readonly FrozenWrite[];
+  /** The calls that pass a function to a sink. */
+  readonly droppedCallbacks: readonly Span[];
+}
+
+/** The further results of analysing a role without the other roles. */
+export interface Alone extends Misuses {
   /** The functions that the constructor and the handlers have called. */
   readonly called: readonly Span[];
   /** All code that has run, including that of the modules. */
@@ -159,12 +165,11 @@ export interface AnalysedKey {
   readonly problems: readonly OpaqueConstruct[];
 }
 
-export interface Analysis {
+export interface Analysis extends Misuses {
   /** In the order of the declarations. */
   readonly roles: readonly AnalysedRole[];
   /** In the same order. Undefined if the roles may affect each other through a module, and were analysed together. */
   readonly alone: readonly Alone[] | undefined;
-  readonly frozenWrites: readonly FrozenWrite[];
   /** The functions that the modules, the constructors and the handlers have run. */
   readonly executed: readonly Span[];
   readonly loading: Loading;

@@ -501,6 +501,13 @@ const entries = {
     label: "this needs Riven's loader",
     help: "list `riven` among the `peerDependencies` of the package.",
   },
+  RVN193: {
+    name: "callback-to-sink",
+    severity: "warning",
+    group: "language",
+    label: "this call passes a function",
+    help: "run the function's code yourself, and pass only values to the sink.",
+  },
   RVN201: {
     name: "two-writers",
     severity: "error",

@@ -196,7 +196,14 @@ function heapObjectsOf({ terms }: Activation, value: Value): readonly HeapObject
 }
 
 function noteFunction(run: Activation, object: Local, kept?: readonly HeapObject[]): void {
-  noteCaptures(run, [{ kind: "local", object }], object.closure?.code().span ?? run.span, kept);
+  // The code of a bound function is that of the library.
+  const span = object.closure?.code().span ?? run.span;
+  noteCaptures(
+    run,
+    [{ kind: "local", object }],
+    span.file === LIBRARY_FILE ? (object.creation.at(-1) ?? run.span) : span,
+    kept,
+  );
 }
 
 /** Records the objects that a stored function reaches without passing `this` or a helper, and so without a view. */

@@ -28,6 +28,7 @@ export interface Violations {
   /** A write to each variable or object of a module that changes after the modules have loaded. */
   readonly modified: Map<HeapObject | Binding, Span>;
   readonly frozenWrites: Map<Span, FrozenWrite>;
+  readonly droppedCallbacks: Set<Span>;
   /** The expressions that store objects of messages in the state. */
   readonly stored: Map<
     Span,

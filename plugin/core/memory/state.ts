@@ -310,9 +310,9 @@ export function update(run: Activation, container: Data, { key, name, operation,
   inspect(run, objects, name);
   const frozen = throwIfFrozen(run, objects);
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
-  if (isReceived) run.giveUp("a change to a received message");
+  if (isReceived) run.giveUp(frozen.every(isUndeclared) ? UNDECLARED_PART : "a change to a received message");
   // In a clone, an argument or restored state, such a value is not frozen, and the heap does not know what else holds it.
-  else if (objects.some(({ flags }) => flags.has("undeclared")))
+  else if (objects.some(isUndeclared))
     run.giveUp("a change to a value that no type declares, which may be shared; instead, declare its property");
   // The undeclared parts of a `pure` function's result have the description of those of a message, but are not frozen.
   const mayBeUndeclared = isReceived && !run.speculates && frozen.some(({ flags }) => flags.has("untyped"));
@@ -364,10 +364,17 @@ export function noteModified({ world: { violations }, phase, span }: Activation,
   if (phase !== "module" && !violations.modified.has(subject)) violations.modified.set(subject, span);
 }
 
+/** One description stands for the undeclared parts of messages, and for the parts of the errors that the library throws. */
+function isUndeclared({ flags }: HeapObject): boolean {
+  return flags.has("undeclared");
+}
+
+const UNDECLARED_PART = "a change inside a caught error or an undeclared property of a message; instead, change a copy";
+
 function noteFrozenWrite(run: Activation, container: Data): void {
   const { place, objects } = container;
   const received = objects.filter(({ origin, flags }) => origin === "message" && flags.has("frozen"));
-  if (received.length === 0) return;
+  if (received.length === 0 || (place === undefined && received.every(isUndeclared))) return;
   const { frozenWrites, stored } = run.world.violations;
   const stores = [...stored].filter(
     ([, one]) =>

@@ -52,9 +52,18 @@ export function callSink(run: Activation, name: string, args: Given): Value {
     if (code === undefined) observe(run, value);
     else unanalysed(run, `a log of ${code}`, [value]);
   }
-  if (name === SINK) return libraryValue(run, SINK);
+  if (name === SINK) {
+    if (allArguments(args).some((value) => isCallback(run, value))) run.world.violations.droppedCallbacks.add(run.span);
+    return libraryValue(run, SINK);
+  }
   if (mayFailToFormat(run, name, args)) run.mayThrow("formatting throws for some values");
   return run.undefined;
+}
+
+/** Another sink is a function too, but the wrapper passes its object on. */
+function isCallback(run: Activation, value: Value): boolean {
+  const objects = objectsOf(run, value);
+  return objects.length > 0 && objects.every(({ kind, callee }) => kind === "function" && callee?.kind !== "library");
 }
 
 /** Runs the code that printing may run, and names any that the analysis cannot follow. Options may hold callbacks, and ask for all getters. */

@@ -63,6 +63,7 @@ export interface ProjectAnalysis {
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
+  readonly droppedCallbacks: readonly Span[];
   readonly executed: readonly Span[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
@@ -431,6 +432,7 @@ export function analyseClasses(
       return file && open.project.getSourceFile(file.fileName)?.getClass(name);
     },
     frozenWrites: analysis.frozenWrites,
+    droppedCallbacks: analysis.droppedCallbacks,
     executed: analysis.executed,
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,

@@ -129,7 +129,11 @@ function search(
   if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol) && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
-    if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
+    if (
+      walk.use === "volatile" &&
+      (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name) || isError(type, walk.checker))
+    )
+      return undefined;
     if (walk.use === "durable" && TIMER_CLASSES.has(name))
       return {
         ...found(article(name)),
@@ -175,6 +179,14 @@ function search(
       return found(`an instance of ${name}, which \`instanceof\` tests`);
   }
   return inContent(type.getProperties());
+}
+
+/** Tests whether a type is `Error` or derives from it. */
+function isError(type: Type, checker: ts.TypeChecker): boolean {
+  return (
+    type.compilerType.symbol === checker.resolveName("Error", undefined, SymbolFlags.Type, false) ||
+    (type.getTargetType() ?? type).getBaseTypes().some((base) => isError(base, checker))
+  );
 }
 
 /** Returns the `T` of an interface that only renames `Array<T>`, as the recursive types of JSON do. */
@@ -225,14 +237,12 @@ function isSink(type: Type): boolean {
   return symbol?.getName() === "Logger" && symbol.getDeclarations().some(isOfNest);
 }
 
-/** Tests for a read-only property that holds a member or a result of a sink, which is a sink whatever its type says. */
+/** Tests for a read-only property that holds a sink, or a member or a result of one, whatever its type says. */
 export function comesFromSink(property: Node | undefined): boolean {
   let value = Node.isPropertyDeclaration(property) && property.isReadonly() ? property.getInitializer() : undefined;
-  while (Node.isCallExpression(value) || Node.isPropertyAccessExpression(value)) {
-    value = value.getExpression();
-    if (isSink(value.getType())) return true;
-  }
-  return false;
+  while (value !== undefined && !isSink(value.getType()))
+    value = Node.isCallExpression(value) || Node.isPropertyAccessExpression(value) ? value.getExpression() : undefined;
+  return value !== undefined;
 }
 
 function isBehaviour(property: MorphSymbol): boolean {

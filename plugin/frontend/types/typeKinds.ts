@@ -18,22 +18,49 @@ const MAX_TYPES = 1000;
 
 /** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
 export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
-  const receivesCode =
-    call.arguments?.some((one) => holdsCode(checker, checker.getTypeAtLocation(one), false)) === true;
-  return holdsCode(checker, checker.getTypeAtLocation(call), receivesCode);
+  const result = checker.getTypeAtLocation(call);
+  if (holdsCode(checker, result, false)) return true;
+  const args = call.arguments?.map((one) => checker.getTypeAtLocation(one)) ?? [];
+  const data = args.filter((type) => !holdsCode(checker, type, false));
+  // A function such as `sortBy` returns the objects that it has received beside its callback.
+  const received = new Set(data.flatMap((type) => [...typesIn(checker, type, true)].filter(isStructured)));
+  return data.length < args.length && holdsCode(checker, result, true, received);
 }
 
-/** @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate. */
-export function holdsCode(checker: ts.TypeChecker, root: ts.Type, ifUnknown: boolean): boolean {
+/**
+ * @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate.
+ * @param skipped Types that count as data.
+ */
+export function holdsCode(
+  checker: ts.TypeChecker,
+  root: ts.Type,
+  ifUnknown: boolean,
+  skipped?: ReadonlySet<ts.Type>,
+): boolean {
+  let count = 0;
+  for (const type of typesIn(checker, root, !ifUnknown, skipped))
+    if (isStructured(type) ? type.getCallSignatures().length > 0 || ++count > MAX_TYPES : ifUnknown) return true;
+  return false;
+}
+
+function isStructured({ flags }: ts.Type): boolean {
+  return (flags & ts.TypeFlags.StructuredType) !== 0;
+}
+
+/** Yields the types of the objects that a value holds at any depth. */
+function* typesIn(
+  checker: ts.TypeChecker,
+  root: ts.Type,
+  trustsClasses: boolean,
+  skipped?: ReadonlySet<ts.Type>,
+): Generator<ts.Type> {
   const types = new Set([root]);
   for (const given of types) {
     const type = given.getConstraint() ?? given;
-    if (isScalar(type)) continue;
-    const isKnown = (type.flags & ts.TypeFlags.StructuredType) !== 0;
-    if (isKnown ? type.getCallSignatures().length > 0 || types.size > MAX_TYPES : ifUnknown) return true;
-    for (const part of partsOf(checker, type, !ifUnknown)) types.add(part);
+    if (isScalar(type) || skipped?.has(type) === true) continue;
+    yield type;
+    for (const part of partsOf(checker, type, trustsClasses)) types.add(part);
   }
-  return false;
 }
 
 function partsOf(checker: ts.TypeChecker, type: ts.Type, trustsClasses: boolean): readonly ts.Type[] {

@@ -778,3 +778,10 @@ it("says how to replace a JSON module", () => {
   const { errors } = checkFixture({ files: { ...files, "limits.json": '{ "max": 5 }' } });
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("import it in `run.ts`")]);
 });
+
+it("does not take a part of a caught error for a payload", () => {
+  const top = "class Invalid extends Error { path: string[] = []; }";
+  const body =
+    "try { throw new Invalid(); } catch (error) { if (error instanceof Invalid) error.path.push(m.k); } return 0;";
+  expect(codesOf({ top, fields: "", body })).toEqual(["RVN315"]);
+});

@@ -25,11 +25,12 @@ import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
 import { classesIn, comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
+import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 
-/** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175). */
+/** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175), and the arguments of sinks (RVN193). */
 export const validateValues: Validator = (check) => {
   const tested = testedClasses(check);
   for (const code of check.roles) {
@@ -39,6 +40,8 @@ export const validateValues: Validator = (check) => {
   }
   checkPackageInstances(check);
   checkDecoratedReplies(check);
+  for (const span of check.analysis.droppedCallbacks)
+    check.report("RVN193", "a sink never calls the function that it is given", span);
   checkEach(check, "sends or keeps what it cannot", (node, context) => {
     if (Node.isCallExpression(node)) checkSend(node, context);
     if (Node.isPropertyAccessExpression(node)) checkMessage(node, context);
@@ -178,7 +181,10 @@ function checkPackageInstances(check: Check): void {
   const owners = [...roles.flatMap(({ classes }) => classes), ...held.flatMap((one) => lineageOf(one).classes)];
   for (const node of check.find("puts an instance of a package into a property", isKeptInstance)) {
     const owner = node.getFirstAncestor(Node.isClassDeclaration);
-    const problem = owner && owners.includes(owner) ? notPlain(node.getType(), node, checker, "volatile") : undefined;
+    // An instance without methods is only data, which the author may declare with `Pick`.
+    if (owner === undefined || !owners.includes(owner) || !holdsCode(checker, node.getType().compilerType, false))
+      continue;
+    const problem = notPlain(node.getType(), node, checker, "volatile");
     if (problem !== undefined && findLiveCode(check)(spanOf(node, open.root)))
       reportNotPlain(problem, "RVN122", ["this part of a role's state", ...problem.path], node, report);
   }

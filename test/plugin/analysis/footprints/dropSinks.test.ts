@@ -2,7 +2,7 @@
 import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 
-function errorsOf(statements: string, members = ""): readonly string[] {
+function codesOf(statements: string, members = "", level = "error"): readonly string[] {
   const files = {
     "protocol.ts": `import { Durable, On, Role, sink, type Ref } from "riven";
 export const log = sink(console);
@@ -23,7 +23,7 @@ export const log = sink(console);
 export default plan(Store, { main: { by: "id", into: 2 } });`,
   };
   const { diagnostics } = compileProject(openInMemory(files));
-  return diagnostics.filter(({ severity }) => severity === "error").map(({ code }) => code);
+  return diagnostics.filter(({ severity }) => severity === level).map(({ code }) => code);
 }
 
 describe("a partitioning by key", () => {
@@ -35,7 +35,7 @@ describe("a partitioning by key", () => {
     ["a counter that feeds another", "this.hits++; this.most = Math.max(this.most, this.hits, this.items.size);"],
     ["a log in an inexact handler", "try { this.items.delete(m.id); } finally { log.info(this.items.size); }"],
   ])("allows %s", (_, statements) => {
-    expect(errorsOf(statements)).toEqual([]);
+    expect(codesOf(statements)).toEqual([]);
   });
 
   it.each([
@@ -47,6 +47,22 @@ describe("a partitioning by key", () => {
     ["a log that changes the state", "console.log(this.items.delete(m.other));"],
     ["a durable counter", "this.kept++;", "@Durable() private kept = 0;"],
   ])("refuses %s", (_, statements, members = "") => {
-    expect(errorsOf(statements, members)).toContainEqual(expect.stringMatching(/^RVN3/));
+    expect(codesOf(statements, members)).toContainEqual(expect.stringMatching(/^RVN3/));
   });
+});
+
+it.each([
+  ["log.info(() => n++);", ["RVN193"]],
+  ["const write = log.info; const work = () => n++; write(m.id, work);", ["RVN193"]],
+  ["log.info(this.work);", ["RVN193"]],
+  ["log.info.bind(log)(n);", []],
+  ["log.info(m, this.work());", []],
+])("`%s` gives the warnings %j", (statements, expected) => {
+  expect(codesOf(statements, "private readonly work = (): number => 1;", "warning")).toEqual(expected);
+});
+
+it("accepts a sink in a read-only field whose type does not show it", () => {
+  expect(
+    codesOf("this.seen.add(m);", "private readonly seen: WeakSet<object> = sink<WeakSet<object>>(undefined);"),
+  ).toEqual([]);
 });

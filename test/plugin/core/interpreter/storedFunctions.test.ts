@@ -1,5 +1,5 @@
 /** The runtime cannot see the variables of a function that a handler stores. */
-import { codesOf } from "../../../support/serverFixture.ts";
+import { codesOf, refusalsOf } from "../../../support/serverFixture.ts";
 
 function codesAfter(decorator: string, statement: string): readonly string[] {
   const members = `${decorator} private jobs = new Map<string, { n: number; tags: string[] }>();
@@ -71,6 +71,7 @@ describe("a function beside the code of a package", () => {
     declare class Task { constructor(body: () => unknown); run(): number }
     class Step { run(): void {} }
     declare function wrap<T>(task: () => unknown): T;
+    declare function maxBy<T>(items: T[], weight: (item: T) => number): T | undefined;
     declare function sumBy<T>(items: T[], weight: (item: T) => number): number;`;
   const PARSED = "const job = parse(); this.jobs.set(id, job);";
   const OWN = "const job: Job = { n: 0, inner: { n: 0 }, tags: [] }; this.jobs.set(id, job);";
@@ -96,6 +97,7 @@ describe("a function beside the code of a package", () => {
     "const job = { ...parse() }; this.jobs.set(id, job); this.tasks.set(id, () => job.n++);",
     `${OWN} const same = first([job]); this.tasks.set(id, () => same.n++);`,
     `${OWN} this.tasks.set(id, once(() => job.n++));`,
+    `${OWN} const task = maxBy([{ run: () => job.n++ }], () => 1); this.tasks.set(id, task as never);`,
     `${OWN} this.tasks.set(id, once(once(() => job.n++)));`,
     `${OWN} const task = once(() => job.n++); this.tasks.set(id, () => task());`,
     `${PARSED} this.tasks.set(id, once(() => job.n++));`,
@@ -112,6 +114,17 @@ describe("a function beside the code of a package", () => {
     "const key = newId(); this.jobs.set(key, parse()); this.tasks.set(key, () => this.jobs.delete(key.trim()));",
     `${PARSED} const { n } = job; job.n++; this.tasks.set(id, () => n);`,
     `${OWN} const data = wrap<Map<string, [Date, Job[]]>>(() => job.n); this.tasks.set(id, () => data.size);`,
+    `${OWN} const step = maxBy([new Step()], () => job.n); this.tasks.set(id, step as never);`,
     `${OWN} this.total = new Task(() => job.n).run();`,
   ])("cannot bypass it in `%s`", (body) => expect(isReported(body)).toBe(false));
+});
+
+it("reports a bound function where it is bound", () => {
+  const members = `@Durable() private jobs = new Map<string, { n: number }>();
+    private tasks = new Map<string, () => void>();
+    @On() plan({ id }: { id: string }): void { const job = { n: 0 }; this.jobs.set(id, job); this.tasks.set(id, bump.bind(null, job)); }
+    @On() run({ id }: { id: string }): void { this.tasks.get(id)?.(); }`;
+  expect(refusalsOf(members, "{}", "function bump(job: { n: number }): void { job.n++; }")).toContain(
+    'RVN188 at "bump.bind(null, job)"',
+  );
 });

@@ -367,15 +367,18 @@ test.each([
 test.each([
   ["private ids: Ids = new Cache();", true],
   ["private ids: Ids = new Cached();", true],
+  ["private ids = new Set<string>(); private last: Error = new Missing();", false],
+  ["private ids = new Set<string>(); private origin: Pick<Point, keyof Point> = new Point();", false],
   ["private ids: any; constructor() { this.ids = new Cache(); }", true],
   ["private ids: Ids = new Set<string>(); useCache(): void { this.ids = new Cache(); }", false],
   ["private ids: Ids = new Set<string>(); @On() probe(m: { id: string }): void { new Cached().add(m.id); }", false],
 ])("an instance of a package is in the state with `%s`: %s", (members, isInState) => {
   writeFiles(root, {
     "tsconfig.json": { compilerOptions: OPTIONS },
-    "node_modules/cache/index.d.ts": "export declare class Cache { add(id: string): void }",
+    "node_modules/cache/index.d.ts": `export declare class Cache { add(id: string): void }
+      export declare class Missing extends RangeError { status(): number } export declare class Point { x: number }`,
     "node_modules/cache/package.json": { types: "index.d.ts" },
-    "p/protocol.ts": `import { On, Role } from "riven"; import { Cache } from "cache";
+    "p/protocol.ts": `import { On, Role } from "riven"; import { Cache, Missing, Point } from "cache";
       interface Ids { add(id: string): void }
       class Cached { private cache = new Cache(); add(id: string): void { this.cache.add(id); } }
       @Role() export class Store { ${members} @On() add(m: { id: string }): void { this.ids.add(m.id); } }`,

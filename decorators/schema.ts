@@ -84,6 +84,8 @@ export interface RoleSchema {
   readonly omitted?: Omitted;
   /** The greatest number of intervals that the constructor starts, if no handler touches one. They run like `@Every()` methods. */
   readonly intervals?: number;
+  /** The role uses promises or timers, possibly in a helper, and so cannot start without a loader. */
+  readonly needsLoader?: true;
   /** The classes that no argument may hold, because their constructors start timers, which a copy would lack. */
   readonly uncopyable?: readonly string[];
   /** For a map, the properties in which the compiler has assumed that every given or restored entry holds its key. A rewritten system checks them. */

@@ -507,3 +507,8 @@ function printDestination(destination: Destination, print: TermPrinter): string 
       return "the sender";
   }
 }
+
+/** Tests whether a handler is known to use promises or timers with closures, which need a loader. */
+export function usesScheduler(body: HandlerBody | undefined): boolean {
+  return body?.continues !== undefined && body.onlyStoresFunctions !== true;
+}

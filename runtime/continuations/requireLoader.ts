@@ -2,6 +2,7 @@
 import { ambient } from "../../decorators/ambient.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { ancestorsOf } from "../../decorators/metadata.ts";
+import type { RoleSchema } from "../../decorators/schema.ts";
 import { clone, plainView } from "../state/plainView.ts";
 
 /** Matches comments and literals, whose text is not code. */
@@ -26,15 +27,21 @@ const usages = new WeakMap<RoleClass, Usage>();
  * activation that uses it, with the same help.
  *
  * @param continues What the routing table says, if the compiler has analysed the role.
+ * @param schema Also covers a role that is not rewritten, and the timers that its helpers start during construction.
  * @returns whether the class may create continuations.
  * @throws Error when the class needs a loader and was loaded without one.
  */
-export function requireLoader(role: string, target: RoleClass, continues: boolean | "unknown"): boolean {
+export function requireLoader(
+  role: string,
+  target: RoleClass,
+  continues: boolean | "unknown",
+  schema?: RoleSchema,
+): boolean {
   Object.assign(ambient, { plainView, clone });
   const usage = usages.get(target) ?? usageOf(target);
   usages.set(target, usage);
-  const construct =
-    usage.native ?? (continues === true && ambient.isLoaded !== true ? "promises or timers" : undefined);
+  const isNeeded = continues === true || schema?.needsLoader === true;
+  const construct = usage.native ?? (isNeeded && ambient.isLoaded !== true ? "promises or timers" : undefined);
   if (construct === undefined) return continues !== false || usage.continues;
   throw new Error(
     `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +

@@ -170,7 +170,9 @@ export class ComponentHost {
         : undefined;
     this.#ownership = ownership;
     if (!role.external) protectBuiltIns();
-    const continues = !role.external && requireLoader(role.name, deployed.componentClass, deployed.continues);
+    const continues =
+      !role.external &&
+      requireLoader(role.name, deployed.componentClass, deployed.continues, deployment.schema?.roles[role.name]);
 
     const configuration = role.configurations.get(instance.id) ?? [];
     const initial = new InitialTimers(role, instance);

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
+import { usesScheduler } from "../../model/effect.ts";
 import type { Component, Draw, Forward, Rewrite } from "../../model/component.ts";
 import {
   findColumn,
@@ -154,9 +155,7 @@ function printComponent(
     role.opaque.length > 0 ||
     role.omitted !== undefined ||
     bodies.some((body) => body?.opaque.length !== 0 || body.onlyStoresFunctions);
-  const continues = bodies.some((body) => body?.continues && !body.onlyStoresFunctions)
-    ? "true"
-    : mayContinue && '"unknown"';
+  const continues = bodies.some(usesScheduler) ? "true" : mayContinue && '"unknown"';
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,

@@ -8,7 +8,7 @@ import {
   type RoleSchema,
 } from "../../../decorators/schema.ts";
 import { ts, type ClassDeclaration } from "ts-morph";
-import type { Effect } from "../../model/effect.ts";
+import { usesScheduler, type Effect } from "../../model/effect.ts";
 import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
 import { openProject } from "../project/openProject.ts";
@@ -77,6 +77,8 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
     const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
+    const needsLoader =
+      !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
     const owner = role.external ? undefined : roleDeclarations(open.sources).find(({ name }) => name === role.name);
     const uncopyable = [
       ...new Set((owner === undefined ? [] : injectedTimers(open, owner.node)).map((one) => one.class)),
@@ -87,6 +89,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       ...(rest && { rest }),
       ...(role.omitted && { omitted: role.omitted }),
       ...(role.keyProperties && { keyProperties: role.keyProperties }),
+      ...(needsLoader && { needsLoader }),
       ...(intervals > 0 && { intervals }),
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),

@@ -29,6 +29,7 @@ export const schema: ProtocolSchema = {
     "Server": {
       "external": false,
       "parameters": [],
+      "needsLoader": true,
       "durable": {
         "term": {"kind": "number"},
         "votedFor": {"kind": "union", "members": [{"kind": "null"}, {"kind": "string"}]},

@@ -48,6 +48,7 @@ export const schema: ProtocolSchema = {
           }
         }
       ],
+      "needsLoader": true,
       "durable": {},
       "handlers": {
         "consume": {

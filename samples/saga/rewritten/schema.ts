@@ -95,6 +95,7 @@ export const schema: ProtocolSchema = {
     "Agency": {
       "external": false,
       "parameters": [],
+      "needsLoader": true,
       "durable": {
         "trips": {
           "kind": "map",

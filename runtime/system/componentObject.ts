@@ -60,7 +60,7 @@ export function takingPayload(method: Method, parameters: readonly string[] | un
 interface Copying {
   readonly className: string;
   readonly isSharedAt: (path: readonly PropertyKey[]) => boolean;
-  /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */
+  /** The instances that have been copied, and their maps and sets. Undefined for a driver, which shares its collaborators with the application. */
   readonly instances: Set<object> | undefined;
 }
 
@@ -123,22 +123,17 @@ function copyTree(
   const kind = kindOf(value);
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
+  // Two injected objects that hold one collection communicate through it.
+  if ((kind === "map" || kind === "set") && ancestors.some((one) => instances?.has(one)))
+    requireUnshared(value, copying);
   if (kind === "map")
     return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key, "key"), inner(one, "value")]));
   if (kind === "set") return new Set([...(value as Set<unknown>)].map((one) => inner(one, "value")));
   if (isDate(value)) return new Date(value);
   const prototype = kind === "array" ? undefined : classOf(value);
   if (prototype !== undefined && (instances === undefined || !isCopyable(value))) return value;
-  if (kind === "other") {
-    if (!isInstance(value)) return value;
-    if (instances?.has(value) === true) {
-      throw new Error(
-        `${className} cannot be constructed: its arguments contain one ${value.constructor.name} twice, and each would get a copy. ` +
-          "Pass it once, and hand it on in the constructor.",
-      );
-    }
-    instances?.add(value);
-  }
+  if (kind === "other" && !isInstance(value)) return value;
+  if (prototype !== undefined) requireUnshared(value, copying);
   const inherited = prototype ?? (Object.getPrototypeOf(value) === null ? null : Object.prototype);
   const copy = kind === "array" ? [] : (Object.create(inherited) as object);
   for (const name of Reflect.ownKeys(value)) {
@@ -153,6 +148,16 @@ function copyTree(
     });
   }
   return copy;
+}
+
+function requireUnshared(value: object, { className, instances }: Copying): void {
+  if (instances?.has(value) === true) {
+    throw new Error(
+      `${className} cannot be constructed: its arguments contain one ${value.constructor.name} twice, and each would get a copy. ` +
+        "Pass it once, and hand it on in the constructor. If it never changes, pass two copies.",
+    );
+  }
+  instances?.add(value);
 }
 
 /** Tests whether a value is thenable, which reveals a promise. */

@@ -73,6 +73,12 @@ it("passes an instance by reference if a copy would not work", () => {
 it("refuses arguments that share an instance, which copying would separate", () => {
   const store = new Store();
   expect(() => construct(store, { store })).toThrow("its arguments contain one Store twice");
+  class Database {
+    constructor(readonly rows = new Set<string>()) {}
+  }
+  const database = new Database();
+  expect(() => construct(database, database)).toThrow("one Database twice");
+  expect(() => construct(database, new Database(database.rows))).toThrow("one Set twice");
 });
 
 it("refuses an argument that contains itself", () => {

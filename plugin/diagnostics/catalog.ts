@@ -163,7 +163,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "the runtime cannot track this field",
-    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`.",
+    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`. Model a database or a socket as an external role.",
   },
   RVN123: {
     name: "payload-changed",

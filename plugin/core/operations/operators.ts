@@ -222,8 +222,9 @@ function equality(run: Activation, operator: "===" | "==", left: Value, right: V
     left.kind === "data" && right.kind === "data" && left.term === right.term && left.term.kind === "payload";
   if (areObjects) noteComparison(run, isOneColumn ? [] : [left, right].map((side) => objectsOf(run, side)));
   if (operator === "===" && (bitsOf(left) & bitsOf(right)) === 0) return terms.literal(false);
-  if (operator === "===" && isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
-    return terms.literal(constantOf(subject.term) === constant);
+  if (isConstant(subject) && isConstant(other) && subject.term.kind === "literal") {
+    const own = constantOf(subject.term);
+    if (operator === "===" || typeof own === typeof constant) return terms.literal(own === constant);
   }
   const [a, b] = [subject, other].map((value) => (operator === "==" ? operand(run, value).term : peek(run, value)));
   if (a === undefined || b === undefined || areObjects)

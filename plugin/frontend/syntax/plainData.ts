@@ -129,10 +129,8 @@ function search(
   if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol) && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
-    if (
-      walk.use === "volatile" &&
-      (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name) || isError(type, walk.checker))
-    )
+    if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
+    if (walk.use === "volatile" && symbol.hasFlags(SymbolFlags.Class) && isErrorType(walk.checker, type.compilerType))
       return undefined;
     if (walk.use === "durable" && TIMER_CLASSES.has(name))
       return {
@@ -182,10 +180,13 @@ function search(
 }
 
 /** Tests whether a type is `Error` or derives from it. */
-function isError(type: Type, checker: ts.TypeChecker): boolean {
+export function isErrorType(checker: ts.TypeChecker, type: ts.Type): boolean {
+  const symbol = type.getSymbol();
+  if (symbol === undefined) return false;
+  const bases = checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes() ?? [];
   return (
-    type.compilerType.symbol === checker.resolveName("Error", undefined, SymbolFlags.Type, false) ||
-    (type.getTargetType() ?? type).getBaseTypes().some((base) => isError(base, checker))
+    symbol === checker.resolveName("Error", undefined, SymbolFlags.Type, false) ||
+    bases.some((base) => isErrorType(checker, base))
   );
 }
 
@@ -245,7 +246,7 @@ export function comesFromSink(property: Node | undefined): boolean {
   return value !== undefined;
 }
 
-function isBehaviour(property: MorphSymbol): boolean {
+export function isBehaviour(property: MorphSymbol): boolean {
   return (property.getFlags() & (SymbolFlags.Method | SymbolFlags.Accessor)) !== 0;
 }
 

@@ -23,43 +23,36 @@ export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | t
   const args = call.arguments?.map((one) => checker.getTypeAtLocation(one)) ?? [];
   const data = args.filter((type) => !holdsCode(checker, type, false));
   // A function such as `sortBy` returns the objects that it has received beside its callback.
-  const received = new Set(data.flatMap((type) => [...typesIn(checker, type, true)].filter(isStructured)));
+  const received = new Set(data.flatMap((type) => [...typesIn(checker, type, () => true)]));
   return data.length < args.length && holdsCode(checker, result, true, received);
 }
 
 /**
  * @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate.
- * @param skipped Types that count as data.
+ * @param genuine The classes that nothing imitates.
  */
 export function holdsCode(
   checker: ts.TypeChecker,
   root: ts.Type,
   ifUnknown: boolean,
-  skipped?: ReadonlySet<ts.Type>,
+  genuine?: ReadonlySet<ts.Type>,
 ): boolean {
   let count = 0;
-  for (const type of typesIn(checker, root, !ifUnknown, skipped))
-    if (isStructured(type) ? type.getCallSignatures().length > 0 || ++count > MAX_TYPES : ifUnknown) return true;
+  for (const type of typesIn(checker, root, (one) => !ifUnknown || genuine?.has(one) === true)) {
+    const isKnown = (type.flags & ts.TypeFlags.StructuredType) !== 0;
+    if (isKnown ? type.getCallSignatures().length > 0 || ++count > MAX_TYPES : ifUnknown) return true;
+  }
   return false;
 }
 
-function isStructured({ flags }: ts.Type): boolean {
-  return (flags & ts.TypeFlags.StructuredType) !== 0;
-}
-
 /** Yields the types of the objects that a value holds at any depth. */
-function* typesIn(
-  checker: ts.TypeChecker,
-  root: ts.Type,
-  trustsClasses: boolean,
-  skipped?: ReadonlySet<ts.Type>,
-): Generator<ts.Type> {
+function* typesIn(checker: ts.TypeChecker, root: ts.Type, isGenuine: (type: ts.Type) => boolean): Generator<ts.Type> {
   const types = new Set([root]);
   for (const given of types) {
     const type = given.getConstraint() ?? given;
-    if (isScalar(type) || skipped?.has(type) === true) continue;
+    if (isScalar(type)) continue;
     yield type;
-    for (const part of partsOf(checker, type, trustsClasses)) types.add(part);
+    for (const part of partsOf(checker, type, isGenuine(type))) types.add(part);
   }
 }
 

@@ -785,3 +785,21 @@ it("does not take a part of a caught error for a payload", () => {
     "try { throw new Invalid(); } catch (error) { if (error instanceof Invalid) error.path.push(m.k); } return 0;";
   expect(codesOf({ top, fields: "", body })).toEqual(["RVN315"]);
 });
+
+it("says how to replace `hasOwnProperty` on a table", () => {
+  const service = (test: string): Service => ({
+    fields: "private rows: Record<string, number> = {};",
+    body: `if (${test}) return 1; this.rows[m.k] = m.n; return 0;`,
+  });
+  expect(diagnosticsOf(service("this.rows.hasOwnProperty(m.k)"))[0]?.help).toContain("Object.hasOwn(");
+  expect(codesOf(service("Object.hasOwn(this.rows, m.k)"))).toEqual([]);
+});
+
+it.each([
+  ['"b"', true],
+  ['"1"', false],
+  ["1", false],
+])('decides whether "1" == %s never holds', (other, isNever) => {
+  const body = `const one: unknown = "1"; return one == ${other} ? ++this.total : 0;`;
+  expect(codesOf({ fields: "private total = 0;", body }).includes("RVN301")).toBe(!isNever);
+});

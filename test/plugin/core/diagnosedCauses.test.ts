@@ -174,7 +174,9 @@ it("does not recommend moving a volatile field that a handler uses together with
     @Ask() put(m: { id: string }): void { if (!this.busy.has(m.id)) this.records.set(m.id, 1); this.busy.add(m.id); }
     @Ask() purge(): void { this.records.clear(); }`;
   const { errors } = checkFixture(serverFixture(members, BY_ID));
-  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("remove either `busy` or `purge`")]);
+  expect(errors.map(({ help }) => help)).toEqual([
+    expect.stringContaining("move `purge` and its state to another role, or remove `busy`"),
+  ]);
 });
 
 it("recommends a field of its own for a collection that a handler sweeps in a record with a getter, and accepts that", () => {

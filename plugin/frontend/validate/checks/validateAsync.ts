@@ -1,12 +1,16 @@
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
 import { canonicalName, findRow } from "../../../core/library/table.ts";
+import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { externalName } from "../../syntax/externalName.ts";
+import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
+import { spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
+import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 
 /**
@@ -20,6 +24,7 @@ export const validateAsync: Validator = (check) => {
   checkEach(check, "tests the class of a remote error", (node, context) => {
     if (Node.isBinaryExpression(node)) checkErrorTest(node, context);
   });
+  checkCompletionCallbacks(check);
   const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
   for (const one of new Map(native.toReversed().map((use) => [use.why, use])).values()) {
     const { construct, fix, related } = explainOpaque(one);
@@ -73,6 +78,37 @@ function checkCall(node: CallExpression | NewExpression, { report, ask, open }: 
     )
   )
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
+}
+
+/** Reports the callback style of a foreign promise. A `pure` function has promised to finish before it returns. */
+function checkCompletionCallbacks(check: Check): void {
+  const { find, checker, open, report } = check;
+  for (const call of find("passes a completion callback", (node) => passesCompletionCallback(node, checker))) {
+    if (!Node.isCallExpression(call) || findPureCode(check)(spanOf(call, open.root))) continue;
+    const callee = call.getExpression();
+    report("RVN101", `${quoteNode(callee, "this function")} may call back from outside the protocol`, callee, {
+      label: "no message or timer of the protocol runs this callback",
+      help: `${catalog.RVN101.help} If the function only computes, call its synchronous form in a \`pure\` function.`,
+    });
+  }
+}
+
+/** Tests for a function without source that receives a callback whose first parameter is an error, as is Node's convention for I/O. */
+function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean {
+  if (!Node.isCallExpression(node)) return false;
+  const declaration = checker.getResolvedSignature(node.compilerNode)?.declaration;
+  if (declaration?.getSourceFile().isDeclarationFile !== true) return false;
+  const members = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
+  const signatures = (at: ts.Node | undefined): readonly ts.Signature[] =>
+    at === undefined ? [] : members(checker.getTypeAtLocation(at)).flatMap((type) => type.getCallSignatures());
+  const takesError = ({ parameters: [first] }: ts.Signature): boolean =>
+    first !== undefined && members(checker.getTypeOfSymbol(first)).some((type) => isErrorType(checker, type));
+  const args = node.compilerNode.arguments;
+  if (!signatures(declaration.parameters[args.length - 1]).some(takesError) || signatures(args.at(-1)).length === 0)
+    return false;
+  // A forbidden API has its own diagnostic.
+  const name = externalName(node.getExpression());
+  return name === undefined || restrictionOn(name) === undefined;
 }
 
 /** Only the `try` block itself is searched for a request. If that block also creates the error, the test is presumably meant for that one. */

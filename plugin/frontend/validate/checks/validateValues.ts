@@ -23,7 +23,7 @@ import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { findLiveCode } from "../liveCode.ts";
 import { storeIdsFix } from "./storeIdsFix.ts";
-import { classesIn, comesFromSink, notPlain, type NotPlain } from "../../syntax/plainData.ts";
+import { classesIn, comesFromSink, isBehaviour, notPlain, type NotPlain } from "../../syntax/plainData.ts";
 import { isMessage, type RoleCode } from "../roleCode.ts";
 import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
@@ -181,10 +181,11 @@ function checkPackageInstances(check: Check): void {
   const owners = [...roles.flatMap(({ classes }) => classes), ...held.flatMap((one) => lineageOf(one).classes)];
   for (const node of check.find("puts an instance of a package into a property", isKeptInstance)) {
     const owner = node.getFirstAncestor(Node.isClassDeclaration);
-    // An instance without methods is only data, which the author may declare with `Pick`.
-    if (owner === undefined || !owners.includes(owner) || !holdsCode(checker, node.getType().compilerType, false))
-      continue;
-    const problem = notPlain(node.getType(), node, checker, "volatile");
+    if (owner === undefined || !owners.includes(owner)) continue;
+    const type = node.getType();
+    // The author may declare an instance that is only data with `Pick`.
+    if (!type.getProperties().some(isBehaviour) && !holdsCode(checker, type.compilerType, false)) continue;
+    const problem = notPlain(type, node, checker, "volatile");
     if (problem !== undefined && findLiveCode(check)(spanOf(node, open.root)))
       reportNotPlain(problem, "RVN122", ["this part of a role's state", ...problem.path], node, report);
   }

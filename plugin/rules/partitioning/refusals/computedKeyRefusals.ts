@@ -83,6 +83,18 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
         help: "send one message per element if the updates need not be atomic. If the collection is an index, drop it, and search the entries in a loop. Otherwise remove `into` from the plan.",
       };
     case "constant":
+      if (key.kind === "literal" && key.value === "hasOwnProperty") {
+        return {
+          ...common,
+          code: "RVN301",
+          summary: `an entry of \`${field}\` may hide \`hasOwnProperty\``,
+          label: "this looks the method up among the entries",
+          scenario: [
+            'a message that stores the key "hasOwnProperty" would make this call throw for all keys in the original, but only on one partition.',
+          ],
+          help: "write `Object.hasOwn(record, key)`, which no entry can hide.",
+        };
+      }
       return {
         ...common,
         code: "RVN301",

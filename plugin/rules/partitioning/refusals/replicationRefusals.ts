@@ -379,7 +379,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         return fields.includes(blocker.volatile) && fields.includes(blocker.durable);
       });
       const otherwise = usesBoth
-        ? `remove either \`${blocker.volatile}\` or ${replicated}`
+        ? `move ${replicated} and its state to another role, or remove \`${blocker.volatile}\``
         : "move it and its handlers to a separate component";
       return {
         code: "RVN336",
@@ -390,7 +390,7 @@ function explainDivision(step: PartitioningStep, division: Division, blocker: Di
         ],
         help: mayHoldTimers
           ? `if \`${blocker.volatile}\` holds the results of \`setTimeout\`, replace it by \`timers()\` and an \`@After\` handler. Otherwise, ${otherwise}.`
-          : `mark \`${blocker.volatile}\` as \`@Durable()\`, or ${otherwise}.`,
+          : `mark \`${blocker.volatile}\` as \`@Durable()\` if it holds only data. Otherwise, ${otherwise}.`,
       };
     }
     case "observed-restart":

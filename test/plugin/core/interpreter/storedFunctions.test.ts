@@ -98,6 +98,7 @@ describe("a function beside the code of a package", () => {
     `${OWN} const same = first([job]); this.tasks.set(id, () => same.n++);`,
     `${OWN} this.tasks.set(id, once(() => job.n++));`,
     `${OWN} const task = maxBy([{ run: () => job.n++ }], () => 1); this.tasks.set(id, task as never);`,
+    `${OWN} const bag = maxBy<Record<string, unknown>>([{} as Record<string, unknown>], () => job.n++); this.tasks.set(id, bag as never);`,
     `${OWN} this.tasks.set(id, once(once(() => job.n++)));`,
     `${OWN} const task = once(() => job.n++); this.tasks.set(id, () => task());`,
     `${PARSED} this.tasks.set(id, once(() => job.n++));`,

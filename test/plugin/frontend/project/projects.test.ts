@@ -367,6 +367,7 @@ test.each([
 test.each([
   ["private ids: Ids = new Cache();", true],
   ["private ids: Ids = new Cached();", true],
+  ["private ids = new Set<string>(); private origin: { x: number } = new Lazy();", true],
   ["private ids = new Set<string>(); private last: Error = new Missing();", false],
   ["private ids = new Set<string>(); private origin: Pick<Point, keyof Point> = new Point();", false],
   ["private ids: any; constructor() { this.ids = new Cache(); }", true],
@@ -376,9 +377,10 @@ test.each([
   writeFiles(root, {
     "tsconfig.json": { compilerOptions: OPTIONS },
     "node_modules/cache/index.d.ts": `export declare class Cache { add(id: string): void }
-      export declare class Missing extends RangeError { status(): number } export declare class Point { x: number }`,
+      export declare class Missing extends RangeError { status(): number } export declare class Point { x: number }
+      export declare class Lazy { get x(): number }`,
     "node_modules/cache/package.json": { types: "index.d.ts" },
-    "p/protocol.ts": `import { On, Role } from "riven"; import { Cache, Missing, Point } from "cache";
+    "p/protocol.ts": `import { On, Role } from "riven"; import { Cache, Lazy, Missing, Point } from "cache";
       interface Ids { add(id: string): void }
       class Cached { private cache = new Cache(); add(id: string): void { this.cache.add(id); } }
       @Role() export class Store { ${members} @On() add(m: { id: string }): void { this.ids.add(m.id); } }`,

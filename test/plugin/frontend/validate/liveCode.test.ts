@@ -75,3 +75,23 @@ it.each([
   const { errors } = checkFixture({ files: { ...files, "host.ts": host } });
   expect(errors.some(({ code }) => code === "RVN102")).toBe(isReported);
 });
+
+it.each([
+  ['new Promise((done) => query("", done))', true],
+  ['query("", () => this.rooms.delete(m.id))', true],
+  ['query("")', false],
+  ['query("", undefined)', false],
+  ["each([new Error()], (error) => error.message)", false],
+  ["checked(m.id)", false],
+])("takes `%s` for I/O in the callback style: %s", (value, isReported) => {
+  const top = `import { each, query } from "driver";
+    const checked = pure((text: string) => { let ok = false; query(text, (error) => (ok = !error)); return ok; });`;
+  const driver = `declare module "driver" {
+    export function query(text: string, done?: (error: RangeError | null) => void): void;
+    export function each<T>(items: T[], visit: (item: T) => void): void;
+  }`;
+  const { errors } = checkFixture({
+    files: { ...serverFixture(storing(value), BY_ID, TOP + top).files, "driver.d.ts": driver },
+  });
+  expect(errors.map(({ code }) => code).filter((code) => code <= "RVN101")).toEqual(isReported ? ["RVN101"] : []);
+});

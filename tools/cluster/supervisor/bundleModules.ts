@@ -2,7 +2,7 @@
  * Compiles an author's modules into one ES module. The result behaves the same whether the project is CommonJS or ESM,
  * and on every version of Node, because Node's own loader sees no TypeScript.
  */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -73,10 +73,24 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
     if (options.compiled !== undefined && lacksCompiled(options.compiled, inputs))
       return await bundleModules({ ...options, compiled: undefined });
     for (const { path, text } of outputFiles) writeFileSync(path, withCheapNames(text));
-    return [...inputs].sort();
+    const files = [...inputs].sort();
+    if (standaloneRoot === undefined) linkPackages(files, dirname(outfile));
+    return files;
   } catch (error) {
     throw describe(error);
   }
+}
+
+/**
+ * Makes the project's packages visible from the bundle's temporary folder. A library may resolve its plugins from the file
+ * of its caller, as pino does for a transport.
+ */
+function linkPackages(inputs: readonly string[], folder: string): void {
+  const [riven] = inputs
+    .filter((file) => !isInstalledJavaScript(file))
+    .flatMap((file) => manifestIn(dirname(file), "node_modules/riven") ?? []);
+  const link = join(folder, "node_modules");
+  if (riven !== undefined && !existsSync(link)) symlinkSync(dirname(riven), link, "junction");
 }
 
 const REQUIRE =

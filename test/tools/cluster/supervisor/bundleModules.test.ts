@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { temporaryDirectory } from "../../../../runtime/index.ts";
 import { bundleModules } from "../../../../tools/cluster/supervisor/bundleModules.ts";
 import { storeCompiled } from "../../../../tools/loader/compiledModules.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
@@ -93,3 +94,21 @@ it.each([
     expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe(`42 ${String(isBound)}\n`);
   },
 );
+
+it("lets a library resolve a plugin of the project from a temporary bundle", async () => {
+  writeFiles(join(folder, "app"), {
+    "node_modules/riven/package.json": "{}",
+    "node_modules/plugin/index.js": "module.exports = 42;",
+    "main.ts": 'import { createRequire } from "node:module"; console.log(createRequire(process.argv[1])("plugin"));',
+  });
+  const directory = temporaryDirectory("riven-test-");
+  const file = join(directory.path, "bundle.mjs");
+  await bundleModules({
+    entry: `import ${JSON.stringify(join(folder, "app/main.ts"))};`,
+    outfile: file,
+    tsconfig: undefined,
+  });
+  expect(spawnSync(process.execPath, [file], { encoding: "utf8" }).stdout).toBe("42\n");
+  directory.release();
+  expect(existsSync(join(folder, "app/node_modules/plugin/index.js"))).toBe(true);
+});

@@ -1,4 +1,5 @@
 /** Constructs the object of a component, and finds its handler methods. */
+import { sink } from "../../decorators/sink.ts";
 import { descriptorOf } from "../../decorators/metadata.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeDurable, type Trigger } from "../../decorators/markers.ts";
@@ -60,8 +61,10 @@ export function takingPayload(method: Method, parameters: readonly string[] | un
 interface Copying {
   readonly className: string;
   readonly isSharedAt: (path: readonly PropertyKey[]) => boolean;
-  /** The instances that have been copied, and their maps and sets. Undefined for a driver, which shares its collaborators with the application. */
+  /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */
   readonly instances: Set<object> | undefined;
+  /** For each collection that has been copied, the property of an instance that leads to it, if there is one. */
+  readonly holders: Map<object, string | undefined>;
 }
 
 /** @throws Error when an argument contains itself, the arguments contain one instance twice, or a helper's `@Durable` would have no effect. */
@@ -71,9 +74,10 @@ export function constructComponent(
   { external: isExternal, isSharedAt }: Pick<DeployedRole, "external" | "isSharedAt">,
 ): object {
   const constructor = componentClass as new (...configuration: readonly unknown[]) => object;
+  const holders = new Map<object, string | undefined>();
   const [className, instances] = [componentClass.name, isExternal ? undefined : new Set<object>()];
   const copies = configuration.map((value, i) =>
-    copyTree(value, [], [], { className, instances, isSharedAt: (path) => isSharedAt(i, path) }),
+    copyTree(value, [], [], { className, instances, holders, isSharedAt: (path) => isSharedAt(i, path) }),
   );
   const object = new constructor(...copies);
   if (!isExternal) refuseDurableHelpers(object, componentClass);
@@ -123,9 +127,9 @@ function copyTree(
   const kind = kindOf(value);
   if (Buffer.isBuffer(value)) return Buffer.from(value);
   if (kind === "bytes" || typedArrayTag(value) !== undefined) return (value as Uint8Array).slice();
-  // Two injected objects that hold one collection communicate through it.
-  if ((kind === "map" || kind === "set") && ancestors.some((one) => instances?.has(one)))
-    requireUnshared(value, copying);
+  // A record with properties is presumably a set of options, and an empty one a table.
+  const isTable = kind === "record" && Object.keys(value).length === 0;
+  if (kind === "map" || kind === "set" || kind === "array" || isTable) warnIfShared(value, keys, ancestors, copying);
   if (kind === "map")
     return new Map([...(value as Map<unknown, unknown>)].map(([key, one]) => [inner(key, "key"), inner(one, "value")]));
   if (kind === "set") return new Set([...(value as Set<unknown>)].map((one) => inner(one, "value")));
@@ -158,6 +162,34 @@ function requireUnshared(value: object, { className, instances }: Copying): void
     );
   }
   instances?.add(value);
+}
+
+/** Every partition and restart copies the same arguments. */
+const reportedCollections = new WeakSet<object>();
+
+/** Injected objects may communicate through a collection that they share. It may also be a constant, so this is no error. */
+function warnIfShared(
+  collection: object,
+  keys: readonly PropertyKey[],
+  ancestors: readonly object[],
+  { className, instances, holders }: Copying,
+): void {
+  const depth = ancestors.findLastIndex((one) => instances?.has(one));
+  const owner = ancestors[depth];
+  const holder =
+    holders.get(collection) ?? (owner && [owner.constructor.name, ...keys.slice(depth).map(String)].join("."));
+  const isShared = holders.has(collection) && holder !== undefined;
+  holders.set(collection, holder);
+  if (!isShared || [...ancestors, collection].some((one) => reportedCollections.has(one))) return;
+  reportedCollections.add(collection);
+  // The simulator denies a constructor the event loop, and mutes sinks.
+  sink(process).emitWarning(
+    `The arguments of ${className} contain the collection ${holder} twice, and each place gets its own copy.`,
+    {
+      code: "RIVEN_SHARED_ARGUMENT",
+      detail: "If it changes, pass it once, and hand it on in the constructor. A constant needs no change.",
+    },
+  );
 }
 
 /** Tests whether a value is thenable, which reveals a promise. */

@@ -1,3 +1,4 @@
+import { withMutedSinks } from "../../../decorators/sink.ts";
 import { Registry } from "prom-client";
 import { Durable, Role } from "../../../decorators/index.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
@@ -78,7 +79,24 @@ it("refuses arguments that share an instance, which copying would separate", () 
   }
   const database = new Database();
   expect(() => construct(database, database)).toThrow("one Database twice");
-  expect(() => construct(database, new Database(database.rows))).toThrow("one Set twice");
+});
+
+it.each([[new Map()], [new Set()], [[[]]], [{}]])("warns once of an instance that shares the collection %p", (rows) => {
+  class Repository {
+    constructor(readonly tables: { readonly rows: object }) {}
+  }
+  const warn = jest.spyOn(process, "emitWarning").mockImplementation();
+  construct(new Repository({ rows }));
+  construct(rows, rows);
+  const simulated = new Set();
+  withMutedSinks(() => construct(simulated, new Repository({ rows: simulated })));
+  expect(warn).not.toHaveBeenCalled();
+  construct(rows, new Repository({ rows }));
+  construct(new Repository({ rows }), new Repository({ rows }));
+  expect(warn.mock.calls.map(([message]) => message)).toEqual([
+    expect.stringContaining("Repository.tables.rows twice"),
+  ]);
+  warn.mockRestore();
 });
 
 it("refuses an argument that contains itself", () => {

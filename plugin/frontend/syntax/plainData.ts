@@ -130,7 +130,12 @@ function search(
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
     if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
-    if (walk.use === "volatile" && symbol.hasFlags(SymbolFlags.Class) && isErrorType(walk.checker, type.compilerType))
+    // A variable declares the constructor of a host object, such as `DOMException`, whose content is not in properties.
+    if (
+      walk.use === "volatile" &&
+      !symbol.hasFlags(SymbolFlags.FunctionScopedVariable) &&
+      isErrorType(walk.checker, type.compilerType)
+    )
       return undefined;
     if (walk.use === "durable" && TIMER_CLASSES.has(name))
       return {
@@ -181,6 +186,7 @@ function search(
 
 /** Tests whether a type is `Error` or derives from it. */
 export function isErrorType(checker: ts.TypeChecker, type: ts.Type): boolean {
+  if (type.isIntersection()) return type.types.some((part) => isErrorType(checker, part));
   const symbol = type.getSymbol();
   if (symbol === undefined) return false;
   const bases = checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes() ?? [];

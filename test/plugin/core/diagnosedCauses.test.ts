@@ -604,3 +604,10 @@ describe("a record that a method uses as a whole", () => {
     expect(codesOf(STORE + right, BY_ID)).toEqual([]);
   });
 });
+
+it("asks for a required column if an optional one keys the state", () => {
+  const members =
+    "private readonly seen = new Set<string | undefined>(); @On() put(m: { key?: string }): void { this.seen.add(m.key); }";
+  const { errors } = checkFixture(serverFixture(members, "{ main: { into: 2 } }"));
+  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("make `key` required")]);
+});

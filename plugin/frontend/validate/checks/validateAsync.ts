@@ -80,11 +80,13 @@ function checkCall(node: CallExpression | NewExpression, { report, ask, open }: 
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
 }
 
-/** Reports the callback style of a foreign promise. A `pure` function has promised to finish before it returns. */
+/** Reports the callback style of a foreign promise. A `pure` function has promised to finish before it returns, and a sink drops the callback. */
 function checkCompletionCallbacks(check: Check): void {
-  const { find, checker, open, report } = check;
+  const { find, checker, open, analysis, report } = check;
   for (const call of find("passes a completion callback", (node) => passesCompletionCallback(node, checker))) {
-    if (!Node.isCallExpression(call) || findPureCode(check)(spanOf(call, open.root))) continue;
+    const span = spanOf(call, open.root);
+    const isOfSink = analysis.droppedCallbacks.some(({ file, end }) => file === span.file && end === span.end);
+    if (!Node.isCallExpression(call) || isOfSink || findPureCode(check)(span)) continue;
     const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} may call back from outside the protocol`, callee, {
       label: "no message or timer of the protocol runs this callback",
@@ -101,8 +103,17 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   const members = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
   const signatures = (at: ts.Node | undefined): readonly ts.Signature[] =>
     at === undefined ? [] : members(checker.getTypeAtLocation(at)).flatMap((type) => type.getCallSignatures());
-  const takesError = ({ parameters: [first] }: ts.Signature): boolean =>
-    first !== undefined && members(checker.getTypeOfSymbol(first)).some((type) => isErrorType(checker, type));
+  const takesError = (callback: ts.Signature): boolean => {
+    const [first] = callback.parameters;
+    // A function that uses the callback's result calls it before it returns.
+    const { Void, Any, Unknown } = ts.TypeFlags;
+    const isIgnored = members(callback.getReturnType()).some(({ flags }) => flags & (Void | Any | Unknown));
+    return (
+      isIgnored &&
+      first !== undefined &&
+      members(checker.getTypeOfSymbol(first)).some((type) => isErrorType(checker, type))
+    );
+  };
   const args = node.compilerNode.arguments;
   if (!signatures(declaration.parameters[args.length - 1]).some(takesError) || signatures(args.at(-1)).length === 0)
     return false;
@@ -151,7 +162,12 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
   const declaration = checker.getResolvedSignature(node.compilerNode)?.declaration;
   if (declaration === undefined || ts.isJSDocSignature(declaration)) return false;
   if (!declaration.getSourceFile().isDeclarationFile) return false;
-  const result = checker.getSignatureFromDeclaration(declaration)?.getReturnType();
+  const declared = checker.getSignatureFromDeclaration(declaration)?.getReturnType();
+  // A client such as ioredis computes the type from a mode. A generic function may only return the promise that it is given.
+  const isComputed =
+    ((declared?.flags ?? 0) & (ts.TypeFlags.IndexedAccess | ts.TypeFlags.Conditional)) !== 0 &&
+    declaration.typeParameters === undefined;
+  const result = isComputed ? checker.getTypeAtLocation(node.compilerNode) : declared;
   if (result?.getProperty("then") === undefined || rivenName(node.getExpression()) !== undefined) return false;
   const owner = ts.isInterfaceDeclaration(declaration.parent) ? declaration.parent.name.text : undefined;
   if (owner === "Promise" || owner === "PromiseLike" || owner === "PromiseConstructor") return false;

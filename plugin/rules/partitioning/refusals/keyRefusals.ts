@@ -11,7 +11,7 @@ import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
-import { findHandler, findStateField, findTimer, startsEmpty, type Role } from "../../../model/protocol.ts";
+import { findColumn, findHandler, findStateField, findTimer, startsEmpty, type Role } from "../../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { cellsRead, sameTerm, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -400,6 +400,8 @@ function explainOtherKey(
   const [actual, routed] = [quoteKey(key), quoteKey(route)];
   if (leavesOf(route).every((leaf) => sameTerm(leaf, key))) return explainFunctionOfKey(role, blocker);
   const isOrdered = route.kind === "sender" && role.handlers.some((one) => handlers.includes(one.name) && isFifo(one));
+  const isOptional =
+    key.kind === "payload" && findColumn(findHandler(role, access.handler), key.path)?.optional === true;
   return {
     code: "RVN304",
     summary: `\`${field}\` is keyed by ${actual}`,
@@ -413,7 +415,10 @@ function explainOtherKey(
         : []),
       `two messages can agree on ${actual} and differ in ${routed}. They would use the same entry of \`${field}\` on different partitions and miss each other's writes.`,
     ],
-    help: `key \`${field}\` by ${routed}${isOrdered ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
+    help:
+      isOptional && !isOrdered
+        ? `make ${actual} required, and partition by it. An optional column cannot route a message.`
+        : `key \`${field}\` by ${routed}${isOrdered ? ", or remove `@Fifo` if the order does not matter" : ""}.`,
   };
 }
 

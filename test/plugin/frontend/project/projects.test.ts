@@ -367,6 +367,8 @@ test.each([
 test.each([
   ["private ids: Ids = new Cache();", true],
   ["private ids: Ids = new Cached();", true],
+  ["private ids = new Set<string>(); private last?: Errno;", false],
+  ["private ids = new Set<string>(); private last?: HostException;", true],
   ["private ids = new Set<string>(); private origin: { x: number } = new Lazy();", true],
   ["private ids = new Set<string>(); private last: Error = new Missing();", false],
   ["private ids = new Set<string>(); private origin: Pick<Point, keyof Point> = new Point();", false],
@@ -378,7 +380,8 @@ test.each([
     "tsconfig.json": { compilerOptions: OPTIONS },
     "node_modules/cache/index.d.ts": `export declare class Cache { add(id: string): void }
       export declare class Missing extends RangeError { status(): number } export declare class Point { x: number }
-      export declare class Lazy { get x(): number }`,
+      export declare class Lazy { get x(): number }
+      declare global { interface Errno extends Error { code?: string } interface HostException extends Error {} var HostException: new () => HostException; }`,
     "node_modules/cache/package.json": { types: "index.d.ts" },
     "p/protocol.ts": `import { On, Role } from "riven"; import { Cache, Lazy, Missing, Point } from "cache";
       interface Ids { add(id: string): void }

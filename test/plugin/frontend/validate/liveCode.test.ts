@@ -82,12 +82,19 @@ it.each([
   ['query("")', false],
   ['query("", undefined)', false],
   ["each([new Error()], (error) => error.message)", false],
+  ["client.get(m.id)", true],
   ["checked(m.id)", false],
-])("takes `%s` for I/O in the callback style: %s", (value, isReported) => {
-  const top = `import { each, query } from "driver";
+  ['void stats.query("", () => undefined)', false],
+  ["attempt(() => 1)", false],
+])("takes `%s` for the I/O of a driver: %s", (value, isReported) => {
+  const top = `import { attempt, client, each, query } from "driver"; import { sink } from "riven";
+    export const stats = sink({ query });
     const checked = pure((text: string) => { let ok = false; query(text, (error) => (ok = !error)); return ok; });`;
   const driver = `declare module "driver" {
-    export function query(text: string, done?: (error: RangeError | null) => void): void;
+    export function query(text: string, done?: (error: (RangeError & { code: string }) | null) => void): void;
+    interface Client<Mode extends "single" | "batch"> { get(key: string): { single: Promise<string>; batch: void }[Mode] }
+    export const client: Client<"single">;
+    export function attempt<T>(fallback: (error: Error) => T): T;
     export function each<T>(items: T[], visit: (item: T) => void): void;
   }`;
   const { errors } = checkFixture({

@@ -165,7 +165,7 @@ function requireUnshared(value: object, { className, instances }: Copying): void
 }
 
 /** Every partition and restart copies the same arguments. */
-const reportedCollections = new WeakSet<object>();
+const reportedHolders = new Set<string>();
 
 /** Injected objects may communicate through a collection that they share. It may also be a constant, so this is no error. */
 function warnIfShared(
@@ -176,15 +176,14 @@ function warnIfShared(
 ): void {
   const depth = ancestors.findLastIndex((one) => instances?.has(one));
   const owner = ancestors[depth];
-  const holder =
-    holders.get(collection) ?? (owner && [owner.constructor.name, ...keys.slice(depth).map(String)].join("."));
+  const holder = holders.get(collection) ?? (owner && `${owner.constructor.name}.${String(keys[depth])}`);
   const isShared = holders.has(collection) && holder !== undefined;
   holders.set(collection, holder);
-  if (!isShared || [...ancestors, collection].some((one) => reportedCollections.has(one))) return;
-  reportedCollections.add(collection);
+  if (!isShared || reportedHolders.has(holder)) return;
+  reportedHolders.add(holder);
   // The simulator denies a constructor the event loop, and mutes sinks.
   sink(process).emitWarning(
-    `The arguments of ${className} contain the collection ${holder} twice, and each place gets its own copy.`,
+    `The arguments of ${className} contain a collection of ${holder} twice, and each place gets its own copy.`,
     {
       code: "RIVEN_SHARED_ARGUMENT",
       detail: "If it changes, pass it once, and hand it on in the constructor. A constant needs no change.",

@@ -246,10 +246,14 @@ function isSink(type: Type): boolean {
 
 /** Tests for a read-only property that holds a sink, or a member or a result of one, whatever its type says. */
 export function comesFromSink(property: Node | undefined): boolean {
-  let value = Node.isPropertyDeclaration(property) && property.isReadonly() ? property.getInitializer() : undefined;
-  while (value !== undefined && !isSink(value.getType()))
-    value = Node.isCallExpression(value) || Node.isPropertyAccessExpression(value) ? value.getExpression() : undefined;
-  return value !== undefined;
+  return Node.isPropertyDeclaration(property) && property.isReadonly() && yieldsSink(property.getInitializer());
+}
+
+/** Tests for a sink, and for a member or a result of one. */
+export function yieldsSink(value: Node | undefined): boolean {
+  if (value === undefined) return false;
+  const isPart = Node.isCallExpression(value) || Node.isPropertyAccessExpression(value);
+  return isSink(value.getType().getNonNullableType()) || (isPart && yieldsSink(value.getExpression()));
 }
 
 export function isBehaviour(property: MorphSymbol): boolean {

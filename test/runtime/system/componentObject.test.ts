@@ -81,23 +81,21 @@ it("refuses arguments that share an instance, which copying would separate", () 
   expect(() => construct(database, database)).toThrow("one Database twice");
 });
 
-it.each([[new Map()], [new Set()], [[[]]], [{}]])("warns once of an instance that shares the collection %p", (rows) => {
-  class Repository {
-    constructor(readonly tables: { readonly rows: object }) {}
-  }
-  const warn = jest.spyOn(process, "emitWarning").mockImplementation();
-  construct(new Repository({ rows }));
-  construct(rows, rows);
-  const simulated = new Set();
-  withMutedSinks(() => construct(simulated, new Repository({ rows: simulated })));
-  expect(warn).not.toHaveBeenCalled();
-  construct(rows, new Repository({ rows }));
-  construct(new Repository({ rows }), new Repository({ rows }));
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([
-    expect.stringContaining("Repository.tables.rows twice"),
-  ]);
-  warn.mockRestore();
-});
+it.each(Object.entries({ map: new Map(), set: new Set(), list: [], record: {} }))(
+  "warns once of an instance that shares a %s",
+  (name, rows) => {
+    const holding = (property: string): object => Object.assign(new Store(), { [property]: { rows } });
+    const warn = jest.spyOn(process, "emitWarning").mockImplementation();
+    construct(holding(name));
+    construct(rows, rows);
+    withMutedSinks(() => construct(rows, holding(`simulated ${name}`)));
+    expect(warn).not.toHaveBeenCalled();
+    construct(rows, holding(name));
+    construct(holding(name), holding(name));
+    expect(warn.mock.calls.map(([message]) => message)).toEqual([expect.stringContaining(`Store.${name} twice`)]);
+    warn.mockRestore();
+  },
+);
 
 it("refuses an argument that contains itself", () => {
   const cycle: unknown[] = [];

@@ -89,8 +89,11 @@ function linkPackages(inputs: readonly string[], folder: string): void {
   const [riven] = inputs
     .filter((file) => !isInstalledJavaScript(file))
     .flatMap((file) => manifestIn(dirname(file), "node_modules/riven") ?? []);
-  const link = join(folder, "node_modules");
-  if (riven !== undefined && !existsSync(link)) symlinkSync(dirname(riven), link, "junction");
+  try {
+    if (riven !== undefined) symlinkSync(dirname(riven), join(folder, "node_modules"), "junction");
+  } catch {
+    // The link exists, or the file system has none. Few programs need it.
+  }
 }
 
 const REQUIRE =

@@ -3,7 +3,7 @@ import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { externalName } from "../../syntax/externalName.ts";
-import { isErrorType } from "../../syntax/plainData.ts";
+import { isErrorType, yieldsSink } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
@@ -117,6 +117,7 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   const args = node.compilerNode.arguments;
   if (!signatures(declaration.parameters[args.length - 1]).some(takesError) || signatures(args.at(-1)).length === 0)
     return false;
+  if (yieldsSink(node.getExpression())) return false;
   // A forbidden API has its own diagnostic.
   const name = externalName(node.getExpression());
   return name === undefined || restrictionOn(name) === undefined;
@@ -168,7 +169,11 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
     ((declared?.flags ?? 0) & (ts.TypeFlags.IndexedAccess | ts.TypeFlags.Conditional)) !== 0 &&
     declaration.typeParameters === undefined;
   const result = isComputed ? checker.getTypeAtLocation(node.compilerNode) : declared;
-  if (result?.getProperty("then") === undefined || rivenName(node.getExpression()) !== undefined) return false;
+  const then = result?.getProperty("then");
+  if (then === undefined || rivenName(node.getExpression()) !== undefined) return false;
+  if (checker.getTypeOfSymbol(then).getCallSignatures().length === 0) return false;
+  // A sink returns no promise, so only a use of its result is a mistake.
+  if (yieldsSink(node.getExpression()) && isDiscarded(node)) return false;
   const owner = ts.isInterfaceDeclaration(declaration.parent) ? declaration.parent.name.text : undefined;
   if (owner === "Promise" || owner === "PromiseLike" || owner === "PromiseConstructor") return false;
   const name = externalName(node.getExpression());
@@ -178,4 +183,13 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
   if (findRow(canonicalName(`${module}#${String(member)}`))?.class === "model") return false;
   // A forbidden API has its own diagnostic.
   return name === undefined || restrictionOn(name) === undefined;
+}
+
+function isDiscarded(promise: Node): boolean {
+  const parent = promise.getParentOrThrow();
+  if (Node.isPropertyAccessExpression(parent))
+    return parent.getName() === "catch" && isDiscarded(parent.getParentOrThrow());
+  return Node.isAwaitExpression(parent)
+    ? isDiscarded(parent)
+    : Node.isVoidExpression(parent) || Node.isExpressionStatement(parent);
 }

@@ -83,16 +83,21 @@ it.each([
   ['query("", undefined)', false],
   ["each([new Error()], (error) => error.message)", false],
   ["client.get(m.id)", true],
+  ["void stats.client.get(m.id)", false],
+  ["void stats.client.get(m.id).catch(console.error)", false],
+  ["stats.client.get(m.id)", true],
+  ['void stats.query("", console.error)', false],
+  ["client.rule()", false],
   ["checked(m.id)", false],
   ['void stats.query("", () => undefined)', false],
   ["attempt(() => 1)", false],
 ])("takes `%s` for the I/O of a driver: %s", (value, isReported) => {
   const top = `import { attempt, client, each, query } from "driver"; import { sink } from "riven";
-    export const stats = sink({ query });
+    export const stats = sink({ client, query });
     const checked = pure((text: string) => { let ok = false; query(text, (error) => (ok = !error)); return ok; });`;
   const driver = `declare module "driver" {
     export function query(text: string, done?: (error: (RangeError & { code: string }) | null) => void): void;
-    interface Client<Mode extends "single" | "batch"> { get(key: string): { single: Promise<string>; batch: void }[Mode] }
+    interface Client<Mode extends "single" | "batch"> { get(key: string): { single: Promise<string>; batch: void }[Mode]; rule(): { then: string } }
     export const client: Client<"single">;
     export function attempt<T>(fallback: (error: Error) => T): T;
     export function each<T>(items: T[], visit: (item: T) => void): void;

@@ -175,8 +175,11 @@ export function noteWrapper(
 ): void {
   if (!run.storesFunctions || (run.instance.durable ?? []).length === 0) return;
   const results = heapObjectsOf(run, result).filter(({ kind }) => kind === "foreign");
-  if (results.length > 0 && span.file !== LIBRARY_FILE && returnsCode?.() === true)
-    run.wrappers.push({ results, operands: [receiver, ...allArguments(args)], span });
+  const holdsCode = results.length > 0 && span.file !== LIBRARY_FILE && returnsCode?.();
+  if (holdsCode === undefined || holdsCode === false) return;
+  // A selection returns elements of its first argument, but may still have attached its callback to them.
+  const kept = holdsCode === "selects" && !("spread" in args) ? args.slice(1) : allArguments(args);
+  run.wrappers.push({ results, operands: [receiver, ...kept], span });
 }
 
 /** A later wrapper may capture an earlier one, so the last comes first. */

@@ -250,10 +250,10 @@ export function comesFromSink(property: Node | undefined): boolean {
 }
 
 /** Tests for a sink, and for a member or a result of one. */
-export function yieldsSink(value: Node | undefined): boolean {
+function yieldsSink(value: Node | undefined): boolean {
   if (value === undefined) return false;
   const isPart = Node.isCallExpression(value) || Node.isPropertyAccessExpression(value);
-  return isSink(value.getType().getNonNullableType()) || (isPart && yieldsSink(value.getExpression()));
+  return isSink(value.getType()) || (isPart && yieldsSink(value.getExpression()));
 }
 
 export function isBehaviour(property: MorphSymbol): boolean {

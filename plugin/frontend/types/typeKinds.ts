@@ -16,15 +16,26 @@ const DATA_CLASSES = ["Map", "ReadonlyMap", "Set", "ReadonlySet", "Date", "RegEx
 /** A generic type may unfold without end. */
 const MAX_TYPES = 1000;
 
-/** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
-export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
+/**
+ * Tests whether a result may hold a function. If its type does not say, the arguments decide.
+ *
+ * @returns `selects` for a call such as `sortBy(list, callback)`, whose result shows no code but the methods of the list's elements.
+ */
+export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean | "selects" {
   const result = checker.getTypeAtLocation(call);
-  if (holdsCode(checker, result, false)) return true;
   const args = call.arguments?.map((one) => checker.getTypeAtLocation(one)) ?? [];
-  const data = args.filter((type) => !holdsCode(checker, type, false));
-  // A function such as `sortBy` returns the objects that it has received beside its callback.
-  const received = new Set(data.flatMap((type) => [...typesIn(checker, type, () => true)]));
-  return data.length < args.length && holdsCode(checker, result, true, received);
+  if (
+    !holdsCode(
+      checker,
+      result,
+      args.some((type) => holdsCode(checker, type, false)),
+    )
+  )
+    return false;
+  const [list] = args;
+  if (list === undefined || !ts.isCallExpression(call) || !checker.isArrayType(list) || holdsCode(checker, list, false))
+    return true;
+  return holdsCode(checker, result, true, new Set(typesIn(checker, list, () => true))) || "selects";
 }
 
 /**

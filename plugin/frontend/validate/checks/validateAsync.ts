@@ -2,8 +2,9 @@ import { Node, ts, type BinaryExpression, type CallExpression, type Expression, 
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
+import { symbolOf } from "../../syntax/declarationOf.ts";
 import { externalName } from "../../syntax/externalName.ts";
-import { isErrorType, yieldsSink } from "../../syntax/plainData.ts";
+import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
@@ -117,7 +118,7 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   const args = node.compilerNode.arguments;
   if (!signatures(declaration.parameters[args.length - 1]).some(takesError) || signatures(args.at(-1)).length === 0)
     return false;
-  if (yieldsSink(node.getExpression())) return false;
+  if (isWrapped(node)) return false;
   // A forbidden API has its own diagnostic.
   const name = externalName(node.getExpression());
   return name === undefined || restrictionOn(name) === undefined;
@@ -172,8 +173,9 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
   const then = result?.getProperty("then");
   if (then === undefined || rivenName(node.getExpression()) !== undefined) return false;
   if (checker.getTypeOfSymbol(then).getCallSignatures().length === 0) return false;
-  // A sink returns no promise, so only a use of its result is a mistake.
-  if (yieldsSink(node.getExpression()) && isDiscarded(node)) return false;
+  // Other thenables, such as query builders, may start only when `then` is called, which a sink never does.
+  const isEager = result?.symbol === checker.resolveName("Promise", undefined, ts.SymbolFlags.Type, false);
+  if (isEager && isDiscarded(node) && isWrapped(node)) return false;
   const owner = ts.isInterfaceDeclaration(declaration.parent) ? declaration.parent.name.text : undefined;
   if (owner === "Promise" || owner === "PromiseLike" || owner === "PromiseConstructor") return false;
   const name = externalName(node.getExpression());
@@ -189,7 +191,19 @@ function isDiscarded(promise: Node): boolean {
   const parent = promise.getParentOrThrow();
   if (Node.isPropertyAccessExpression(parent))
     return parent.getName() === "catch" && isDiscarded(parent.getParentOrThrow());
-  return Node.isAwaitExpression(parent)
-    ? isDiscarded(parent)
-    : Node.isVoidExpression(parent) || Node.isExpressionStatement(parent);
+  return Node.isVoidExpression(parent) || Node.isExpressionStatement(parent);
+}
+
+/** Tests whether a value derives from a call of `sink`. The type `Sink<T>` proves nothing, because it admits a bare `T`. */
+function isWrapped(value: Node | undefined, seen: readonly Node[] = []): boolean {
+  if (value === undefined || seen.includes(value)) return false;
+  if (Node.isCallExpression(value))
+    return rivenName(value.getExpression()) === "sink" || isWrapped(value.getExpression(), seen);
+  if (Node.isPropertyAccessExpression(value) && isWrapped(value.getExpression(), seen)) return true;
+  const declared = (Node.isIdentifier(value) ? symbolOf(value) : value.getSymbol())?.getValueDeclaration();
+  const isFixed =
+    (Node.isPropertyDeclaration(declared) && declared.isReadonly()) ||
+    (Node.isVariableDeclaration(declared) &&
+      (ts.getCombinedNodeFlags(declared.compilerNode) & ts.NodeFlags.Const) !== 0);
+  return isFixed && isWrapped(declared.getInitializer(), [...seen, value]);
 }

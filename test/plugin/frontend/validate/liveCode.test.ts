@@ -88,6 +88,9 @@ it.each([
   ["stats.client.get(m.id)", true],
   ['void stats.query("", console.error)', false],
   ["client.rule()", false],
+  ["void stats.client.lazy()", true],
+  ["(async () => { await stats.client.get(m.id); })()", true],
+  ["void (client as typeof stats.client & typeof stats).get(m.id)", true],
   ["checked(m.id)", false],
   ['void stats.query("", () => undefined)', false],
   ["attempt(() => 1)", false],
@@ -97,7 +100,7 @@ it.each([
     const checked = pure((text: string) => { let ok = false; query(text, (error) => (ok = !error)); return ok; });`;
   const driver = `declare module "driver" {
     export function query(text: string, done?: (error: (RangeError & { code: string }) | null) => void): void;
-    interface Client<Mode extends "single" | "batch"> { get(key: string): { single: Promise<string>; batch: void }[Mode]; rule(): { then: string } }
+    interface Client<Mode extends "single" | "batch"> { get(key: string): { single: Promise<string>; batch: void }[Mode]; lazy(): PromiseLike<string>; rule(): { then: string } }
     export const client: Client<"single">;
     export function attempt<T>(fallback: (error: Error) => T): T;
     export function each<T>(items: T[], visit: (item: T) => void): void;

@@ -58,6 +58,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     alone,
     frozenWrites: [...frozenWrites.values()],
     droppedCallbacks: [...dropped.values()],
+    unanalysedCalls: alone.flatMap(({ unanalysedCalls }) => unanalysedCalls),
     executed: alone.flatMap(({ executed }) => executed),
     ...queriesOf(world, declarations),
   };
@@ -123,7 +124,11 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
 }
 
 function misusesIn({ violations }: LoadedWorld): Misuses {
-  return { frozenWrites: [...violations.frozenWrites.values()], droppedCallbacks: [...violations.droppedCallbacks] };
+  return {
+    frozenWrites: [...violations.frozenWrites.values()],
+    droppedCallbacks: [...violations.droppedCallbacks],
+    unanalysedCalls: [...violations.unanalysedCalls],
+  };
 }
 
 function analyseTogether(execution: Execution, declarations: Declarations): Analysis {
@@ -220,7 +225,13 @@ function createWorld(
     roles: declarations.roles.map(({ slot }) => slot),
     decorators: [],
     clock: 0,
-    violations: { modified: new Map(), frozenWrites: new Map(), droppedCallbacks: new Set(), stored: new Map() },
+    violations: {
+      modified: new Map(),
+      frozenWrites: new Map(),
+      droppedCallbacks: new Set(),
+      unanalysedCalls: new Set(),
+      stored: new Map(),
+    },
     called: new Set(),
     executed: new Set(),
     borrowed: new Set(),

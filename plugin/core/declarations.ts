@@ -53,11 +53,13 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
 }
 
-/** The operations that behave differently in a node than in plain JavaScript. */
+/** The operations that may behave differently in a node than in plain JavaScript. */
 export interface Misuses {
   readonly frozenWrites: readonly FrozenWrite[];
   /** The calls that pass a function to a sink. */
   readonly droppedCallbacks: readonly Span[];
+  /** The calls whose results may come from code without source. */
+  readonly unanalysedCalls: readonly Span[];
 }
 
 /** The further results of analysing a role without the other roles. */

@@ -471,7 +471,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "a write in this function would bypass the log",
-    help: "capture or pass only the key, and let the function look the entry up through `this`.",
+    help: "capture or pass only the key, and let the function look the entry up through `this`. If a package only sorts or selects here, use a method of `Array` instead.",
   },
   RVN189: {
     name: "binding-in-a-handler",

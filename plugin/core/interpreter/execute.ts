@@ -40,7 +40,7 @@ import { binary, objectsOf, truth, unanalysed, unary } from "../operations/opera
 import { has, load } from "../operations/properties.ts";
 import { define, remove, store } from "../operations/assignments.ts";
 import { snapshots } from "../operations/snapshots.ts";
-import { noteWrapper } from "./storedFunctions.ts";
+import { noteUnanalysedCall } from "./storedFunctions.ts";
 import { callAsync, resolvedAtOnce } from "./asynchronous.ts";
 import { noteConstructing } from "./initialTimers.ts";
 import { attempt } from "./attempt.ts";
@@ -396,7 +396,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const isIgnored = frame.code.span.file !== LIBRARY_FILE && isWritingNamespace(receiver);
       const result = call(run, inline, value(instruction.callee), isIgnored ? run.undefined : receiver, args);
       [run.discards, run.awaits] = [false, false];
-      noteWrapper(run, instruction, result, receiver, args);
+      noteUnanalysedCall(run, instruction, result, receiver, args);
       return result;
     }
     case "await": {
@@ -407,7 +407,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "construct": {
       const [callee, args] = [value(instruction.callee), given(run, frame, instruction.args)];
       const result = construct(run, inline, callee, args, optional(instruction.target));
-      noteWrapper(run, instruction, result, run.undefined, args);
+      noteUnanalysedCall(run, instruction, result, run.undefined, args);
       return result;
     }
     case "opaque": {

@@ -9,7 +9,7 @@ import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { isWritten, type HeapObject } from "../domain/heap.ts";
 import { ABSENT, isEmpty, loaded, NOTHING, primitive, UNDEFINED, type Type } from "../domain/types.ts";
-import type { Local, Value } from "../domain/values.ts";
+import { isPrimitive, type Local, type Value } from "../domain/values.ts";
 import { LIBRARY_FILE, type Instruction } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { StoredFunction } from "../memory/events.ts";
@@ -165,21 +165,20 @@ function capturesState(run: Activation, start: Local): boolean {
   return isFound;
 }
 
-/** Notes a call of unanalysed code whose result may hold a function, as those of `once(callback)` and `new Task(callback)` do. */
-export function noteWrapper(
+/** Notes a call of unanalysed code. Its result may hold a function, as those of `once(callback)` and `new Task(callback)` do. */
+export function noteUnanalysedCall(
   run: Activation,
   { returnsCode, span }: Extract<Instruction, { op: "call" | "construct" }>,
   result: Value,
   receiver: Value,
   args: Given,
 ): void {
-  if (!run.storesFunctions || (run.instance.durable ?? []).length === 0) return;
+  if (span.file === LIBRARY_FILE || isPrimitive(result)) return;
   const results = heapObjectsOf(run, result).filter(({ kind }) => kind === "foreign");
-  const holdsCode = results.length > 0 && span.file !== LIBRARY_FILE && returnsCode?.();
-  if (holdsCode === undefined || holdsCode === false) return;
-  // A selection returns elements of its first argument, but may still have attached its callback to them.
-  const kept = holdsCode === "selects" && !("spread" in args) ? args.slice(1) : allArguments(args);
-  run.wrappers.push({ results, operands: [receiver, ...kept], span });
+  if (results.length === 0) return;
+  run.world.violations.unanalysedCalls.add(span);
+  if (run.storesFunctions && (run.instance.durable ?? []).length > 0 && returnsCode?.() === true)
+    run.wrappers.push({ results, operands: [receiver, ...allArguments(args)], span });
 }
 
 /** A later wrapper may capture an earlier one, so the last comes first. */

@@ -154,14 +154,14 @@ type Call =
       /** The call is `Object.setPrototypeOf(value, C.prototype)` for a class `C`, which may have escaped. */
       readonly recasts?: true;
       /** Tests whether the declared result may hold a function. Only diagnostics about unanalysed code rely on it. */
-      readonly returnsCode?: () => boolean | "selects";
+      readonly returnsCode?: () => boolean;
     }
   /** Suspends an `async` function. */
   | { readonly op: "await"; readonly to: Temp; readonly value: Temp }
   /** `Reflect.construct(callee, args, target ?? callee)`. `super(...)` passes its `new.target`. */
   | {
       readonly op: "construct";
-      readonly returnsCode?: () => boolean | "selects";
+      readonly returnsCode?: () => boolean;
       readonly to: Temp;
       readonly callee: Temp;
       readonly args: Arguments;

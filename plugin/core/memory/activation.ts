@@ -29,6 +29,7 @@ export interface Violations {
   readonly modified: Map<HeapObject | Binding, Span>;
   readonly frozenWrites: Map<Span, FrozenWrite>;
   readonly droppedCallbacks: Set<Span>;
+  readonly unanalysedCalls: Set<Span>;
   /** The expressions that store objects of messages in the state. */
   readonly stored: Map<
     Span,

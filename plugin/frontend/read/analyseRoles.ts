@@ -64,6 +64,7 @@ export interface ProjectAnalysis {
   classNamed(name: string): ClassDeclaration | undefined;
   readonly frozenWrites: readonly FrozenWrite[];
   readonly droppedCallbacks: readonly Span[];
+  readonly unanalysedCalls: readonly Span[];
   readonly executed: readonly Span[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
@@ -433,6 +434,7 @@ export function analyseClasses(
     },
     frozenWrites: analysis.frozenWrites,
     droppedCallbacks: analysis.droppedCallbacks,
+    unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,

@@ -16,55 +16,24 @@ const DATA_CLASSES = ["Map", "ReadonlyMap", "Set", "ReadonlySet", "Date", "RegEx
 /** A generic type may unfold without end. */
 const MAX_TYPES = 1000;
 
-/**
- * Tests whether a result may hold a function. If its type does not say, the arguments decide.
- *
- * @returns `selects` for a call such as `sortBy(list, callback)`, whose result shows no code but the methods of the list's elements.
- */
-export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean | "selects" {
-  const result = checker.getTypeAtLocation(call);
-  const args = call.arguments?.map((one) => checker.getTypeAtLocation(one)) ?? [];
-  if (
-    !holdsCode(
-      checker,
-      result,
-      args.some((type) => holdsCode(checker, type, false)),
-    )
-  )
-    return false;
-  const [list] = args;
-  if (list === undefined || !ts.isCallExpression(call) || !checker.isArrayType(list) || holdsCode(checker, list, false))
-    return true;
-  return holdsCode(checker, result, true, new Set(typesIn(checker, list, () => true))) || "selects";
+/** Tests whether a result may hold a function. If its type does not say, the arguments decide. */
+export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | ts.NewExpression): boolean {
+  const receivesCode =
+    call.arguments?.some((one) => holdsCode(checker, checker.getTypeAtLocation(one), false)) === true;
+  return holdsCode(checker, checker.getTypeAtLocation(call), receivesCode);
 }
 
-/**
- * @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate.
- * @param genuine The classes that nothing imitates.
- */
-export function holdsCode(
-  checker: ts.TypeChecker,
-  root: ts.Type,
-  ifUnknown: boolean,
-  genuine?: ReadonlySet<ts.Type>,
-): boolean {
-  let count = 0;
-  for (const type of typesIn(checker, root, (one) => !ifUnknown || genuine?.has(one) === true)) {
-    const isKnown = (type.flags & ts.TypeFlags.StructuredType) !== 0;
-    if (isKnown ? type.getCallSignatures().length > 0 || ++count > MAX_TYPES : ifUnknown) return true;
-  }
-  return false;
-}
-
-/** Yields the types of the objects that a value holds at any depth. */
-function* typesIn(checker: ts.TypeChecker, root: ts.Type, isGenuine: (type: ts.Type) => boolean): Generator<ts.Type> {
+/** @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate. */
+export function holdsCode(checker: ts.TypeChecker, root: ts.Type, ifUnknown: boolean): boolean {
   const types = new Set([root]);
   for (const given of types) {
     const type = given.getConstraint() ?? given;
     if (isScalar(type)) continue;
-    yield type;
-    for (const part of partsOf(checker, type, isGenuine(type))) types.add(part);
+    const isKnown = (type.flags & ts.TypeFlags.StructuredType) !== 0;
+    if (isKnown ? type.getCallSignatures().length > 0 || types.size > MAX_TYPES : ifUnknown) return true;
+    for (const part of partsOf(checker, type, !ifUnknown)) types.add(part);
   }
+  return false;
 }
 
 function partsOf(checker: ts.TypeChecker, type: ts.Type, trustsClasses: boolean): readonly ts.Type[] {

@@ -2,7 +2,7 @@ import { Node, ts, type BinaryExpression, type CallExpression, type Expression, 
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
-import { symbolOf } from "../../syntax/declarationOf.ts";
+import { contains, type Span } from "../../../model/span.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
@@ -19,12 +19,13 @@ import { restrictionOn } from "../outsideWorld.ts";
  * rejections that undo a write (RVN173), and tests for the class of another role's error (RVN174).
  */
 export const validateAsync: Validator = (check) => {
-  checkEach(check, "waits for something foreign", (node, context) => {
-    if (Node.isCallExpression(node) || Node.isNewExpression(node)) checkCall(node, context);
+  checkEach(check, "waits for a send", (node, context) => {
+    if (Node.isCallExpression(node)) checkAwaitedSend(node, context);
   });
   checkEach(check, "tests the class of a remote error", (node, context) => {
     if (Node.isBinaryExpression(node)) checkErrorTest(node, context);
   });
+  checkForeignPromises(check);
   checkCompletionCallbacks(check);
   const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
   for (const one of new Map(native.toReversed().map((use) => [use.why, use])).values()) {
@@ -61,33 +62,41 @@ export const validateAsync: Validator = (check) => {
   }
 };
 
-function checkCall(node: CallExpression | NewExpression, { report, ask, open }: Check): void {
-  const callee = node.getExpression();
-  if (Node.isPropertyAccessExpression(callee)) {
-    const receiver = callee.getExpression();
-    if (ask(receiver, "is a Ref", () => isRef(receiver.getType()))) {
-      const parent = node.getParent();
-      if (!Node.isAwaitExpression(parent) && !Node.isPropertyAccessExpression(parent)) return;
-      const name = callee.getName();
-      if (refTargets(receiver.getType())?.every((role) => isAsk(role, name)) !== false) return;
-      return report("RVN171", `\`${name}\` sends no reply to wait for`, node);
-    }
-  }
-  if (
-    ask(node, "is a foreign promise", () =>
-      yieldsForeignPromise(node, open.project.getProgram().compilerObject.getTypeChecker()),
-    )
-  )
+function checkAwaitedSend(node: CallExpression, { report }: Check): void {
+  const [callee, parent] = [node.getExpression(), node.getParent()];
+  const isAwaited = Node.isAwaitExpression(parent) || Node.isPropertyAccessExpression(parent);
+  if (!isAwaited || !Node.isPropertyAccessExpression(callee) || !isSend(callee)) return;
+  const name = callee.getName();
+  if (refTargets(callee.getExpression().getType())?.every((role) => isAsk(role, name)) === false)
+    report("RVN171", `\`${name}\` sends no reply to wait for`, node);
+}
+
+function isSend(callee: Expression): boolean {
+  return Node.isPropertyAccessExpression(callee) && isRef(callee.getExpression().getType());
+}
+
+function checkForeignPromises(check: Check): void {
+  const { find, checker, report } = check;
+  const isCall = (node: Node): node is CallExpression | NewExpression =>
+    Node.isCallExpression(node) || Node.isNewExpression(node);
+  for (const call of find("is a foreign promise", (node) => isCall(node) && yieldsForeignPromise(node, checker)).filter(
+    isCall,
+  )) {
+    // Other thenables, such as query builders, may start only when `then` is called, which a sink never does.
+    const { symbol } = call.getType().getNonNullableType().compilerType;
+    const isEager = symbol === checker.resolveName("Promise", undefined, ts.SymbolFlags.Type, false);
+    if (isEager && isDiscarded(call) && isFollowed(call, check)) continue;
+    const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
+  }
 }
 
 /** Reports the callback style of a foreign promise. A `pure` function has promised to finish before it returns, and a sink drops the callback. */
 function checkCompletionCallbacks(check: Check): void {
-  const { find, checker, open, analysis, report } = check;
+  const { find, checker, open, report } = check;
   for (const call of find("passes a completion callback", (node) => passesCompletionCallback(node, checker))) {
-    const span = spanOf(call, open.root);
-    const isOfSink = analysis.droppedCallbacks.some(({ file, end }) => file === span.file && end === span.end);
-    if (!Node.isCallExpression(call) || isOfSink || findPureCode(check)(span)) continue;
+    if (!Node.isCallExpression(call) || isFollowed(call, check) || findPureCode(check)(spanOf(call, open.root)))
+      continue;
     const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} may call back from outside the protocol`, callee, {
       label: "no message or timer of the protocol runs this callback",
@@ -118,7 +127,6 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   const args = node.compilerNode.arguments;
   if (!signatures(declaration.parameters[args.length - 1]).some(takesError) || signatures(args.at(-1)).length === 0)
     return false;
-  if (isWrapped(node)) return false;
   // A forbidden API has its own diagnostic.
   const name = externalName(node.getExpression());
   return name === undefined || restrictionOn(name) === undefined;
@@ -171,11 +179,8 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
     declaration.typeParameters === undefined;
   const result = isComputed ? checker.getTypeAtLocation(node.compilerNode) : declared;
   const then = result?.getProperty("then");
-  if (then === undefined || rivenName(node.getExpression()) !== undefined) return false;
+  if (then === undefined || isSend(node.getExpression()) || rivenName(node.getExpression()) !== undefined) return false;
   if (checker.getTypeOfSymbol(then).getCallSignatures().length === 0) return false;
-  // Other thenables, such as query builders, may start only when `then` is called, which a sink never does.
-  const isEager = result?.symbol === checker.resolveName("Promise", undefined, ts.SymbolFlags.Type, false);
-  if (isEager && isDiscarded(node) && isWrapped(node)) return false;
   const owner = ts.isInterfaceDeclaration(declaration.parent) ? declaration.parent.name.text : undefined;
   if (owner === "Promise" || owner === "PromiseLike" || owner === "PromiseConstructor") return false;
   const name = externalName(node.getExpression());
@@ -194,16 +199,14 @@ function isDiscarded(promise: Node): boolean {
   return Node.isVoidExpression(parent) || Node.isExpressionStatement(parent);
 }
 
-/** Tests whether a value derives from a call of `sink`. The type `Sink<T>` proves nothing, because it admits a bare `T`. */
-function isWrapped(value: Node | undefined, seen: readonly Node[] = []): boolean {
-  if (value === undefined || seen.includes(value)) return false;
-  if (Node.isCallExpression(value))
-    return rivenName(value.getExpression()) === "sink" || isWrapped(value.getExpression(), seen);
-  if (Node.isPropertyAccessExpression(value) && isWrapped(value.getExpression(), seen)) return true;
-  const declared = (Node.isIdentifier(value) ? symbolOf(value) : value.getSymbol())?.getValueDeclaration();
-  const isFixed =
-    (Node.isPropertyDeclaration(declared) && declared.isReadonly()) ||
-    (Node.isVariableDeclaration(declared) &&
-      (ts.getCombinedNodeFlags(declared.compilerNode) & ts.NodeFlags.Const) !== 0);
-  return isFixed && isWrapped(declared.getInitializer(), [...seen, value]);
+/** Tests whether the analysis has run the function around a call without meeting unknown code there, as for a call of a sink. */
+function isFollowed(call: Node, { roles, analysis, open }: Check): boolean {
+  // An argument that the analysis takes to be omitted may be a real driver in a system that is not rewritten.
+  if (roles.some(({ role }) => analysis.role(role.node)?.omitted !== undefined)) return false;
+  const owner = call.getFirstAncestor(({ compilerNode }) => ts.isFunctionLike(compilerNode));
+  const isAmong = (spans: readonly Span[], node: Node): boolean => {
+    const own = spanOf(node, open.root);
+    return spans.some((span) => span.end === own.end && contains(own, span));
+  };
+  return owner !== undefined && isAmong(analysis.executed, owner) && !isAmong(analysis.unanalysedCalls, call);
 }

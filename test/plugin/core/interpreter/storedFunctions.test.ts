@@ -101,6 +101,7 @@ describe("a function beside the code of a package", () => {
     `${OWN} const bag = maxBy<Record<string, unknown>>([{} as Record<string, unknown>], () => job.n++); this.tasks.set(id, bag as never);`,
     `${OWN} const step = maxBy([new Step()], () => job.n++); this.tasks.set(id, step as never);`,
     `${OWN} const step = new Proxy(new Step(), { set: () => job.n++ > 0 }); this.tasks.set(id, step as never);`,
+    `${OWN} const steps: Step[] = [{ run: () => job.n++ }]; this.tasks.set(id, maxBy(steps, () => 1) as never);`,
     `${OWN} this.tasks.set(id, once(once(() => job.n++)));`,
     `${OWN} const task = once(() => job.n++); this.tasks.set(id, () => task());`,
     `${PARSED} this.tasks.set(id, once(() => job.n++));`,
@@ -117,7 +118,6 @@ describe("a function beside the code of a package", () => {
     "const key = newId(); this.jobs.set(key, parse()); this.tasks.set(key, () => this.jobs.delete(key.trim()));",
     `${PARSED} const { n } = job; job.n++; this.tasks.set(id, () => n);`,
     `${OWN} const data = wrap<Map<string, [Date, Job[]]>>(() => job.n); this.tasks.set(id, () => data.size);`,
-    `${OWN} const best = maxBy([{ job, step: new Step() }], (one) => one.job.n++); this.tasks.set(id, best as never);`,
     `${OWN} this.total = new Task(() => job.n).run();`,
   ])("cannot bypass it in `%s`", (body) => expect(isReported(body)).toBe(false));
 });

@@ -91,6 +91,9 @@ it.each([
   ["void stats.client.lazy()", true],
   ["(async () => { await stats.client.get(m.id); })()", true],
   ["void (client as typeof stats.client & typeof stats).get(m.id)", true],
+  ["void ({ inner: stats.client }).inner.get(m.id)", false],
+  ["void (m.id ? stats.client : client).get(m.id)", true],
+  ["each([1], () => void client.get(m.id))", true],
   ["checked(m.id)", false],
   ['void stats.query("", () => undefined)', false],
   ["attempt(() => 1)", false],
@@ -109,4 +112,19 @@ it.each([
     files: { ...serverFixture(storing(value), BY_ID, TOP + top).files, "driver.d.ts": driver },
   });
   expect(errors.map(({ code }) => code).filter((code) => code <= "RVN101")).toEqual(isReported ? ["RVN101"] : []);
+});
+
+it.each([
+  ["this.stats = sink(stats);", []],
+  ["this.stats = stats ?? sink<Stats>(undefined);", ["RVN101"]],
+])("decides whether a field is a sink after `%s`", (statement, expected) => {
+  const members = `private readonly stats: Sink<Stats>; constructor(stats?: Stats) { ${statement} }
+    @On() hit(m: { id: string }): void { void this.stats.count(m.id); }`;
+  const { files } = serverFixture(
+    members,
+    BY_ID,
+    'import { sink, type Sink } from "riven"; import type { Stats } from "stats";',
+  );
+  const stats = 'declare module "stats" { export class Stats { count(name: string): Promise<void> } }';
+  expect(checkFixture({ files: { ...files, "stats.d.ts": stats } }).errors.map(({ code }) => code)).toEqual(expected);
 });

@@ -2,7 +2,6 @@ import { Node, ts, type BinaryExpression, type CallExpression, type Expression, 
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
-import { contains, type Span } from "../../../model/span.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
@@ -13,6 +12,7 @@ import { spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
+import { reachesOnlySinks } from "../sinkCalls.ts";
 
 /**
  * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172),
@@ -85,7 +85,7 @@ function checkForeignPromises(check: Check): void {
     // Other thenables, such as query builders, may start only when `then` is called, which a sink never does.
     const { symbol } = call.getType().getNonNullableType().compilerType;
     const isEager = symbol === checker.resolveName("Promise", undefined, ts.SymbolFlags.Type, false);
-    if (isEager && isDiscarded(call) && isFollowed(call, check)) continue;
+    if (isEager && isDiscarded(call) && reachesOnlySinks(call, check)) continue;
     const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);
   }
@@ -95,7 +95,7 @@ function checkForeignPromises(check: Check): void {
 function checkCompletionCallbacks(check: Check): void {
   const { find, checker, open, report } = check;
   for (const call of find("passes a completion callback", (node) => passesCompletionCallback(node, checker))) {
-    if (!Node.isCallExpression(call) || isFollowed(call, check) || findPureCode(check)(spanOf(call, open.root)))
+    if (!Node.isCallExpression(call) || reachesOnlySinks(call, check) || findPureCode(check)(spanOf(call, open.root)))
       continue;
     const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} may call back from outside the protocol`, callee, {
@@ -197,16 +197,4 @@ function isDiscarded(promise: Node): boolean {
   if (Node.isPropertyAccessExpression(parent))
     return parent.getName() === "catch" && isDiscarded(parent.getParentOrThrow());
   return Node.isVoidExpression(parent) || Node.isExpressionStatement(parent);
-}
-
-/** Tests whether the analysis has run the function around a call without meeting unknown code there, as for a call of a sink. */
-function isFollowed(call: Node, { roles, analysis, open }: Check): boolean {
-  // An argument that the analysis takes to be omitted may be a real driver in a system that is not rewritten.
-  if (roles.some(({ role }) => analysis.role(role.node)?.omitted !== undefined)) return false;
-  const owner = call.getFirstAncestor(({ compilerNode }) => ts.isFunctionLike(compilerNode));
-  const isAmong = (spans: readonly Span[], node: Node): boolean => {
-    const own = spanOf(node, open.root);
-    return spans.some((span) => span.end === own.end && contains(own, span));
-  };
-  return owner !== undefined && isAmong(analysis.executed, owner) && !isAmong(analysis.unanalysedCalls, call);
 }

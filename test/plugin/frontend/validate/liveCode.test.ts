@@ -94,6 +94,9 @@ it.each([
   ["void ({ inner: stats.client }).inner.get(m.id)", false],
   ["void (m.id ? stats.client : client).get(m.id)", true],
   ["each([1], () => void client.get(m.id))", true],
+  ["each([1], () => void stats.client.get(m.id))", false],
+  ["[...(function* () { void client.get(m.id); })()]", true],
+  ["((ids: string[]) => { each([m.id], (id) => ids.push(id)); for (const id of ids) void client.get(id); })([])", true],
   ["checked(m.id)", false],
   ['void stats.query("", () => undefined)', false],
   ["attempt(() => 1)", false],
@@ -116,6 +119,7 @@ it.each([
 
 it.each([
   ["this.stats = sink(stats);", []],
+  ["this.stats = sink(stats); if (stats) this.stats = stats;", ["RVN101"]],
   ["this.stats = stats ?? sink<Stats>(undefined);", ["RVN101"]],
 ])("decides whether a field is a sink after `%s`", (statement, expected) => {
   const members = `private readonly stats: Sink<Stats>; constructor(stats?: Stats) { ${statement} }

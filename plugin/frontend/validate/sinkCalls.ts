@@ -2,7 +2,6 @@
 import { Node, ts, type CallExpression, type NewExpression } from "ts-morph";
 import { overlap } from "../../model/span.ts";
 import { symbolOf } from "../syntax/declarationOf.ts";
-import { isAssigned } from "../syntax/references.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
@@ -30,29 +29,17 @@ function isFollowed(call: Node, { roles, analysis, open }: Check): boolean {
   return isComplete && hasRun && !analysis.unanalysedCalls.some((one) => overlap(one, span));
 }
 
-function isWrapped(value: Node, seen: readonly Node[]): boolean {
+/** Follows only constants, because code such as `Object.assign(this, options)` may replace any property. */
+function isWrapped(value: Node | undefined, seen: readonly Node[]): boolean {
+  if (value === undefined || seen.includes(value)) return false;
   if (Node.isCallExpression(value) && rivenName(value.getExpression()) === "sink") return true;
-  const sources = seen.includes(value) ? [] : sourcesOf(value);
-  return sources.length > 0 && sources.every((source) => isWrapped(source, [...seen, value]));
-}
-
-/** Lists the expressions that make a value a sink if they all are sinks. */
-function sourcesOf(value: Node): readonly Node[] {
   if (Node.isIdentifier(value)) {
     const variable = symbolOf(value)?.getValueDeclaration();
     const isConstant =
       Node.isVariableDeclaration(variable) && (variable.getParent().getFlags() & ts.NodeFlags.Const) !== 0;
-    return isConstant ? [variable.getInitializer() ?? []].flat() : [];
+    return isConstant && isWrapped(variable.getInitializer(), [...seen, value]);
   }
-  if (!Node.isCallExpression(value) && !Node.isPropertyAccessExpression(value)) return [];
-  if (!Node.isThisExpression(value.getExpression())) return [value.getExpression()];
-  const field = value.getSymbol()?.getValueDeclaration();
-  // No subclass can declare such a field again, and only its own class can assign it.
-  if (!Node.isPropertyDeclaration(field) || !field.hasModifier(ts.SyntaxKind.PrivateKeyword)) return [];
-  const assigned = field
-    .getParent()
-    .getDescendantsOfKind(ts.SyntaxKind.PropertyAccessExpression)
-    .filter((one) => one.getName() === field.getName() && isAssigned(one.compilerNode))
-    .map((one) => one.getParentIfKind(ts.SyntaxKind.BinaryExpression)?.getRight() ?? field);
-  return [field.getInitializer() ?? [], assigned].flat();
+  return (
+    (Node.isCallExpression(value) || Node.isPropertyAccessExpression(value)) && isWrapped(value.getExpression(), seen)
+  );
 }

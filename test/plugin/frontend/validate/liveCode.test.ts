@@ -119,6 +119,7 @@ it.each([
 
 it.each([
   ["this.stats = sink(stats);", []],
+  ["this.stats = sink(stats); if (stats) Object.assign(this, { stats });", ["RVN101"]],
   ["this.stats = sink(stats); if (stats) this.stats = stats;", ["RVN101"]],
   ["this.stats = stats ?? sink<Stats>(undefined);", ["RVN101"]],
 ])("decides whether a field is a sink after `%s`", (statement, expected) => {

@@ -1,3 +1,9 @@
+/** The name of a test file states its tier. Without RIVEN_TIER, and in the long tier, Jest runs any file. */
+const FILES_OF_TIER = {
+  standard: ["**/*.test.ts", "!**/*.{full,long}.test.ts"],
+  full: ["**/*.full.test.ts"],
+};
+
 /** @type {import('jest').Config} */
 module.exports = {
   roots: ["<rootDir>/test"],
@@ -14,7 +20,7 @@ module.exports = {
     ...["BigInt", "Boolean", "JSON", "Math", "Number", "Reflect", "String", "Symbol"],
     ...["ArrayBuffer", "Buffer", "Int32Array", "Uint8Array", "Uint32Array"],
   ],
-  testMatch: require("./test/support/jest/tiers.cjs"),
+  testMatch: FILES_OF_TIER[process.env.RIVEN_TIER] ?? ["**/*.test.ts"],
   testSequencer: "<rootDir>/test/support/jest/sequencer.cjs",
   testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   globalSetup: "<rootDir>/test/support/jest/globalSetup.cjs",

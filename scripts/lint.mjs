@@ -1,4 +1,4 @@
-/** `npm run lint [-- check...]`: runs the static checks of `npm test`. */
+/** `npm run lint [-- check...]`: runs the static checks without the tests. */
 import { runStaticChecks, STATIC_CHECKS } from "./lib/staticChecks.mjs";
 
 const names = process.argv.slice(2);

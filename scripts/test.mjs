@@ -1,13 +1,18 @@
 /**
- * `npm test` runs the static checks and the standard tier of tests. `npm run test:unit` runs only the files that
- * test/support/jest/tiers.cjs selects. Further arguments go to Jest. The last line counts each test and each static check.
+ * Runs one tier of tests: `standard` for `npm test`, or `full` for `npm run test:full`. With further arguments, which go
+ * to Jest, the tier's static checks are left out. The last line counts each test and each static check.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { JEST, root, run } from "./lib/commands.mjs";
 import { ensureInstalled } from "./lib/ensureInstalled.mjs";
-import { runStaticChecks } from "./lib/staticChecks.mjs";
+import { runStaticChecks, STATIC_CHECKS } from "./lib/staticChecks.mjs";
+
+const CHECKS_OF_TIER = {
+  standard: ["types"],
+  full: Object.keys(STATIC_CHECKS).filter((name) => name !== "types"),
+};
 
 function runJest(args, env) {
   const scratch = mkdtempSync(join(tmpdir(), "riven-test-"));
@@ -25,11 +30,11 @@ function runJest(args, env) {
 }
 
 if (!ensureInstalled(root)) process.exit(1);
-const args = process.argv.slice(2);
-const results =
-  args[0] === "--unit"
-    ? [runJest(args.slice(1), { RIVEN_TIER: "unit" })]
-    : [await runStaticChecks(), runJest(args, { RIVEN_TIER: "standard" })];
+const [tier, ...args] = process.argv.slice(2);
+const results = [
+  await runStaticChecks(args.length > 0 ? [] : CHECKS_OF_TIER[tier]),
+  runJest(args, { RIVEN_TIER: tier }),
+];
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
 process.exitCode = total("failed") === 0 ? 0 : 1;

@@ -104,7 +104,7 @@ function firstPlanOf(sample: string) {
   return first;
 }
 
-/** The fuzzed protocols of this target are in test/fuzz/optimizer.test.ts. */
+/** The fuzzed protocols of this target are in test/fuzz/optimizer.long.test.ts. */
 function everySampleGetsAPlan(): Promise<Outcome> {
   const head = ["sample", "machines", "speedup", "check and build", "verify --faults", "repeatable"];
   return table(head, samples(), async (sample) => {

@@ -131,24 +131,25 @@ describe.each([
   });
 
   // Each run of tsc takes seconds, so the standard tier runs it on one program only.
-  (name === "marked" ? it : itLong).each(modes)("checked and compiled by tsc, %s decorators", (mode) => {
-    const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
-    try {
-      symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
-      const compiler = join(root, "node_modules/typescript/bin/tsc");
-      execFileSync(process.execPath, [compiler, "-p", tsconfig(mode), "--outDir", folder], {
-        cwd: root,
-        encoding: "utf8",
-      });
-      const compiled = join(folder, `test/fixtures/decorators/${name}.js`);
-      const output = execFileSync(process.execPath, ["--experimental-default-type=module", compiled], {
-        encoding: "utf8",
-      });
-      expect(JSON.parse(output)).toEqual(expected);
-    } finally {
-      rmSync(folder, { recursive: true });
-    }
-  });
+  for (const mode of modes)
+    (name === "marked" ? it : itLong)(`checked and compiled by tsc, ${mode} decorators`, () => {
+      const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
+      try {
+        symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+        const compiler = join(root, "node_modules/typescript/bin/tsc");
+        execFileSync(process.execPath, [compiler, "-p", tsconfig(mode), "--outDir", folder], {
+          cwd: root,
+          encoding: "utf8",
+        });
+        const compiled = join(folder, `test/fixtures/decorators/${name}.js`);
+        const output = execFileSync(process.execPath, ["--experimental-default-type=module", compiled], {
+          encoding: "utf8",
+        });
+        expect(JSON.parse(output)).toEqual(expected);
+      } finally {
+        rmSync(folder, { recursive: true });
+      }
+    });
 });
 
 describe("markers", () => {

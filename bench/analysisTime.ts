@@ -3,7 +3,7 @@
  * analysis` prints the table and writes bench/results/analysis-time.json.
  */
 import { writeFileSync } from "node:fs";
-import { openInMemory } from "../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../test/support/openInMemory.ts";
 import { readPlans } from "../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../plugin/frontend/read/readProtocol.ts";
 import { roleDeclarations } from "../plugin/frontend/syntax/riven/roleDeclarations.ts";

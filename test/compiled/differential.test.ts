@@ -1,7 +1,7 @@
 /** Compiled code is trusted, so it must agree with the membrane on state, messages and recovery, however a handler fails. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { LastEncoding } from "../../runtime/compiled/lastEncoding.ts";
 import { columnsOf } from "../fuzz/examine.ts";

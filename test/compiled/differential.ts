@@ -3,7 +3,7 @@ import { buildSync } from "esbuild";
 import * as linearizability from "riven/linearizability";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { compileHotPath, type HotPath } from "../../plugin/emit/compiled/compileHotPath.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { readProtocol } from "../../plugin/frontend/read/readProtocol.ts";
 import { compileProject, hotPathOf } from "../../plugin/pipeline.ts";
 import * as compiledCode from "../../runtime/compiled/compiledCode.ts";

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import type { Code } from "../../plugin/diagnostics/catalog.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { Example } from "../../plugin/diagnostics/readPage.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { compile, compileProject } from "../../plugin/pipeline.ts";
 import { verifyOutput } from "../../tools/build/verifyOutput.ts";

@@ -1,7 +1,7 @@
 /** Simulates the examples of a diagnostic, to confirm that the refused rewrite is unsafe and the accepted one is not. */
 import type { Code } from "../../plugin/diagnostics/catalog.ts";
 import type { DiagnosticPage, Example } from "../../plugin/diagnostics/readPage.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import type { Protocol, Role } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";

@@ -6,7 +6,7 @@ import { checkEmitted } from "../../plugin/emit/checkEmitted.ts";
 import { EmissionError } from "../../plugin/emit/emissionError.ts";
 import { emitComponents } from "../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import { deriveSchema } from "../../plugin/frontend/schema/deriveSchema.ts";

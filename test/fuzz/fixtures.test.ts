@@ -1,5 +1,5 @@
 /** Regression tests for fuzzer failures. The compiler must refuse each case or rewrite it correctly. */
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";

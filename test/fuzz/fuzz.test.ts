@@ -1,5 +1,5 @@
 import { typeErrorsOf } from "../../plugin/frontend/project/withEdits.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { runCampaign, type CampaignOptions } from "./campaign.ts";
 import { Workbench, type Compile } from "./examine.ts";
 import { generateProtocol } from "./generate/generateProtocol.ts";

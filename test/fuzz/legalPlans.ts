@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";

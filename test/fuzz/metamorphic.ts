@@ -1,6 +1,6 @@
 /** Metamorphic tests: edits that preserve a protocol's behaviour must not change which rewrites are legal. */
 import type { RoleRewrites } from "../../plugin/planner/inferRewrites.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { columnsOf, exploreText } from "./examine.ts";
 import { optionsOf, printPlan, type Option } from "./plans.ts";

@@ -1,5 +1,5 @@
 /** Every plan that the optimizer finds for a generated protocol must pass the static checker and the verifier. */
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import type { SystemDefinition } from "../../runtime/index.ts";
 import { Stalled } from "../../tools/optimizer/measure/steadyRun.ts";

@@ -1,7 +1,7 @@
 /** Records the frontend's output for all inputs of the mutation tests. This takes a minute, so it runs once. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { openProject } from "../../plugin/frontend/project/openProject.ts";
 import { readPlans } from "../../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../../plugin/frontend/read/readProtocol.ts";

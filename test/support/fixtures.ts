@@ -15,7 +15,7 @@ import { bindModule } from "../../tools/loader/bindModule.ts";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "./openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";

@@ -2,7 +2,7 @@
  * Runs the frontend on source text. The mutation tests replace this module with recorded results, to avoid loading
  * TypeScript.
  */
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "./openInMemory.ts";
 import { readPlans } from "../../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../../plugin/frontend/read/readProtocol.ts";
 import { roleDeclarations } from "../../plugin/frontend/syntax/riven/roleDeclarations.ts";

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { openInMemory } from "../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { checkFixture, findMismatches, removeScratchFolder } from "../support/fixtures.ts";
 import { verifyGenerated } from "../support/generatedClients.ts";

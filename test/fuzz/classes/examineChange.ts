@@ -1,5 +1,5 @@
 /** Compares what the compiler concludes about changed classes with V8. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { Random } from "../generate/random.ts";
 import { ModulesInMemory } from "../inMemory.ts";

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../plugin/model/protocol.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";

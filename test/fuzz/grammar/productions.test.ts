@@ -1,6 +1,6 @@
 import { ts } from "ts-morph";
 import { canonicalName, ROWS } from "../../../plugin/core/library/table.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { GRAMMAR, simplest, type Derivation } from "./derivation.ts";
 import { openPrograms } from "./examine.ts";
 import { fileOf, printProgram } from "./printProgram.ts";

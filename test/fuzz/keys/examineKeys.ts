@@ -1,6 +1,6 @@
 /** Routes messages with the generated routing table, and compares the replies of the partitions with those of one instance in V8. */
 import { inspect } from "node:util";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { partitionOfMessage } from "../../../runtime/routing/partitionOf.ts";
 import type { RoutingTable } from "../../../runtime/routing/routingTable.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert";
 import crypto from "node:crypto";
 import util from "node:util";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../plugin/model/protocol.ts";
 import { DurableState } from "../../../runtime/durability/durableState.ts";

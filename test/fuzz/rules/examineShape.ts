@@ -1,5 +1,5 @@
 /** Turns a shape into a program, and verifies the rewrite with generated clients and faults if the rules accept it. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";
 import type { Shape } from "./shapes.ts";

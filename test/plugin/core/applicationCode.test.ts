@@ -1,5 +1,5 @@
 /** Each idiom of a keyed service that the compiler partitions has a twin that it must report. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";

@@ -1,5 +1,5 @@
 /** Refusals whose place or help must name the actual cause. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { codesOf, expectCaught, refusalsOf, serverFixture } from "../../support/serverFixture.ts";

@@ -1,6 +1,6 @@
 /** The analysis must cope with many branches and deep calls. `npm run bench -- analysis` measures its time. */
 import { PLAN, SHAPES } from "../../../bench/analysisTime/shapes.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 import { serverFixture } from "../../support/serverFixture.ts";
 

@@ -1,5 +1,5 @@
 /** Each idiom of application code that the compiler accepts has a twin that it must report. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
 /** Returns the codes of the warnings and errors for a handler's statements. */

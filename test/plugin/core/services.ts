@@ -1,6 +1,6 @@
 /** A keyed service with one request, and a plan that partitions it. */
 import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
 export interface Service {

@@ -2,7 +2,7 @@
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Diagnostic } from "../../../plugin/diagnostics/diagnostic.ts";
 import { applyFixes } from "../../../plugin/applyFixes.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
 /** Returns a role whose handler body is `lines`, starting at line 4. */

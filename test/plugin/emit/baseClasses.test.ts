@@ -1,4 +1,4 @@
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
 const files = (base: string, role: string): { readonly [path: string]: string } => ({

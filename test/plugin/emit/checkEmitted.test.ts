@@ -2,7 +2,7 @@
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../../plugin/emit/text/emittedFile.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";
 
 const FILES = {

@@ -1,6 +1,6 @@
 import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { compileHotPath, type HotPath } from "../../../plugin/emit/compiled/compileHotPath.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { compileProject, hotPathOf } from "../../../plugin/pipeline.ts";
 

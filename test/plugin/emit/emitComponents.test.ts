@@ -9,7 +9,7 @@ import { Project } from "ts-morph";
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../../plugin/emit/text/emittedFile.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";

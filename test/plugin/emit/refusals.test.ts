@@ -2,7 +2,7 @@
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { EmissionError } from "../../../plugin/emit/emissionError.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Partitioning } from "../../../plugin/model/component.ts";
 import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";

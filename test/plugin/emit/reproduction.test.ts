@@ -4,7 +4,7 @@
  */
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema } from "../../../plugin/frontend/schema/deriveSchema.ts";
 import { removeScratchFolder } from "../../support/fixtures.ts";

@@ -1,7 +1,7 @@
 import { applyEdits } from "../../../plugin/diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../../../plugin/diagnostics/diagnostic.ts";
 import { MAX_CHECKED, offerFixes } from "../../../plugin/fixes/offerFixes.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { textsOf } from "../../../plugin/frontend/project/withEdits.ts";
 import { analyseProject, reuseAnalysis } from "../../../plugin/frontend/read/analyseRoles.ts";
 import { compileProject } from "../../../plugin/pipeline.ts";

@@ -1,5 +1,5 @@
 import { inferMessageFlow } from "../../../plugin/analysis/footprints/inferMessageFlow.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { deploy, receives } from "../../../runtime/system/deployment.ts";
 import { findArrivalProblem } from "../../../runtime/host/validateArrival.ts";

@@ -1,5 +1,5 @@
 /** A decorator from outside Riven is ignored, inlined or opaque, and no emitted code loses one. */
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../../plugin/pipeline.ts";
 import { describeDiagnostic } from "../../support/expectedDiagnostics.ts";
 

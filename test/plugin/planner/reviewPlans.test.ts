@@ -1,6 +1,6 @@
 import { serverFixture } from "../../support/serverFixture.ts";
 import { withPlanMarks } from "../../../plugin/editor/engine/planMarks.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { compileProject, type CompileResult } from "../../../plugin/pipeline.ts";
 
 function check(members: string, components: string): CompileResult {

@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { Project, ts } from "ts-morph";
 import type { Code, Instruction, Program } from "../../../plugin/core/ir/ir.ts";
 import { desugarProgram, type Desugared } from "../../../plugin/frontend/desugar/desugarProgram.ts";
-import { openInMemory } from "../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../openInMemory.ts";
 import { Halt, run, type RunOptions } from "./interpreter.ts";
 
 type Files = Readonly<Record<string, string>>;

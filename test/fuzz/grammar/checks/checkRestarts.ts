@@ -1,5 +1,5 @@
 /** Restarts a role from the real log before every message. If its sends change, the compiler must have predicted that. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import { guardAliases } from "../../../../runtime/durability/aliases.ts";

@@ -1,5 +1,5 @@
 /** Logs and counters constrain no plan, unless something flows back from them. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 
 function codesOf(statements: string, members = "", level = "error"): readonly string[] {

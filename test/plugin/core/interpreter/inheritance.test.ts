@@ -1,7 +1,7 @@
 import { printEffect } from "../../../../plugin/model/effect.ts";
 import { termSignature } from "../../../../plugin/model/term.ts";
 import { findHandler, findRole, type Role } from "../../../../plugin/model/protocol.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 
 const CLIENT = `

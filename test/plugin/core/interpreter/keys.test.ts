@@ -1,4 +1,4 @@
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { termSignature } from "../../../../plugin/model/term.ts";

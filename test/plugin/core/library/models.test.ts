@@ -3,7 +3,7 @@ import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuatio
 import { MODELS } from "../../../../plugin/core/library/models.ts";
 import { NODE_MODELS } from "../../../../plugin/core/library/nodeLibrary.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { printGraph } from "../../../support/printGraph.ts";
 import { byTier } from "../../../support/tier.ts";
 import { evaluateModels, nativeOf, rowsOf, type Member } from "./natives.ts";

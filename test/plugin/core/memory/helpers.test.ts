@@ -1,5 +1,5 @@
 /** Helpers that the constructor creates only for some arguments, and records that group collections. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
 import { codesOf, expectCaught, expectVerified, serverFixture } from "../../../support/serverFixture.ts";

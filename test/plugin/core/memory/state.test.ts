@@ -1,4 +1,4 @@
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { analysed } from "../analysed.ts";
 

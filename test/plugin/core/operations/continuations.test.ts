@@ -1,5 +1,5 @@
 /** Each case partitions a role by `k`. A continuation's accesses must count as those of the handler that creates it. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { bodyOf } from "../analysed.ts";
 

@@ -2,7 +2,7 @@
 import { transformSync } from "esbuild";
 import { runInNewContext } from "node:vm";
 import { ts } from "ts-morph";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { codesOf } from "../../../support/serverFixture.ts";
 
 const MEMBERS = `private readonly rooms = new Map<string, number>();

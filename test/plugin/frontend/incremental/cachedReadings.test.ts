@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SourceFile } from "ts-morph";
 import { CachedReadings } from "../../../../plugin/frontend/incremental/cachedReadings.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
 import { fixtureFolder, fixtureNames } from "../../../support/fixtureFolders.ts";

@@ -1,6 +1,6 @@
 /** Handlers that take the properties of their payload as separate arguments. */
 import { applyFixes } from "../../../../plugin/applyFixes.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { codesOf, expectVerified, serverFixture } from "../../../support/serverFixture.ts";
 

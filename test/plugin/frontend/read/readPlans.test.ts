@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Term } from "../../../../plugin/model/term.ts";
 import type { Code } from "../../../../plugin/diagnostics/catalog.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readPlans, type PlansRead } from "../../../../plugin/frontend/read/readPlans.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
 

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import type { ProtocolSchema } from "../../../../decorators/schema.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema, schemaOfFolder } from "../../../../plugin/frontend/schema/deriveSchema.ts";
 import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";

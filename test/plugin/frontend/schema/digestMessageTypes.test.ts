@@ -1,6 +1,6 @@
 import { digestMessageTypes } from "../../../../plugin/frontend/schema/digestMessageTypes.ts";
 import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 
 const HUB = `

@@ -1,5 +1,5 @@
 /** A type may share its name with a namespace or a value, which adds nothing to its instances. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
 

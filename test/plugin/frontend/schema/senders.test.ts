@@ -1,4 +1,4 @@
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
 
 function compileGateway(body: string, from = "", options = ""): CompileResult {

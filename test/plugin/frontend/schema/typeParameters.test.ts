@@ -1,5 +1,5 @@
 /** A type parameter stands for every subtype of its constraint, so its values keep their further properties. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema } from "../../../../plugin/frontend/schema/deriveSchema.ts";
 import { findMismatch } from "../../../../runtime/schema/findMismatch.ts";

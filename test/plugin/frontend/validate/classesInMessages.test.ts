@@ -1,4 +1,4 @@
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { serverFixture } from "../../../support/serverFixture.ts";
 

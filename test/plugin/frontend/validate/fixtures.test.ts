@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Code } from "../../../../plugin/diagnostics/catalog.ts";
 import type { Diagnostic, Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { validateLanguage } from "../../../../plugin/frontend/validate/validateLanguage.ts";
 
 const folder = resolve(__dirname, "../../../fixtures/language");

@@ -1,5 +1,5 @@
 /** The choice of a routing key when the plan names none. */
-import { openInMemory } from "../../../../plugin/frontend/project/openInMemory.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
 import { printKeySegment } from "../../../../plugin/model/printKeySegment.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { applySource, componentOf } from "../../../support/protocolInMemory.ts";

@@ -2,18 +2,17 @@
  * Opens protocols from strings, for tests of the compiler.
  *
  * All protocols share one ts-morph project, each in its own folder, because parsing and binding TypeScript's library
- * dominates the cost. Each further protocol takes tens of milliseconds. The oldest protocols are evicted to bound
- * memory.
+ * dominates the cost. The oldest protocols are evicted to bound memory. Opening a protocol, or checking its output,
+ * discards the project's type checker, so it is much faster to open many protocols first and then compile them.
  */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readdirSync, readFileSync } from "node:fs";
 import { Project, ts, type SourceFile } from "ts-morph";
-import { hostDeclarations } from "../config/hostDeclarations.ts";
-import { isProtocolFile, PLAN_FILE } from "../config/protocolFolder.ts";
-import type { EditableProject } from "./project.ts";
+import { hostDeclarations } from "./hostDeclarations.ts";
+import { isProtocolFile, PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
+import type { EditableProject } from "../../plugin/frontend/project/project.ts";
 
 /** Opening more protocols than this invalidates the nodes of the oldest. */
-const MAX_OPEN = 24;
+export const MAX_OPEN = 24;
 
 let shared: Project | undefined;
 let opened = 0;
@@ -66,10 +65,9 @@ function createProject(): Project {
     },
   });
   project.getFileSystem().writeFileSync("/package.json", `{ "type": "module" }`);
-  const repository = repositoryFolder();
-  const decorators = readdirSync(join(repository, "decorators")).filter((name) => name.endsWith(".ts"));
+  const decorators = readdirSync("decorators").filter((name) => name.endsWith(".ts"));
   for (const path of [...decorators.map((file) => `decorators/${file}`), ...NAMED_BY_GENERATED_CODE]) {
-    project.createSourceFile(`/${path}`, readFileSync(join(repository, path), "utf8"));
+    project.createSourceFile(`/${path}`, readFileSync(path, "utf8"));
   }
   project.createSourceFile("/runtime/index.ts", RUNTIME);
   project.createSourceFile("/host.d.ts", hostDeclarations);
@@ -83,12 +81,3 @@ const NAMED_BY_GENERATED_CODE = [
   "runtime/routing/roleHandlers.ts",
 ];
 const RUNTIME = `export type * from "./system/system.ts";\nexport type * from "./routing/routingTable.ts";\nexport type * from "../decorators/schema.ts";\n`;
-
-/** Finds the root of this repository, searching upwards from the working directory. */
-function repositoryFolder(): string {
-  for (let folder = process.cwd(); ; folder = dirname(folder)) {
-    if (existsSync(join(folder, "decorators/markers.ts"))) return folder;
-    if (dirname(folder) === folder)
-      throw new Error("openInMemory is for tests: run it inside the repository of riven.");
-  }
-}

@@ -12,8 +12,7 @@ import { printProgram } from "../fuzz/grammar/printProgram.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "../fuzz/plans.ts";
 import { printProtocol } from "../fuzz/printProtocol.ts";
-import { fixtureNames } from "../support/fixtureFolders.ts";
-import { readFixture } from "../support/fixtures.ts";
+import { hasSystem, readFixture, readFixtures } from "../support/fixtures.ts";
 import { byTier, longOnly } from "../support/tier.ts";
 import { compare, programSubject, protocolSubject, type Subject } from "./differential.ts";
 
@@ -44,7 +43,10 @@ beforeAll(() => {
     jest.spyOn(console, method).mockReturnValue();
 });
 
-const fixtures = fixtureNames().filter((_, index) => index % byTier({ standard: 200, long: 1 }) === 0);
+const fixtures = readFixtures()
+  .filter(hasSystem)
+  .map(({ name }) => name)
+  .filter((_, index) => index % byTier({ standard: 200, long: 1 }) === 0);
 
 it.each(inBatches(fixtures, 50))("agrees on the fixtures, as written and rewritten (batch %i)", (_, names) => {
   expectAgreement(names, (name) => protocolSubject(readFixture(name).files, 80), 0.3);

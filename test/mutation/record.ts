@@ -14,7 +14,7 @@ import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { readRefusedSamples } from "../samples/refused/refusedSamples.ts";
 import { SAMPLES } from "../samples/sampleNames.ts";
-import { readFixtures, type Fixture as Folder } from "../support/fixtures.ts";
+import { readFixtures, sourcesOf, type Fixture as Folder } from "../support/fixtures.ts";
 import { readSource, type SourceModel } from "../support/readSource.ts";
 import { findMismatches } from "../support/expectedDiagnostics.ts";
 import { bundleTests, testFiles } from "./loadTests.ts";
@@ -43,7 +43,7 @@ export async function record(known: Recordings | undefined, log: (line: string) 
 }
 
 function recordFixture({ name, files, expectation }: Folder, known: Recordings | undefined): Fixture {
-  const sources = Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
+  const sources = sourcesOf({ files });
   const text = JSON.stringify(sources);
   const same = known?.fixtures.get(name);
   if (same?.text === text) return same;

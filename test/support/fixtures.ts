@@ -1,13 +1,4 @@
-/**
- * Reads the protocol fixtures, and runs the static checker and the verifier on them. The header of each fixture's
- * `protocol.ts` states the expected verdict, in one of two forms:
- *
- *     // expect: accepted
- *
- *     // expect: refused RVN301 at "this.seq++"     (one line for each error)
- *     // class: one of REFUSAL_CLASSES              (optional)
- *     // not shown: why the verifier finds no counterexample when the rewrite is forced   (optional)
- */
+/** Reads the protocol fixtures, and runs the compiler and the verifier on them. The corpus's README describes a header. */
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
@@ -69,6 +60,8 @@ export interface Fixture {
   readonly expectation: Expectation;
   /** The text of each file, by its path in the fixture's folder. */
   readonly files: { readonly [path: string]: string };
+  /** The verdict depends on the libraries or the default options of a real project. */
+  readonly needsDisk?: boolean;
 }
 
 /** Returns all fixtures in alphabetical order. */
@@ -80,12 +73,17 @@ export function readFixtures(): readonly Fixture[] {
 export function readFixture(name: string): Fixture {
   const folder = fixtureFolder(name);
   const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));
-  return { name, files, expectation: readExpectation(name, files["protocol.ts"] ?? "") };
+  const header = (key: string): readonly string[] =>
+    [...(files["protocol.ts"] ?? "").matchAll(new RegExp(`^// ${key}: (.*)$`, "gm"))].map(([, text = ""]) => text);
+  return { name, files, expectation: readExpectation(name, header), needsDisk: header("on disk").length > 0 };
 }
 
-function readExpectation(name: string, protocol: string): Expectation {
-  const header = (key: string): readonly string[] =>
-    [...protocol.matchAll(new RegExp(`^// ${key}: (.*)$`, "gm"))].map(([, text = ""]) => text);
+/** Tests whether a fixture defines its own system and clients. */
+export function hasSystem({ files }: Pick<Fixture, "files">): boolean {
+  return "run.ts" in files;
+}
+
+function readExpectation(name: string, header: (key: string) => readonly string[]): Expectation {
   const expected = header("expect");
   if (expected.length === 1 && expected[0] === "accepted") return { kind: "accepted" };
   const diagnostics = expected.flatMap((text) => {
@@ -118,12 +116,17 @@ export function checkFixture(fixture: Pick<Fixture, "files">, force: Force = fal
 }
 
 /** Returns a function that compiles the fixture. A second call reuses the first call's TypeScript program. */
-export function openFixture({ files }: Pick<Fixture, "files">): (force: Force) => CheckedFixture {
-  const project = openInMemory(Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts")));
+export function openFixture(fixture: Pick<Fixture, "files">): (force: Force) => CheckedFixture {
+  const project = openInMemory(sourcesOf(fixture));
   return (force) => toChecked(compileProject(project, { forceUnsafe: force }));
 }
 
-function toChecked({ protocol, schema, diagnostics, files }: CompileResult): CheckedFixture {
+/** Returns the files that the compiler reads. */
+export function sourcesOf({ files }: Pick<Fixture, "files">): Fixture["files"] {
+  return Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
+}
+
+export function toChecked({ protocol, schema, diagnostics, files }: CompileResult): CheckedFixture {
   return { protocol, schema, errors: diagnostics.filter(({ severity }) => severity === "error"), files };
 }
 

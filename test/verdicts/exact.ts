@@ -9,7 +9,14 @@
 import { parseArgs } from "node:util";
 import type { ContainmentCounterexample } from "../../tools/verify/exhaustive/containmentVerdict.ts";
 import { verifyExactly, type ExactVerification } from "../../tools/verify/exhaustive/verifyExactly.ts";
-import { removeScratchFolder, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
+import {
+  removeScratchFolder,
+  checkFixture,
+  hasSystem,
+  loadBoth,
+  readFixtures,
+  type Fixture,
+} from "../support/fixtures.ts";
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +35,7 @@ type Kind = "accepted" | "refused" | "not shown";
 
 const only = new RegExp(values.only);
 const tally = new Map<string, number>();
-for (const fixture of readFixtures()) {
+for (const fixture of readFixtures().filter(hasSystem)) {
   const kind = kindOf(fixture);
   if (!only.test(fixture.name) || !values.kind.includes(kind)) continue;
   const start = performance.now();

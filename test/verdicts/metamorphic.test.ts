@@ -1,13 +1,21 @@
 /** Compilation is deterministic, and an empty rewrite changes no behaviour. */
 import { deploy } from "../../runtime/system/deployment.ts";
 import { randomScheduler, simulate } from "../../tools/simulator/index.ts";
-import { removeScratchFolder, checkFixture, loadBoth, readFixtures, type Fixture } from "../support/fixtures.ts";
+import {
+  removeScratchFolder,
+  checkFixture,
+  hasSystem,
+  loadBoth,
+  readFixtures,
+  type Fixture,
+} from "../support/fixtures.ts";
 import { byTier } from "../support/tier.ts";
 
 const STRIDE = byTier({ standard: 60, long: 1 });
 const SEEDS = [1, 2, 3];
 
 const sample = readFixtures()
+  .filter(hasSystem)
   .filter(({ expectation }) => expectation.kind === "accepted")
   .filter((_, index) => index % STRIDE === 0)
   .map((fixture) => [fixture.name, fixture] as const);

@@ -36,13 +36,13 @@ export function renderResultsPage(refused: readonly Fixture[], measurements: Mea
 
 # Fixture results
 
-Each row is a protocol in \`test/fixtures/protocols\` whose plan is plausible but wrong. The static checker refuses the plan
-with the listed codes. The rewrite is then forced and given to the verifier, which is independent of the compiler. The numbers
+Each row is a protocol in \`test/fixtures/protocols\` that has its own clients, and whose plan is plausible but wrong.
+The static checker refuses the plan with the listed codes. The rewrite is then forced and given to the verifier, which is independent of the compiler. The numbers
 give the first simulated run that exposed the rewrite, for each scheduler and for the portfolio that \`riven verify\` uses.
 A dash means that none of ${MAX_RUNS.toLocaleString("en-US")} runs exposed it.
 
 The verifier finds a counterexample for ${refused.length - exceptions.length} of the ${refused.length} fixtures; the others are explained below the table.
-\`npm test\` repeats both checks for every fixture.
+\`npm test\` repeats the first check for every fixture, and \`npm run test:full\` the second.
 
 | fixture | class | refused with | violation | ${SCHEDULERS.join(" | ")} |
 | --- | --- | --- | --- | ${SCHEDULERS.map(() => "--:").join(" | ")} |

@@ -1,4 +1,4 @@
-/** Snapshots of the refused fixtures' diagnostics. Each `refused` folder has one file, with a section per fixture. */
+/** Snapshots of the refused fixtures' diagnostics. One file holds a section for each fixture beside it. */
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { helpOf, labelOf, type Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
@@ -7,8 +7,8 @@ import { styleViolations } from "../diagnostics/style.ts";
 import { fixtureFolder } from "../support/fixtureFolders.ts";
 import type { Fixture } from "../support/fixtures.ts";
 
-/** Matches truncated code, and the notation in which the analyses print their terms. */
-const UNREADABLE = /…|that was forwarded\(|\$\{\}|\bpart \d+ of\b|\bof\(|\[object Object\]/;
+/** Matches truncated code, and the notation in which the analyses print their terms. One help has a placeholder. */
+const UNREADABLE = /(?<!`pure\(\(x: Data\) => )…|that was forwarded\(|\$\{\}|\bpart \d+ of\b|\bof\(|\[object Object\]/;
 
 export function snapshotFile(name: string): string {
   return join(dirname(fixtureFolder(name)), "diagnostics.txt");

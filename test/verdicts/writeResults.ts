@@ -6,7 +6,14 @@
  */
 import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { checkFixture, readFixtures, removeScratchFolder, verifyFixture, type Fixture } from "../support/fixtures.ts";
+import {
+  checkFixture,
+  hasSystem,
+  readFixtures,
+  removeScratchFolder,
+  verifyFixture,
+  type Fixture,
+} from "../support/fixtures.ts";
 import {
   MAX_RUNS,
   MEASUREMENTS,
@@ -32,7 +39,9 @@ async function measure(fixture: Fixture): Promise<Measurement> {
 }
 
 const { only } = parseArgs({ options: { only: { type: "string" } } }).values;
-const refused = readFixtures().filter(({ expectation }) => expectation.kind === "refused");
+const refused = readFixtures()
+  .filter(hasSystem)
+  .filter(({ expectation }) => expectation.kind === "refused");
 const previous = readMeasurements();
 const measurements: Record<string, Measurement> = {};
 for (const fixture of refused) {

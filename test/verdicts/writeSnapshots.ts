@@ -5,23 +5,30 @@
  *     npm run generate -- snapshots co-hashing plan      the named rule folders
  */
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { PROTOCOLS } from "../support/fixtureFolders.ts";
-import { checkFixture, findMismatches, readFixtures } from "../support/fixtures.ts";
+import { fixturePath, PROTOCOLS } from "../support/fixtureFolders.ts";
+import { findMismatches, readFixtures, type Fixture } from "../support/fixtures.ts";
+import { inBatches, openBatch } from "./compileFixtures.ts";
 import { findStyleViolations, renderSnapshot, snapshotFile } from "./snapshots.ts";
 
-const selected = process.argv.slice(2).map((rule) => join(PROTOCOLS, rule, "refused/diagnostics.txt"));
+const rules = process.argv.slice(2);
 const sections = new Map<string, readonly string[]>();
 
-for (const fixture of readFixtures()) {
-  const { name, expectation } = fixture;
-  const file = snapshotFile(name);
-  if (expectation.kind !== "refused" || (selected.length > 0 && !selected.includes(file))) continue;
-  const checked = checkFixture(fixture);
-  sections.set(file, [...(sections.get(file) ?? []), renderSnapshot(fixture, checked.errors)]);
-  for (const problem of [...findMismatches(checked, expectation.diagnostics), ...findStyleViolations(checked.errors)]) {
-    process.stderr.write(`${name}: ${problem}\n`);
-    process.exitCode = 1;
+function isSelected({ name, expectation }: Fixture): boolean {
+  const isNamed = rules.length === 0 || rules.some((rule) => fixturePath(name).startsWith(`${rule}/`));
+  return isNamed && expectation.kind === "refused";
+}
+
+for (const batch of inBatches(readFixtures().filter(isSelected))) {
+  const compile = openBatch(batch);
+  for (const fixture of batch) {
+    const { name, expectation } = fixture;
+    const [file, checked] = [snapshotFile(name), compile(fixture)];
+    sections.set(file, [...(sections.get(file) ?? []), renderSnapshot(fixture, checked.errors)]);
+    const expected = expectation.kind === "refused" ? expectation.diagnostics : [];
+    for (const problem of [...findMismatches(checked, expected), ...findStyleViolations(checked.errors)]) {
+      process.stderr.write(`${name}: ${problem}\n`);
+      process.exitCode = 1;
+    }
   }
 }
 if (sections.size === 0) throw new Error(`Name folders of ${PROTOCOLS} that have refused fixtures.`);

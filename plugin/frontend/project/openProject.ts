@@ -12,7 +12,6 @@ import type { EditableProject, OpenProject } from "./project.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 
-
 export type { OpenProject } from "./project.ts";
 
 export type OpenResult<Opened extends OpenProject = EditableProject> =

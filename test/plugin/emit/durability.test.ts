@@ -1,6 +1,4 @@
 /** Emission of durable fields, journals, one-shot timers and recovery handlers. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { checkFixture, removeScratchFolder, loadBoth, readFixture } from "../../support/fixtures.ts";
 
@@ -31,11 +29,8 @@ describe("the routing table", () => {
   });
 
   it("does not list a durable field for a component in which only an initialiser reads it", () => {
-    const folder = "test/fixtures/soundness/volatile-rounds-replayed-for-a-field-of-an-initialiser";
-    const files = Object.fromEntries(
-      readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]),
-    );
-    const table = checkFixture({ files }).files.find(({ path }) => path.endsWith("routing.ts"))?.text ?? "";
+    const fixture = readFixture("volatile-rounds-replayed-for-a-field-of-an-initialiser");
+    const table = checkFixture(fixture).files.find(({ path }) => path.endsWith("routing.ts"))?.text ?? "";
     expect(table.match(/.*durable: .*/g)).toEqual([expect.stringContaining("bank: {")]);
   });
 

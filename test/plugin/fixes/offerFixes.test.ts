@@ -12,6 +12,7 @@ import {
   printVerification,
   readFixture,
   type Fixture,
+  sourcesOf,
 } from "../../support/fixtures.ts";
 import { serverFixture } from "../../support/serverFixture.ts";
 
@@ -20,10 +21,6 @@ const SEEDS = 40;
 const SEEDS_UNTIL_BROKEN = 150;
 
 afterAll(removeScratchFolder);
-
-function sourcesOf({ files }: Pick<Fixture, "files">): Fixture["files"] {
-  return Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts"));
-}
 
 function diagnosticsOf(fixture: Pick<Fixture, "files">): readonly Diagnostic[] {
   return compileProject(openInMemory(sourcesOf(fixture)), { fixes: true }).diagnostics;

@@ -8,7 +8,7 @@ it("reports progress without a terminal, but at most every 20 s", async () => {
 });
 
 it("prints the diagnostics without testing fixes once a check has taken long", async () => {
-  const folder = "test/fixtures/protocols/dependencies/refused/words-joined-with-a-colon";
+  const folder = "test/fixtures/protocols/dependencies/refused/ambiguous-compound-key/words-joined-with-a-colon";
   const fixesAfter = async (seconds: number): Promise<boolean> =>
     (await riven(["check", folder], { uptime: () => seconds })).out.includes("\nfix: ");
   expect([await fixesAfter(0), await fixesAfter(100)]).toEqual([true, false]);

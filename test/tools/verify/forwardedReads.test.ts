@@ -1,9 +1,7 @@
 /** A forward may read a record that is not stable, if its instance then releases nothing until it is. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { Durability } from "../../../runtime/durability/durability.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
-import { checkFixture, removeScratchFolder } from "../../support/fixtures.ts";
+import { checkFixture, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";
 import { serverFixture } from "../../support/serverFixture.ts";
 
@@ -11,9 +9,8 @@ afterAll(removeScratchFolder);
 afterEach(() => jest.restoreAllMocks());
 
 async function violationsOf(name: string): Promise<readonly string[]> {
-  const read = (file: string) => [file, readFileSync(join("test/fixtures/soundness", name, file), "utf8")] as const;
-  const files = Object.fromEntries(["protocol.ts", "riven.plan.ts"].map(read));
-  const { workloads, rewritten } = await loadGenerated({ name, files }, checkFixture({ files }));
+  const fixture = readFixture(name);
+  const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
   return workloads.flatMap(({ system }) =>
     verifySystem({ system, rewritten, clients: 3, seeds: 300, faults: true }).violations.map(({ summary }) => summary),
   );

@@ -1,7 +1,5 @@
-/** The proof of monotonicity once accepted each of these plans. The trials alone must refuse them. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { checkFixture } from "../../../support/fixtures.ts";
+/** The trials must refuse these plans without the help of the proof of monotonicity. */
+import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 
 jest.mock("../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts", () => ({
   inferOrderSensitivity: () => ({ blockers: [], parks: {}, facts: [] }),
@@ -31,9 +29,7 @@ test.each([
   "text-maximum-against-a-number",
   "whole-message-with-further-properties",
 ])("%s is refused although the proof accepts everything", (name) => {
-  const folder = join("test/fixtures/soundness", name);
-  const files = Object.fromEntries(readdirSync(folder).map((file) => [file, readFileSync(join(folder, file), "utf8")]));
-  const { errors } = checkFixture({ files });
+  const { errors } = checkFixture(readFixture(name));
   expect(errors.map(({ code, label }) => `${code} ${label ?? ""}`)).toEqual([
     "RVN225 this output depends on the order or repetition of messages",
   ]);

@@ -1,14 +1,11 @@
 /** The trials refuse these plans too, which would hide a fault of the proof. */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { checkFixture } from "../../../support/fixtures.ts";
+import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 import { applySource } from "../../../support/protocolInMemory.ts";
 
 jest.mock("../../../../plugin/analysis/reordering/findDivergence.ts", () => ({ findDivergence: () => undefined }));
 
 function codesOf(name: string, edit = (text: string): string => text): readonly string[] {
-  const folder = join("test/fixtures/soundness", name);
-  const files = readdirSync(folder).map((file) => [file, edit(readFileSync(join(folder, file), "utf8"))] as const);
+  const files = Object.entries(readFixture(name).files).map(([path, text]) => [path, edit(text)] as const);
   return [...new Set(checkFixture({ files: Object.fromEntries(files) }).errors.map(({ code }) => code))];
 }
 

@@ -1,0 +1,4 @@
+import { describeRewrites } from "../describeRewrites.ts";
+import { REPRESENTATIVES } from "../selections.ts";
+
+describeRewrites(REPRESENTATIVES);

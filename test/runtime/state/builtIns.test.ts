@@ -1,4 +1,8 @@
-/** A key that a client chooses must not reach an object that activations share. */
+/**
+ * A key that a client chooses must not reach an object that activations share.
+ *
+ * @jest-environment node
+ */
 import { Stage, type Probe } from "../host/probe.ts";
 
 type Tree = { [key: string]: Tree };

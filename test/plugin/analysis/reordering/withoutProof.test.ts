@@ -1,4 +1,8 @@
-/** The trials must refuse these plans without the help of the proof of monotonicity. */
+/**
+ * The trials must refuse these plans without the help of the proof of monotonicity.
+ *
+ * @jest-environment node
+ */
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 
 jest.mock("../../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts", () => ({

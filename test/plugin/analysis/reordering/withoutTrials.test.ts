@@ -1,4 +1,8 @@
-/** The trials refuse these plans too, which would hide a fault of the proof. */
+/**
+ * The trials refuse these plans too, which would hide a fault of the proof.
+ *
+ * @jest-environment node
+ */
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 import { applySource } from "../../../support/protocolInMemory.ts";
 

@@ -1,1 +1,0 @@
-module.exports = globalThis.__requireOutsideSandbox("@hpcc-js/wasm-graphviz");

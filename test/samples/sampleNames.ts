@@ -4,6 +4,7 @@ import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/sys
 
 export const SAMPLES = [
   "voting",
+  "notary",
   "twopc",
   "twopc-locks",
   "kvs",

@@ -11,6 +11,7 @@ const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] 
   "lock-server/refused/global-tokens": ["RVN301", "this.token += 1"],
   "lock-server/refused/statistics": ["RVN302", "this.holders.size"],
   "lock-server/refused/release-decoupled": ["RVN201", "this.holders.delete(m.lock)"],
+  "notary/refused/global-numbers": ["RVN301", "this.latest += 1"],
   "order-pipeline/refused/several-articles": ["RVN303", "this.stock.get(m.second)"],
   "order-pipeline/refused/check-decoupled": ["RVN202", "this.stock.get(m.sku)"],
   "crdt-cart/refused/numbered-orders": ["RVN301", "this.last += 1"],

@@ -44,7 +44,7 @@ export function generateFiles(target: Exclude<Target, "local">, file: ClusterFil
   };
 }
 
-const CONTAINERFILE = `${HEADER}ARG BASE=node:20-slim
+const CONTAINERFILE = `${HEADER}ARG BASE=node:24-slim
 FROM \${BASE}
 COPY bundle.mjs /app/bundle.mjs
 RUN mkdir -m 777 /data

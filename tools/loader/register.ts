@@ -14,8 +14,24 @@ import { Module, register } from "node:module";
 import { extname } from "node:path";
 import { buildSync } from "esbuild";
 import { bindModule, isProjectModule, withInlineMap } from "./bindModule.ts";
+import { loadSynchronously } from "./hooks.ts";
 
-register(`./hooks${extname(import.meta.url)}`, import.meta.url);
+/** The releases from which `module.registerHooks` works together with asynchronous hooks and with CommonJS. */
+const SYNCHRONOUS_SINCE = ["22.22.3", "24.11.1", "25.1.0"];
+
+function hasSynchronousHooks(version: string): boolean {
+  const isSameMajor = (release: string): boolean => parseInt(release) === parseInt(version);
+  const first = SYNCHRONOUS_SINCE.find(isSameMajor) ?? "26.0.0";
+  return version.localeCompare(first, "en", { numeric: true }) >= 0;
+}
+
+// An asynchronous hook would receive the source before a synchronous loader, such as tsx, had compiled it.
+if (hasSynchronousHooks(process.versions.node)) {
+  const registerHooks = Reflect.get(Module, "registerHooks") as (hooks: { load: typeof loadSynchronously }) => void;
+  registerHooks({ load: loadSynchronously });
+} else {
+  register(`./hooks${extname(import.meta.url)}`, import.meta.url);
+}
 
 // Node 20 has no public hook for CommonJS. Every CommonJS loader ends by calling this method.
 type Compile = (this: unknown, text: string, file: string, ...rest: unknown[]) => unknown;

@@ -1,0 +1,52 @@
+/** Compares two results of `riven run --json`, and says whether they show a gain. */
+
+/** A smaller ratio is within the variation between runs. */
+const LEAST_GAIN = 1.1;
+const MOST_GAIN = 2;
+/** Under the demo's load, the original fills one core and the rewrite fills two, unless something withholds them. */
+const LEAST_CORES = { original: 0.85, rewritten: 1.6 };
+
+/** @param cores The number of cores on which this process may run. */
+export function renderComparison(original, rewritten, cores) {
+  const ratio = rewritten.commandsPerSecond / original.commandsPerSecond;
+  return [
+    row("", "notary processes", "cores used", "commands", "seconds", "commands per second"),
+    runRow("original", original),
+    runRow("rewritten", rewritten),
+    "",
+    `By the wall clock, the rewritten notary completed ${ratio.toFixed(2)} times as many commands per second.`,
+    ...findCaveat(original, rewritten, ratio, cores),
+  ].join("\n");
+}
+
+function findCaveat(original, rewritten, ratio, cores) {
+  if (cores < 2) return ["No gain is possible here: the two partitions had to share the only available core."];
+  const wasStarved = coresUsed(original) < LEAST_CORES.original || coresUsed(rewritten) < LEAST_CORES.rewritten;
+  if (wasStarved) {
+    return [
+      "That ratio proves no gain: the runs did not get two free cores, because of a CPU quota or",
+      "other programs. Run the demo again where two cores are idle.",
+    ];
+  }
+  if (ratio > MOST_GAIN)
+    return ["Two partitions can at most double it, so the machine's speed varied between the runs."];
+  if (ratio >= LEAST_GAIN) return [];
+  return ["No gain was measured. The two cores may be threads of one physical core, or shared with other guests."];
+}
+
+/** Includes the clients, which compete for the same cores. */
+function coresUsed({ processes }) {
+  return processes.reduce((sum, { cpuMicroseconds, seconds }) => sum + cpuMicroseconds / 1e6 / seconds, 0);
+}
+
+function runRow(name, run) {
+  const { protocolProcesses, commands, seconds, commandsPerSecond } = run;
+  const figures = [coresUsed(run).toFixed(1), commands, seconds.toFixed(1), Math.round(commandsPerSecond)];
+  return row(name, protocolProcesses, ...figures);
+}
+
+const WIDTHS = [19, 13, 11, 10, 22];
+
+function row(name, ...cells) {
+  return name.padEnd(9) + cells.map((cell, i) => String(cell).padStart(WIDTHS[i])).join("");
+}

@@ -15,11 +15,13 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { describeLong, itLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
+import { loadedProgram } from "./loadedProgram.ts";
+import { node24 } from "./node24.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
 import { outputPattern, parseTutorial } from "./tutorial.ts";
 
@@ -159,9 +161,11 @@ function offlineInstall(): string {
   return `npm install ${paths.map((path) => JSON.stringify(path)).join(" ")}`;
 }
 
-test("produces the output that the tutorial shows, starting in an empty folder", () => {
+test("produces the output that the tutorial shows, on Node 24 and starting in an empty folder", () => {
   const cwd = join(scratch, "tutorial");
   mkdirSync(cwd);
+  const env = { ...OFFLINE, PATH: [dirname(node24()), process.env["PATH"]].join(delimiter) };
+  expect(execSync('npx --call "node --version"', { cwd, env, encoding: "utf8" })).toMatch(/^v24\./);
   const steps = parseTutorial(readFileSync(join(project, "node_modules/riven/docs/tutorial/index.md"), "utf8"));
   expect(steps.length).toBeGreaterThan(10);
   for (const step of steps) {
@@ -170,13 +174,46 @@ test("produces the output that the tutorial shows, starting in an empty folder",
       continue;
     }
     const command = step.command.startsWith("npm install ") ? offlineInstall() : step.command;
-    const { status, stdout, stderr } = spawnSync(command, { cwd, env: OFFLINE, encoding: "utf8", shell: true });
+    const { status, stdout, stderr } = spawnSync(command, { cwd, env, encoding: "utf8", shell: true });
     const output: unknown = expect.stringMatching(outputPattern(step.output ?? ""));
     const expectedStatus = step.output?.startsWith("error") === true ? 1 : 0;
     // A slow machine also prints progress.
     const printed = stdout + stderr.replaceAll(/^\[\d+ s\] .*\n/gm, "");
     expect({ command, status, output: printed }).toEqual({ command, status: expectedStatus, output });
   }
+});
+
+describe.each(["module", "commonjs"] as const)("riven/register, in a package of the type %s", (type) => {
+  const REGISTER = ["--import", "riven/register"];
+  let cwd: string;
+
+  const run = (executable: string, ...args: readonly string[]): string =>
+    execFileSync(executable, args, { cwd, encoding: "utf8", stdio: "pipe" });
+
+  beforeAll(() => {
+    cwd = join(project, "loaded", type);
+    writeFiles(cwd, loadedProgram(type));
+    mkdirSync(join(cwd, "node_modules"));
+    symlinkSync(join(root, "node_modules/tsx"), join(cwd, "node_modules/tsx"));
+    node(join(root, "node_modules/typescript-7/bin/tsc"), "-p", cwd);
+  });
+
+  it.each([
+    ["after tsx", ["--import", "tsx", ...REGISTER, "service.ts"]],
+    ["after tsc", [...REGISTER, "dist/service.js"]],
+  ])("binds a program %s, on this Node and on Node 24", (_, args) => {
+    for (const executable of new Set([process.execPath, node24()])) expect(run(executable, ...args)).toBe("3\n");
+  });
+
+  it("binds the modules whose types Node 24 removes itself", () => {
+    // Node cannot parse decorators, so only the helpers remain TypeScript.
+    const compiled = (file: string): string => readFileSync(join(cwd, "dist", file), "utf8");
+    writeFiles(cwd, {
+      "roles.js": compiled("roles.js").replace("one.cjs", "one.cts").replace("two.mjs", "two.mts"),
+      "service.js": compiled("service.js"),
+    });
+    expect(run(node24(), ...REGISTER, "service.js")).toBe("3\n");
+  });
 });
 
 itLong("completes every step that riven init prints, in a project made by npm init -y", () => {

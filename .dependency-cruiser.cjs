@@ -211,7 +211,7 @@ module.exports = {
   ],
   options: {
     doNotFollow: { path: "node_modules" },
-    exclude: { path: "^(test/fixtures|bench/latency/[^/]+|plugin/editor/vscode)/" },
+    exclude: { path: "^(test/fixtures|test/mutation/stryker|bench/latency/[^/]+|plugin/editor/vscode)/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: {

@@ -1,4 +1,4 @@
-import { dispatch, JEST, tsx } from "./lib/commands.mjs";
+import { dispatch, JEST, TSC, tsx } from "./lib/commands.mjs";
 
 const campaigns = {
   broad: {
@@ -57,6 +57,10 @@ const campaigns = {
   exact: { about: "exhaustive model checking of every fixture", command: tsx("test/verdicts/exact.ts") },
   mutation: {
     about: "mutation testing of the rules and analyses; updates test/mutation/survivors.json",
+    before: [
+      ["scripts/install.mjs", "test/mutation/stryker"],
+      [TSC, "-p", "test/mutation/stryker"],
+    ],
     command: tsx("test/mutation/mutate.ts"),
   },
 };

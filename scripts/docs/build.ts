@@ -7,10 +7,11 @@ import { main } from "../../tools/cli/main.ts";
 import { findDeadLinks } from "./links.ts";
 
 const root = join(import.meta.dirname, "../..");
+const tools = join(root, "docs/.vitepress/node_modules");
 const [mode = "build", ...options] = process.argv.slice(2);
 
 function run(program: string, ...args: readonly string[]): void {
-  execFileSync(process.execPath, [join(root, "node_modules", program), ...args], { cwd: root, stdio: "inherit" });
+  execFileSync(process.execPath, [join(tools, program), ...args], { cwd: root, stdio: "inherit" });
 }
 
 /** An application must lie outside the folder of its protocol. */

@@ -27,9 +27,9 @@ Survivors are listed in test/mutation/survivors.json. Each needs a hand-written 
 Exit code: 0 if all survivors are explained, 1 if some are not, 2 if the run failed.
 `;
 
-const STRYKER = "node_modules/@stryker-mutator/core/bin/stryker.js";
+const STRYKER = "test/mutation/stryker/node_modules/@stryker-mutator/core/bin/stryker.js";
 /** Must match stryker.config.json. */
-const PLUGINS = "node_modules/.cache/riven/plugins.mjs";
+const PLUGINS = "test/mutation/stryker/node_modules/.cache/plugins.mjs";
 
 const ALL = ["plugin/rules", "plugin/analysis"];
 

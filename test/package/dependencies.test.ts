@@ -9,7 +9,10 @@ const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   readonly peerDependencies: { readonly [name: string]: string };
   readonly peerDependenciesMeta: { readonly [name: string]: unknown };
 };
-const [, production = "", development = "", peers = ""] = readFileSync(
+const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as {
+  readonly packages: { readonly [path: string]: object };
+};
+const [, production = "", development = "", peers = "", onDemand = ""] = readFileSync(
   join(root, "docs", "internals", "dependencies.md"),
   "utf8",
 ).split(/^## /m);
@@ -23,16 +26,24 @@ const developmentOnly = Object.fromEntries(
   Object.entries(packageJson.devDependencies).filter(([name]) => !(name in packageJson.peerDependencies)),
 );
 
+const tools = Object.fromEntries(
+  ["docs/.vitepress", "test/mutation/stryker"].flatMap((folder) => {
+    const manifest = JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8")) as typeof packageJson;
+    return Object.entries(manifest.devDependencies);
+  }),
+);
+
 test.each([
   ["dependencies", production, packageJson.dependencies],
   ["devDependencies", development, developmentOnly],
   ["peerDependencies", peers, packageJson.peerDependencies],
-])("lists exactly the %s of package.json", (_, section, declared) => {
+  ["tools that are installed on demand", onDemand, tools],
+])("lists exactly the %s", (_, section, declared) => {
   expect(rows(section).map(({ name }) => name)).toEqual(Object.keys(declared).sort());
 });
 
 test("gives a reason for every dependency", () => {
-  const unexplained = [production, development, peers].flatMap(rows).filter(({ why }) => why.length < 15);
+  const unexplained = [production, development, peers, onDemand].flatMap(rows).filter(({ why }) => why.length < 15);
   expect(unexplained).toEqual([]);
 });
 
@@ -45,16 +56,20 @@ test.each(Object.entries(packageJson.peerDependencies))(
 );
 
 test("pins every version, except those of the peers that unpinned packages share", () => {
-  const versions = Object.entries({ ...packageJson.dependencies, ...packageJson.devDependencies })
+  const versions = Object.entries({ ...packageJson.dependencies, ...packageJson.devDependencies, ...tools })
     .filter(([name]) => name !== "@peculiar/asn1-schema" && name !== "asn1js")
     .map(([, version]) => version);
   expect(versions.filter((version) => !/^(npm:[a-z]+@)?\d+\.\d+\.\d+$/.test(version))).toEqual([]);
 });
 
 test("needs no package that is installed only as a peer", () => {
-  const { packages } = JSON.parse(readFileSync(join(root, "package-lock.json"), "utf8")) as {
-    readonly packages: { readonly [path: string]: object };
-  };
   const isNeeded = (entry: object): boolean => !["dev", "optional", "devOptional"].some((flag) => flag in entry);
   expect(Object.entries(packages).filter(([, entry]) => "peer" in entry && isNeeded(entry))).toEqual([]);
+});
+
+test("installs no test runner or linter for the demo, and no tool of the site or of mutation testing for the tests", () => {
+  for (const name of ["jest", "@swc/core", "oxlint", "prettier", "knip", "dependency-cruiser"]) {
+    expect([name, packages[`node_modules/${name}`]]).toMatchObject([name, { dev: true }]);
+  }
+  expect(Object.keys(tools).filter((name) => `node_modules/${name}` in packages)).toEqual(["typescript"]);
 });

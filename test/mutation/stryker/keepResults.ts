@@ -3,7 +3,8 @@ import { relative } from "node:path";
 import type { MutantResult } from "@stryker-mutator/api/core";
 import type { MutationTestingPlanReadyEvent, Reporter } from "@stryker-mutator/api/report";
 import { readNotes } from "../notes.ts";
-import { outcomeOf, readOutcomes, writeOutcome } from "../survivors.ts";
+import { readOutcomes, writeOutcome } from "../survivors.ts";
+import { outcomeOf } from "./outcomeOf.ts";
 
 export class KeepResults implements Reporter {
   private readonly tested = new Map<string, MutantResult[]>();

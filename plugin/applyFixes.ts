@@ -1,8 +1,8 @@
-import type { Diagnostic, Edit, Fix } from "./diagnostics/diagnostic.ts";
+import { isAutomatic, type Diagnostic, type Edit, type Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { edited, textsOf } from "./frontend/project/withEdits.ts";
 import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
-import { compileProject, type CompileOptions, type CompileResult } from "./pipeline.ts";
+import { cancellationOf, compileProject, type CompileOptions, type CompileResult } from "./pipeline.ts";
 import { fixChecker, isOfLanguage, type Compile } from "./fixes/checkFix.ts";
 
 /** Bounds a run, in case two fixes undo each other. */
@@ -40,7 +40,7 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
   // The analysis is the same with and without these lists, so their fixes need none.
   while (applyOne(validateParameterLists(open), validateParameterLists));
   let result = compileProject(open, { ...options, fixes: true });
-  while (applyOne(result.diagnostics, (changed) => compileProject(changed).diagnostics))
+  while (applyOne(result.diagnostics, (changed) => compileProject(changed, cancellationOf(options)).diagnostics))
     result = compileProject(open, { ...options, fixes: true });
   const changed = [...textsOf(open)].flatMap(([path, text]) => {
     const old = before.get(path);
@@ -50,9 +50,8 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
 }
 
 /**
- * Finds the first valid fix of the first diagnostic that has one. It skips fixes that add an assumption or suppress a
- * diagnostic, because only the author can make those decisions. The fixes of one rule of the language are tried together first,
- * because a compilation for each would take minutes on a large class.
+ * Finds the first valid automatic fix of the first diagnostic that has one. The fixes of one rule of the language are tried
+ * together first, because a compilation for each would take minutes on a large class.
  */
 function findValidFixes(
   open: OpenProject,
@@ -61,7 +60,7 @@ function findValidFixes(
 ): readonly AppliedFix[] {
   const candidates = diagnostics.map((diagnostic) =>
     diagnostic.fixes
-      .filter(({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true)
+      .filter(isAutomatic)
       .map((fix) => ({ diagnostic, fix })),
   );
   const firsts = candidates.flatMap((fixes) => fixes.slice(0, 1));

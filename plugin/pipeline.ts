@@ -67,7 +67,9 @@ export type Trace = (pass: Pass, result: unknown, milliseconds: number) => void;
 export interface CompileOptions {
   /** Runs after each pass. */
   readonly trace?: Trace;
-  /** Runs before each pass. An editor throws from it to cancel a compilation that an edit has made obsolete. */
+  /** Runs between the steps of all work, including the tests of fixes. An editor throws from it to cancel obsolete work. */
+  readonly checkCancelled?: () => void;
+  /** Runs before each pass. */
   readonly beforePass?: (pass: Pass) => void;
   /** Runs each time the analysis starts on a handler, with a name such as `Leader.vote`. It visits most handlers several times. */
   readonly beforeHandler?: (name: string) => void;
@@ -179,15 +181,24 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
   const again = (edited: OpenProject): readonly Diagnostic[] => {
     options.beforeFix?.();
     reuseAnalysis(edited);
-    return compileProject(edited).diagnostics;
+    return compileProject(edited, cancellationOf(options)).diagnostics;
   };
   const diagnostics = withoutBrokenFixes(open, result.diagnostics, options.hasTime);
   return { ...result, diagnostics: offerFixes(open, diagnostics, result, again, undefined, options.hasTime) };
 }
 
+/** Selects the options for a trial compilation, which an editor can cancel but which is otherwise complete. */
+export function cancellationOf({ checkCancelled }: CompileOptions): CompileOptions {
+  return checkCancelled === undefined ? {} : { checkCancelled };
+}
+
 function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const timed = timer(options);
-  const read = timed("readProtocol", () => readProtocol(open, options.beforeHandler));
+  const beforeHandler = (name: string): void => {
+    options.checkCancelled?.();
+    options.beforeHandler?.(name);
+  };
+  const read = timed("readProtocol", () => readProtocol(open, beforeHandler));
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
   const protocol = dropSinks(read, requested.plans);
@@ -354,8 +365,9 @@ function describeEmittedError({ code, message, original, emitted }: EmittedError
       });
 }
 
-function timer({ trace, beforePass }: CompileOptions): Timed {
+function timer({ trace, beforePass, checkCancelled }: CompileOptions): Timed {
   return (pass, run) => {
+    checkCancelled?.();
     beforePass?.(pass);
     if (trace === undefined) return run();
     const start = performance.now();

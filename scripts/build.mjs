@@ -8,5 +8,5 @@ process.exitCode = run([
   [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
   ["scripts/declareForCommonJs.mjs", dist],
   ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],
-  ["plugin/editor/bundle.mjs", join(dist, "plugin/editor/tsserver/bundle.cjs")],
+  ["plugin/editor/bundle.mjs", dist],
 ]);

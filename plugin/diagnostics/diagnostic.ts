@@ -48,6 +48,11 @@ export interface Diagnostic {
   readonly fixes: readonly Fix[];
 }
 
+/** Tests whether `--fix` may apply a fix. Only the author can decide to add an assumption or to suppress a diagnostic. */
+export function isAutomatic({ addsAssumption, suppresses }: Fix): boolean {
+  return addsAssumption !== true && suppresses !== true;
+}
+
 /** Returns the label of a diagnostic, or the default for its code. */
 export function labelOf({ code, label }: Diagnostic): string {
   return label ?? catalog[code].label;

@@ -12,11 +12,9 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
   const report = async (file: string): Promise<readonly EditorDiagnostic[]> => {
     const args = { file: project.at(file) };
     server.send("open", args);
-    const semantic = await server.request<readonly ServerDiagnostic[]>("semanticDiagnosticsSync", args);
-    const suggested = await server.request<readonly ServerDiagnostic[]>("suggestionDiagnosticsSync", args);
+    const diagnostics = await server.settledDiagnostics(args.file);
     server.send("close", args);
-    return [...semantic, ...suggested]
-      .filter(({ source }) => source === "riven")
+    return diagnostics
       .map(({ start, end, category, code, text }) => ({
         file,
         severity: SEVERITIES[category] ?? category,

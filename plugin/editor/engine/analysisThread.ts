@@ -5,6 +5,7 @@
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { Assistant } from "./assistant.ts";
+import type { DiskChange } from "./engine.ts";
 
 type Method = {
   [K in keyof Assistant]: Assistant[K] extends (...args: never) => unknown ? K : never;
@@ -60,8 +61,10 @@ export class AnalysisThread {
   }
 
   /** Calls `Assistant.changedOnDisk`, and cancels work on the old files. */
-  async changedOnDisk(...args: Parameters<Assistant["changedOnDisk"]>): Promise<readonly string[]> {
-    return (await this.#send(true, "changedOnDisk", ...args)) ?? [];
+  async changedOnDisk(changes: readonly DiskChange[]): Promise<readonly string[]> {
+    // The editor's text takes precedence, so saving a document cancels nothing.
+    const isEdit = changes.some(({ file }) => !this.#texts.has(file));
+    return (await this.#send(isEdit, "changedOnDisk", changes)) ?? [];
   }
 
   /** Calls a method of the assistant. Resolves to undefined if an edit cancelled the request or the analysis failed. */
@@ -142,7 +145,7 @@ const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 /** In the repository the thread's entry point is TypeScript, so tsx must be registered inside the thread. */
 function startWorker(workerData: ThreadData): Worker {
   const here = import.meta.url;
-  if (extname(here) !== ".ts") return new Worker(new URL("./builtThread.js", here), { workerData, resourceLimits });
+  if (extname(here) !== ".ts") return new Worker(new URL("../engine/builtThread.cjs", here), { workerData, resourceLimits });
   const thread = new URL("./thread.ts", here);
   const tsx = import.meta.resolve("tsx/esm/api");
   const start = `import(${JSON.stringify(tsx)}).then(({ register }) => { register(); return import(${JSON.stringify(thread.href)}); });`;

@@ -2,7 +2,7 @@
  * Answers editor requests with plain data, independently of any editor protocol. Files are absolute paths, and
  * positions are offsets.
  */
-import { isAbsolute, join } from "node:path";
+import { isAbsolute, join, resolve } from "node:path";
 import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
@@ -10,8 +10,8 @@ import type { Span } from "../../model/span.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { describeAt, type Hover } from "./describeAt.ts";
-import { Engine } from "./engine.ts";
-import { LastReadable, type DisplayedAnalysis } from "./lastReadable.ts";
+import { Engine, type DiskChange } from "./engine.ts";
+import { filesOf, LastReadable, type DisplayedAnalysis } from "./lastReadable.ts";
 import { hintsOf, lensesOf, predictionLensesOf, type Note } from "./notes.ts";
 import { planSteps, proveStep } from "./planSteps.ts";
 import { markAt, marksOf, withPlanMarks } from "./planMarks.ts";
@@ -21,6 +21,8 @@ import { rolesIn, StepSearch } from "./stepSearch.ts";
 export interface Checked {
   readonly folder: string;
   readonly diagnostics: readonly Diagnostic[];
+  /** The analysed texts of the protocol's files, and of all other files in the spans. */
+  readonly texts: ReadonlyMap<string, string>;
 }
 
 export class Assistant {
@@ -28,6 +30,8 @@ export class Assistant {
   readonly #lastReadable = new LastReadable();
   readonly #search = new StepSearch();
   readonly #fixes = new WeakMap<Diagnostic, readonly Fix[]>();
+  /** Keyed by an analysis's plans, which identify it whether or not its output has been checked. */
+  readonly #fixAll = new WeakMap<CompileResult["plans"], readonly Edit[]>();
   readonly #stopWhenObsolete: () => void;
 
   /** @param stopWhenObsolete Called between the steps of long work. It may throw to cancel the work. */
@@ -41,7 +45,7 @@ export class Assistant {
   }
 
   /** See `Engine.changedOnDisk`. */
-  changedOnDisk(files: Parameters<Engine["changedOnDisk"]>[0]): readonly string[] {
+  changedOnDisk(files: readonly DiskChange[]): readonly string[] {
     return this.#engine.changedOnDisk(files);
   }
 
@@ -54,14 +58,19 @@ export class Assistant {
     return this.#engine.protocolOf(file);
   }
 
-  /** Returns the diagnostics that are available before code generation. */
-  analyse(folder: string): Checked {
-    return checkedOf(this.#displayed(this.#engine.analyse(folder, this.#options())));
+  /** See `Engine.isSaved`. */
+  isSaved(folder: string): boolean {
+    return this.#engine.isSaved(folder);
   }
 
-  /** Returns the diagnostics of `riven check`. Fixes that need a trial compilation are deferred to `fixesAt`. */
+  /** Returns the diagnostics that are available before code generation. */
+  analyse(folder: string): Checked {
+    return this.#checked(this.#engine.analyse(folder, this.#options()));
+  }
+
+  /** Returns the diagnostics of `riven check`. Fixes that need a trial compilation are left to `fixesAt` and `searchFixes`. */
   check(folder: string): Checked {
-    return checkedOf(this.#displayed(this.#engine.check(folder, this.#options())));
+    return this.#checked(this.#engine.check(folder, this.#options()));
   }
 
   /** See `Engine.warmUp`. */
@@ -82,25 +91,34 @@ export class Assistant {
     const untried = touched.filter((diagnostic) => !this.#fixes.has(diagnostic));
     if (untried.length > 0) this.#tryFixes(folder, result, untried);
     return touched.map((diagnostic) =>
-      withAbsoluteFiles(
-        {
-          ...markAt(diagnostic, markOf(diagnostic) ?? diagnostic.span),
-          fixes: this.#fixes.get(diagnostic) ?? diagnostic.fixes,
-        },
-        result.root,
-      ),
+      withAbsoluteFiles(markAt(this.#withFixes(diagnostic), markOf(diagnostic) ?? diagnostic.span), result.root),
     );
+  }
+
+  /** Runs trial compilations until one more diagnostic gains fixes. Returns undefined once all have been tried. */
+  searchFixes(folder: string): Checked | undefined {
+    const result = this.#engine.analyse(folder, this.#options());
+    // A protocol that could not be opened has no modules, and nothing to compile.
+    if (result.isUnreadable || result.protocol.modules.length === 0) return undefined;
+    for (const diagnostic of result.diagnostics.filter((one) => !this.#fixes.has(one))) {
+      this.#tryFixes(folder, result, [diagnostic]);
+      if (this.#withFixes(diagnostic).fixes.length > diagnostic.fixes.length) return this.#checked(result);
+    }
+    return undefined;
   }
 
   /** Returns the edits of `riven check --fix` for the file's protocol, one for each changed file. */
   fixAll(file: string): readonly Edit[] {
-    const folder = this.protocolOf(file);
-    if (folder === undefined) return [];
-    const open = this.#engine.open(folder);
-    return applyFixes(open).changed.map(({ path, before, text }) => ({
-      span: { ...wholeText(before), file: join(open.root, path) },
-      newText: text,
-    }));
+    const result = this.#resultFor(file);
+    if (result === undefined) return [];
+    const edits =
+      this.#fixAll.get(result.plans) ??
+      applyFixes(this.#engine.open(result.folder), this.#options()).changed.map(({ path, before, text }) => ({
+        span: { ...wholeText(before), file: join(result.root, path) },
+        newText: text,
+      }));
+    this.#fixAll.set(result.plans, edits);
+    return edits;
   }
 
   /** Returns the hover for the role, handler or field whose name is at `offset`. */
@@ -155,6 +173,26 @@ export class Assistant {
     return steps.map((step) => fixWithAbsoluteFiles(step, result.root));
   }
 
+  #checked(current: CompileResult): Checked {
+    const { result, diagnostics: displayed } = this.#displayed(current);
+    const { folder, root, plans } = result;
+    const diagnostics = displayed.map((diagnostic) => this.#withFixes(diagnostic));
+    const texts = [...filesOf({ ...result, diagnostics })].flatMap((path) => {
+      const file = resolve(root, path);
+      const text = this.#engine.textOf(file);
+      return text === undefined ? [] : [[file, text] as const];
+    });
+    return {
+      folder,
+      diagnostics: withPlanMarks(diagnostics, plans).map((diagnostic) => withAbsoluteFiles(diagnostic, root)),
+      texts: new Map(texts),
+    };
+  }
+
+  #withFixes(diagnostic: Diagnostic): Diagnostic {
+    return { ...diagnostic, fixes: this.#fixes.get(diagnostic) ?? diagnostic.fixes };
+  }
+
   #displayed(result: CompileResult): DisplayedAnalysis {
     return this.#lastReadable.select(result, (file) => this.#engine.textOf(file));
   }
@@ -175,7 +213,7 @@ export class Assistant {
   }
 
   #options(): CompileOptions {
-    return { beforePass: this.#stopWhenObsolete, allowsMissingPackage: true };
+    return { checkCancelled: this.#stopWhenObsolete, allowsMissingPackage: true };
   }
 
   #tryFixes(folder: string, result: CompileResult, requested: readonly Diagnostic[]): void {
@@ -190,13 +228,6 @@ export class Assistant {
       if (requested.includes(diagnostic)) this.#fixes.set(diagnostic, offered[i]?.fixes ?? []);
     });
   }
-}
-
-function checkedOf({ result: { folder, root, plans }, diagnostics }: DisplayedAnalysis): Checked {
-  return {
-    folder,
-    diagnostics: withPlanMarks(diagnostics, plans).map((diagnostic) => withAbsoluteFiles(diagnostic, root)),
-  };
 }
 
 function relativeTo({ root }: CompileResult, file: string): string {

@@ -10,6 +10,11 @@ import { findProtocol } from "./findProtocol.ts";
 import { filesReached } from "./filesReached.ts";
 import { SharedPrograms } from "./sharedPrograms.ts";
 
+export interface DiskChange {
+  readonly file: string;
+  readonly kind: "written" | "created" | "deleted";
+}
+
 interface Analysed {
   readonly result: CompileResult;
   /** The files that the result depends on, or undefined if it depends on all files. */
@@ -32,9 +37,14 @@ export class Engine {
     return findProtocol(file, this.#unsaved);
   }
 
-  /** Reads the text of a file as the editor has it, saved or not. */
+  /** Returns the text of a file as the analysis has it: the editor's, or else the one that it has read from disk. */
   textOf(file: string): string | undefined {
-    return this.#unsaved.get(file) ?? ts.sys.readFile(file);
+    return this.#unsaved.get(file) ?? this.#programs.textOf(file) ?? ts.sys.readFile(file);
+  }
+
+  /** Tests whether the editor's texts for a protocol equal those on disk. */
+  isSaved(folder: string): boolean {
+    return [...this.#unsaved].every(([file, text]) => this.protocolOf(file) !== folder || text === ts.sys.readFile(file));
   }
 
   /**
@@ -46,15 +56,13 @@ export class Engine {
     const before = this.textOf(file);
     if (text === undefined) this.#unsaved.delete(file);
     else this.#unsaved.set(file, text);
-    const after = this.textOf(file);
+    const after = text ?? ts.sys.readFile(file);
     if (before === after) return [];
     return before === undefined || after === undefined ? this.#forgetAll() : this.#changed(file);
   }
 
   /** Records changes on disk, and returns the folders of the protocols whose analysis was invalidated. */
-  changedOnDisk(
-    files: readonly { readonly file: string; readonly kind: "written" | "created" | "deleted" }[],
-  ): readonly string[] {
+  changedOnDisk(files: readonly DiskChange[]): readonly string[] {
     const mine = files.filter(({ file }) => !this.#unsaved.has(file));
     const isStructural = mine.some(
       ({ file, kind }) => kind !== "written" || /^(tsconfig.*|package)\.json$/.test(basename(file)),

@@ -7,7 +7,6 @@ import { join, posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
 import { CachedReadings } from "../../frontend/incremental/cachedReadings.ts";
-import { openProgram } from "../../frontend/project/openForeign.ts";
 import {
   locateProtocol,
   refuseWithoutRole,
@@ -18,6 +17,7 @@ import { findModule, isProtocolFile, PLAN_FILE } from "../../frontend/config/pro
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 import { findProtocol, type UnsavedTexts } from "./findProtocol.ts";
+import { openProgram } from "./openProgram.ts";
 import { withTypesOfRiven } from "./typesOfRiven.ts";
 
 type Texts = ReadonlyMap<string, string>;
@@ -55,6 +55,11 @@ export class SharedPrograms {
     this.#readings.set(folder, cache);
     const opened = openProgram(program, place, (before, texts) => workspace.changed(before, texts));
     return refuseWithoutRole({ ...opened, cache }, folder);
+  }
+
+  /** Returns the text that the programs have for a file. It may be older than the text on disk. */
+  textOf(file: string): string | undefined {
+    return [...this.#workspaces.values()].map((workspace) => workspace.textOf(file)).find((text) => text !== undefined);
   }
 
   /** Reloads a file in every workspace that contains it. */
@@ -149,8 +154,12 @@ class Workspace {
     };
   }
 
+  textOf(file: string): string | undefined {
+    return this.#files.get(file)?.text;
+  }
+
   update(file: string): void {
-    const text = this.#files.get(file)?.text;
+    const text = this.textOf(file);
     if (text === undefined || text === this.#read(file)) return;
     this.#files.delete(file);
     this.#isStale = true;

@@ -21,6 +21,7 @@ import {
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { AnalysisThread } from "../engine/analysisThread.ts";
+import type { DiskChange } from "../engine/engine.ts";
 import type { Note } from "../engine/notes.ts";
 import { quickFixOf, rangeOf, uriOf, workspaceEditOf, type EditTarget } from "./convert.ts";
 import { Publisher } from "./publisher.ts";
@@ -46,7 +47,7 @@ export function serve(connection: Connection, version: string): void {
     if (codeLens?.refreshSupport === true) connection.sendRequest(CodeLensRefreshRequest.type).catch(ignore);
     if (inlayHint?.refreshSupport === true) connection.languages.inlayHint.refresh().catch(ignore);
   };
-  const publisher = new Publisher(connection, thread, refreshNotes, () => settings);
+  const { scheduler } = new Publisher(connection, thread, refreshNotes, () => settings);
   const target: EditTarget = {
     get takesDocumentChanges() {
       return capabilities.workspace?.workspaceEdit?.documentChanges === true;
@@ -91,18 +92,18 @@ export function serve(connection: Connection, version: string): void {
 
   documents.onDidChangeContent(({ document }) => {
     const file = fileOf(document.uri);
-    if (file !== undefined) void publisher.setText(file, document.getText());
+    if (file !== undefined) scheduler.setText(file, document.getText());
   });
   documents.onDidClose(({ document }) => {
     const file = fileOf(document.uri);
-    if (file !== undefined) void publisher.setText(file, undefined);
+    if (file !== undefined) scheduler.setText(file, undefined);
   });
   connection.onDidChangeWatchedFiles(({ changes }) => {
     const files = changes.flatMap(({ uri, type }) => {
       const file = fileOf(uri);
       return file === undefined ? [] : [{ file, kind: kindOf(type) }];
     });
-    void publisher.changedOnDisk(files);
+    scheduler.changedOnDisk(files);
   });
 
   connection.onCodeAction(async ({ textDocument: { uri }, range, context }): Promise<CodeAction[]> => {
@@ -147,7 +148,10 @@ export function serve(connection: Connection, version: string): void {
     const file = settings.codeLenses ? fileOf(uri) : undefined;
     if (file === undefined) return [];
     // An editor that cannot be told about newer lenses has to wait for them.
-    if (capabilities.workspace?.codeLens?.refreshSupport !== true) await publisher.searchSteps(file);
+    const version = target.versionOf(uri);
+    const waits = (): boolean =>
+      capabilities.workspace?.codeLens?.refreshSupport !== true && target.versionOf(uri) === version;
+    while (waits() && (await thread.call("searchSteps", file)) === true);
     return ((await thread.call("lenses", file)) ?? []).map(({ span, text: title, action }) => ({
       range: rangeOf(span),
       command: action === undefined ? { title, command: "" } : { title, command: TAKE_STEP, arguments: [file, action] },
@@ -173,7 +177,7 @@ export function serve(connection: Connection, version: string): void {
   });
 
   connection.onShutdown(async () => {
-    publisher.stop();
+    scheduler.stop();
     await thread.stop();
   });
   documents.listen(connection);
@@ -200,7 +204,7 @@ function sectionOf(sent: unknown): unknown {
   return typeof sent === "object" && sent !== null && "riven" in sent ? sent.riven : sent;
 }
 
-function kindOf(type: FileChangeType): "written" | "created" | "deleted" {
+function kindOf(type: FileChangeType): DiskChange["kind"] {
   switch (type) {
     case FileChangeType.Created:
       return "created";

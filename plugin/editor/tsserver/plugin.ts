@@ -1,115 +1,133 @@
 /**
- * The tsserver plugin for TypeScript 5.9 and 6. It reads the server's program, so no file is parsed or checked twice.
- * If the plugin fails, it logs the error and the server responds as it would without Riven.
+ * The tsserver plugin. It runs on the thread that also serves completions, so it loads no compiler and never waits: it
+ * passes edits to the analysis process, and answers from the last results. If the plugin itself fails, it logs the error
+ * and the server responds as it would without Riven.
  */
-import { ts } from "ts-morph";
+import { normalize } from "node:path";
+import type { ts } from "ts-morph";
 import { catalog, type Code } from "../../diagnostics/catalog.ts";
-import type { Query } from "./analyses.ts";
-import { Responder, FIX } from "./responder.ts";
-import { isOurs, numberOf } from "./convert.ts";
+import { AnalysisClient } from "./analysisClient.ts";
+import { diagnosticsFor, FIX, fixAllFor, fixesFor, isOurs, numberOf, type Query } from "./responses.ts";
 
-/** The TypeScript versions whose syntax trees and types the frontend can read. */
-const SUPPORTED = /^(?:5\.9|6\.\d+)\./;
+/** The state that all projects of a server share. */
+interface Shared {
+  readonly client: AnalysisClient;
+  /** The projects that have the plugin, and whether it is enabled in each. */
+  readonly projects: Map<ts.server.Project, boolean>;
+}
 
-/** The services that already have the plugin. An extension and tsconfig.json may both load it for one project. */
-const served = new WeakSet<ts.LanguageService>();
+let shared: Shared | undefined;
 
-let isAnnounced = false;
-
-/** Creates the plugin instance for one project. */
-export function createPlugin(): ts.server.PluginModule {
-  let isEnabled = true;
+/** Creates the plugin instance for one project. The server calls this again whenever it reloads the project. */
+export function createPlugin({ typescript }: { readonly typescript: object }): ts.server.PluginModule {
   let project: ts.server.Project | undefined;
-  if (!isAnnounced) announceFixes();
-  isAnnounced = true;
   return {
     create: (info) => {
-      // The editor may have disabled the plugin before the project was opened.
-      isEnabled = isEnabledBy(info.config);
-      const log = (text: string): void => {
-        info.project.projectService.logger.info(`[riven] ${text}`);
-      };
-      if (served.has(info.languageService)) return info.languageService;
-      if (!SUPPORTED.test(ts.version)) {
-        log(
-          `TypeScript ${ts.version} is not supported; the plugin requires 5.9 or 6. \`riven lsp\` works with any version.`,
-        );
-        return info.languageService;
-      }
-      log(`Loaded for TypeScript ${ts.version}`);
-      const service = decorate(info, log, () => isEnabled);
-      served.add(service);
       ({ project } = info);
-      return service;
+      shared ??= start(info, typescript);
+      const isDecorated = shared.projects.has(project);
+      // The editor may have disabled the plugin before the project was opened.
+      setEnabled(shared, project, isEnabledBy(info.config));
+      return isDecorated ? info.languageService : decorate(info, shared);
     },
     // An editor that runs `riven lsp` disables the plugin through this hook.
     onConfigurationChanged: (config: unknown) => {
-      const before = isEnabled;
-      isEnabled = isEnabledBy(config);
+      if (shared === undefined || project === undefined || shared.projects.get(project) === isEnabledBy(config)) return;
+      setEnabled(shared, project, isEnabledBy(config));
       // Without a refresh, the old diagnostics remain until the next edit.
-      if (isEnabled !== before) project?.refreshDiagnostics();
+      project.refreshDiagnostics();
     },
   };
+}
+
+function start({ project: { projectService }, session }: ts.server.PluginCreateInfo, typescript: object): Shared {
+  const projects: Shared["projects"] = new Map();
+  const client = new AnalysisClient(projectService, logTo(projectService), () => {
+    // Any project refreshes all open files.
+    const [project] = projects.keys();
+    project?.refreshDiagnostics();
+  });
+  announceFixes(typescript);
+  // A client that is not interactive sends this after a request for diagnostics, and then repeats that request.
+  session?.addProtocolHandler("rivenSettled", ({ seq, command }) => {
+    client.whenSettled(() => {
+      const response: ts.server.protocol.Response = { seq: 0, type: "response", request_seq: seq, command, success: true };
+      session.send(response);
+    });
+    return { responseRequired: false };
+  });
+  return { client, projects };
+}
+
+/** @param isEnabled Undefined if the project was closed. */
+function setEnabled({ client, projects }: Shared, project: ts.server.Project, isEnabled: boolean | undefined): void {
+  if (isEnabled === undefined) projects.delete(project);
+  else projects.set(project, isEnabled);
+  if (![...projects.values()].includes(true)) client.stop();
 }
 
 function isEnabledBy(config: unknown): boolean {
   return !(typeof config === "object" && config !== null && "enabled" in config && config.enabled === false);
 }
 
-function decorate(
-  { languageService: service, project }: ts.server.PluginCreateInfo,
-  log: (text: string) => void,
-  isEnabled: () => boolean,
-): ts.LanguageService {
-  const responder = new Responder();
-  /** Computes Riven's additions to a response. Logs a failure and returns no additions. */
-  const add = <T>(fileName: string, activity: string, answer: (query: Query) => readonly T[]): readonly T[] => {
-    const program = isEnabled() ? service.getProgram() : undefined;
+function decorate({ languageService: service, project }: ts.server.PluginCreateInfo, state: Shared): ts.LanguageService {
+  const { client, projects } = state;
+  /** Passes the latest edits on, and computes Riven's additions to a response. Logs a failure and returns no additions. */
+  const add = <T>(fileName: string, answer: (query: Query) => readonly T[]): readonly T[] => {
+    const program = projects.get(project) === true ? service.getProgram() : undefined;
     if (program === undefined) return [];
     try {
-      return answer({ program, fileName, unsaved: openTexts(project, program) });
+      const file = normalize(fileName);
+      client.update(project, program, file);
+      return answer({ program, file, results: client.results, files: client.files, failure: client.failureIn(file) });
     } catch (error) {
-      log(`${activity} failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+      const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
+      logTo(project.projectService)(`The plugin failed: ${reason}`);
       return [];
     }
   };
   const changed: Partial<ts.LanguageService> = {
     getSemanticDiagnostics: (fileName) => {
-      const theirs = service.getSemanticDiagnostics(fileName);
-      const ours = add(fileName, "The analysis", (query) => responder.diagnostics(query));
-      return [...theirs, ...ours];
+      // Ours come first, so that the analysis of an edit runs while TypeScript checks it.
+      const ours = add(fileName, diagnosticsFor);
+      return [...service.getSemanticDiagnostics(fileName), ...ours];
     },
-    // The server requests suggestions last, and only if typing has paused, so the slow check belongs here.
-    getSuggestionDiagnostics: (fileName) => {
-      const ours = add(fileName, "The check of the output", (query) => responder.outputDiagnostics(query));
-      return [...service.getSuggestionDiagnostics(fileName), ...ours.filter(hasLocation)];
+    getCompletionsAtPosition: (fileName, ...rest) => {
+      const completions = service.getCompletionsAtPosition(fileName, ...rest);
+      // Editors ask for diagnostics only after a delay, during which obsolete work would continue.
+      add(fileName, () => []);
+      return completions;
     },
-    getCodeFixesAtPosition: (fileName, start, end, codes, ...rest) => {
+    getCodeFixesAtPosition: (fileName, from, to, codes, ...rest) => {
       // The server throws on unknown codes.
       const theirs = codes.filter((code) => !isOurs(code));
-      const fixes = theirs.length === 0 ? [] : service.getCodeFixesAtPosition(fileName, start, end, theirs, ...rest);
-      if (!codes.some(isOurs)) return fixes;
-      return [
-        ...fixes,
-        ...add(fileName, "The search for fixes", (query) => responder.fixesAt(query, start, end, codes)),
-      ];
+      const fixes = theirs.length === 0 ? [] : service.getCodeFixesAtPosition(fileName, from, to, theirs, ...rest);
+      return [...fixes, ...add(fileName, (query) => fixesFor(query, from, to, codes))];
     },
     getCombinedCodeFix: (scope, fixId, ...rest) =>
-      fixId === FIX
-        ? { changes: add(scope.fileName, "Applying all fixes", (query) => responder.fixAll(query)) }
-        : service.getCombinedCodeFix(scope, fixId, ...rest),
+      fixId === FIX ? { changes: add(scope.fileName, fixAllFor) } : service.getCombinedCodeFix(scope, fixId, ...rest),
+    dispose: () => {
+      setEnabled(state, project, undefined);
+      service.dispose();
+    },
   };
   return new Proxy(service, {
     get: (target, name, receiver) => Reflect.get(name in changed ? changed : target, name, receiver) as unknown,
   });
 }
 
+function logTo({ logger }: ts.server.ProjectService): (text: string) => void {
+  return (text) => {
+    logger.info(`[riven] ${text}`);
+  };
+}
+
 /**
  * Registers Riven's codes as fixable. Editors query the fixable codes once, before any project is open, so only codes
  * registered with TypeScript itself count. This uses an internal API, because there is no public one.
  */
-function announceFixes(): void {
-  const registry: unknown = Reflect.get(ts, "codefix");
+function announceFixes(typescript: object): void {
+  const registry: unknown = Reflect.get(typescript, "codefix");
   const register: unknown =
     typeof registry === "object" && registry !== null ? Reflect.get(registry, "registerCodeFix") : undefined;
   if (typeof register !== "function") return;
@@ -118,20 +136,4 @@ function announceFixes(): void {
   Reflect.apply(register, registry, [
     { errorCodes, fixIds: [FIX], getCodeActions: nothing, getAllCodeActions: nothing },
   ]);
-}
-
-function openTexts({ projectService }: ts.server.Project, program: ts.Program): Query["unsaved"] {
-  const names = [...projectService.openFiles.keys()].map(
-    (path) => projectService.getScriptInfo(path)?.fileName ?? path,
-  );
-  return new Map(
-    names.flatMap((name) => {
-      const file = program.getSourceFile(name);
-      return file === undefined ? [] : [[name, file.text]];
-    }),
-  );
-}
-
-function hasLocation(diagnostic: ts.Diagnostic): diagnostic is ts.DiagnosticWithLocation {
-  return diagnostic.file !== undefined && diagnostic.start !== undefined && diagnostic.length !== undefined;
 }

@@ -21,7 +21,7 @@ export interface EditableProject extends OpenProject {
   readonly project: Project;
 }
 
-/** A read-only program that a host such as an editor owns. Modified copies can be derived from it. */
+/** A read-only program that the editors' engine owns. Modified copies can be derived from it. */
 export interface ForeignProject {
   /** @param path Absolute. */
   getSourceFile(path: string): SourceFile | undefined;

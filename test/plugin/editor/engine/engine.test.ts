@@ -104,10 +104,10 @@ describe("Engine", () => {
     engine.setText(at("echo/protocol.ts"), typed);
     const [counter, echo] = [engine.check(at("counter")), engine.check(at("echo"))];
     for (const iteration of [0, 1]) expect(engine.warmUp(at("echo"), iteration)).toBe(true);
-    const beforePass = (): never => {
+    const checkCancelled = (): never => {
       throw new Error("an edit came in between");
     };
-    expect(() => engine.warmUp(at("counter"), 0, { beforePass })).toThrow("an edit came in between");
+    expect(() => engine.warmUp(at("counter"), 0, { checkCancelled })).toThrow("an edit came in between");
     expect([engine.check(at("counter")), engine.check(at("echo"))]).toEqual([counter, echo]);
     expect(engine.open(at("echo")).sources[0]?.getFullText()).toBe(typed);
     engine.setText(at("echo/protocol.ts"), undefined);

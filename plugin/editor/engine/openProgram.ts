@@ -1,15 +1,8 @@
-/**
- * Reads a protocol from an existing program, such as an editor's, which is already parsed and checked.
- *
- * The program must come from the TypeScript version that ts-morph uses. Versions number their type flags differently,
- * and a mismatch would go undetected.
- */
+/** Reads a protocol from a program that is already parsed, and whose syntax trees survive edits of other files. */
 import { posix } from "node:path";
 import { createWrappedNode, Node, SymbolFlags, type SourceFile, type ts } from "ts-morph";
-import { uncheckedBy, withStrictTypes } from "../config/compilerOptions.ts";
-import { programLike } from "../config/programLike.ts";
-import { PLAN_FILE } from "../config/protocolFolder.ts";
-import type { OpenProject } from "./project.ts";
+import { PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
+import type { OpenProject } from "../../frontend/project/project.ts";
 
 /** The location of a protocol, as absolute paths with forward slashes. */
 export interface ProtocolPlace {
@@ -18,16 +11,6 @@ export interface ProtocolPlace {
   readonly folder: string;
   readonly files: readonly string[];
   readonly plan: string | undefined;
-}
-
-/** Opens a protocol in an existing program. The result uses the program but does not modify it. */
-export function openForeign(program: ts.Program, place: ProtocolPlace): OpenProject {
-  const files = place.plan === undefined ? place.files : [...place.files, place.plan];
-  const isWhole =
-    files.every((file) => program.getSourceFile(file) !== undefined) &&
-    uncheckedBy(program.getCompilerOptions()).length === 0;
-  const whole = isWhole ? program : programOf(program, files, new Map());
-  return openProgram(whole, place, (before, texts) => programOf(before, [...files, ...texts.keys()], texts));
 }
 
 /**
@@ -88,12 +71,4 @@ function wrapperFor(program: ts.Program): (file: ts.SourceFile) => SourceFile | 
       .filter(Node.isSourceFile)
       .find(({ compilerNode }) => compilerNode === file);
   };
-}
-
-/** Creates a program of some files and what they need, with the options of the analysis. */
-function programOf(program: ts.Program, files: readonly string[], texts: ReadonlyMap<string, string>): ts.Program {
-  // The project's global declarations also apply to these files.
-  const declarations = program.getRootFileNames().filter((name) => /\.d\.[cm]?ts$/.test(name));
-  const rootNames = [...new Set([...declarations, ...files])];
-  return programLike(program, rootNames, withStrictTypes(program.getCompilerOptions()), texts);
 }

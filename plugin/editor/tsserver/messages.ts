@@ -1,0 +1,20 @@
+/** The messages between the plugin and its analysis process. Files are absolute paths in the platform's notation. */
+import type { Edit } from "../../diagnostics/diagnostic.ts";
+import type { Checked } from "../engine/assistant.ts";
+import type { DiskChange } from "../engine/engine.ts";
+
+export type ToProcess =
+  | { readonly kind: "text"; readonly file: string; readonly text: string | undefined }
+  | { readonly kind: "disk"; readonly changes: readonly DiskChange[] }
+  | { readonly kind: "settle" };
+
+export interface Result extends Checked {
+  /** The edits of `riven check --fix`, once they are known. */
+  readonly fixAll?: readonly Edit[];
+}
+
+export type FromProcess =
+  | { readonly kind: "result"; readonly result: Result }
+  | { readonly kind: "closed"; readonly folder: string }
+  | { readonly kind: "failed"; readonly reason: string }
+  | { readonly kind: "settled" };

@@ -1,0 +1,141 @@
+/** Computes Riven's additions to tsserver's responses from the last results, which may be older than the text. */
+import { sep } from "node:path";
+import type { ts } from "ts-morph";
+import { changeBetween } from "../../diagnostics/applyEdits.ts";
+import type { Code } from "../../diagnostics/catalog.ts";
+import type { Diagnostic, Edit, Severity } from "../../diagnostics/diagnostic.ts";
+import { moveDiagnostics, moverFrom } from "../engine/moveDiagnostics.ts";
+import { messageOf } from "../messageOf.ts";
+import type { Result } from "./messages.ts";
+
+/** The fix id by which the server requests "fix all". */
+export const FIX = "riven";
+
+/** The values of `ts.DiagnosticCategory`, which this bundle cannot import. */
+const CATEGORIES: Readonly<Record<Severity, ts.DiagnosticCategory>> = { warning: 0, error: 1, hint: 3 };
+
+interface Files {
+  textOf(file: string): string | undefined;
+}
+
+/** The subject of a request, and what is known about it. */
+export interface Query {
+  readonly program: ts.Program;
+  readonly file: string;
+  readonly results: readonly Result[];
+  readonly files: Files;
+  readonly failure: string | undefined;
+}
+
+/** Converts `RVN301` to 301, which editors show as `riven(301)`. TypeScript's own codes start at 1000. */
+export function numberOf(code: Code): number {
+  return Number(code.slice("RVN".length));
+}
+
+export function isOurs(code: number): boolean {
+  return code < 1000;
+}
+
+/** Returns the diagnostics of a result at their current positions. */
+export function displayedIn({ diagnostics, texts }: Result, files: Files): readonly Diagnostic[] {
+  return moveDiagnostics(
+    diagnostics,
+    moverFrom(texts, (file) => files.textOf(file)),
+  );
+}
+
+export function diagnosticsFor(query: Query): readonly ts.Diagnostic[] {
+  const { program, file, files, failure } = query;
+  const diagnostics = resultsFor(query)
+    .flatMap((result) => displayedIn(result, files))
+    .filter(({ span }) => span.file === file)
+    .map((diagnostic) => convertDiagnostic(diagnostic, program));
+  return failure === undefined ? diagnostics : [...diagnostics, reportFailure(failure, program.getSourceFile(file))];
+}
+
+/** Returns the fixes for the diagnostics that overlap a range and have one of `codes`. */
+export function fixesFor(
+  query: Query,
+  start: number,
+  end: number,
+  codes: readonly number[],
+): readonly ts.CodeFixAction[] {
+  const isRequested = ({ code, span }: Diagnostic): boolean =>
+    codes.includes(numberOf(code)) && span.file === query.file && span.start <= end && start <= span.end;
+  return currentResultsFor(query).flatMap(({ diagnostics, fixAll = [] }) =>
+    diagnostics
+      .filter(isRequested)
+      .flatMap(({ fixes }) => fixes)
+      .map(({ title, edits }) => ({
+        fixName: FIX,
+        description: title,
+        changes: changesOf(edits),
+        ...(fixAll.length > 0 && { fixId: FIX, fixAllDescription: "Fix all Riven diagnostics in this protocol" }),
+      })),
+  );
+}
+
+/** Returns the edits of `riven check --fix` for the file's protocol, reduced to the parts that change. */
+export function fixAllFor(query: Query): readonly ts.FileTextChanges[] {
+  const edits = currentResultsFor(query).find(({ fixAll }) => fixAll !== undefined)?.fixAll ?? [];
+  return edits.map(({ span: { file }, newText: whole }) => {
+    const { start, end, newText } = changeBetween(query.files.textOf(file) ?? "", whole);
+    return { fileName: serverName(file), textChanges: [{ span: spanOf({ start, end }), newText }] };
+  });
+}
+
+function resultsFor({ results, file }: Query): readonly Result[] {
+  return results.filter(({ texts }) => texts.has(file));
+}
+
+/** A fix is valid only for the texts that it was confirmed against. */
+function currentResultsFor(query: Query): readonly Result[] {
+  return resultsFor(query).filter(({ texts }) => [...texts].every(([file, text]) => query.files.textOf(file) === text));
+}
+
+function convertDiagnostic(diagnostic: Diagnostic, program: ts.Program): ts.Diagnostic {
+  const code = numberOf(diagnostic.code);
+  return {
+    file: program.getSourceFile(diagnostic.span.file),
+    ...spanOf(diagnostic.span),
+    category: CATEGORIES[diagnostic.severity],
+    code,
+    source: "riven",
+    messageText: `${messageOf(diagnostic)}\n\nRun \`npx riven explain ${diagnostic.code}\` for details.`,
+    relatedInformation: diagnostic.related.map(({ message, span }) => ({
+      file: program.getSourceFile(span.file),
+      ...spanOf(span),
+      category: CATEGORIES.hint,
+      code,
+      messageText: message,
+    })),
+  };
+}
+
+/** Editors write no server log by default, so a failure also appears at the top of the protocol's files. */
+function reportFailure(reason: string, file: ts.SourceFile | undefined): ts.Diagnostic {
+  const [headline = ""] = reason.split("\n");
+  const messageText =
+    `Riven's diagnostics may be out of date. ${headline}\n` +
+    "help: the next edit retries the analysis. If it fails again, run `npx riven check`, or see the TypeScript server's log.";
+  return { file, start: 0, length: 0, category: CATEGORIES.warning, code: 0, source: "riven", messageText };
+}
+
+function changesOf(edits: readonly Edit[]): ts.FileTextChanges[] {
+  const files = [...new Set(edits.map(({ span }) => span.file))];
+  return files.map((file) => ({
+    fileName: serverName(file),
+    textChanges: edits
+      .filter(({ span }) => span.file === file)
+      .toSorted((a, b) => a.span.start - b.span.start)
+      .map(({ span, newText }) => ({ span: spanOf(span), newText })),
+  }));
+}
+
+function spanOf({ start, end }: { readonly start: number; readonly end: number }): ts.TextSpan {
+  return { start, length: end - start };
+}
+
+function serverName(file: string): string {
+  return file.split(sep).join("/");
+}

@@ -184,7 +184,7 @@ module.exports = {
     forbid(
       "syntax-trees-stay-at-the-ends",
       "ts-morph may not follow the native TypeScript compiler, so only three folders depend on it.",
-      { path: "^(plugin|tools|samples|bench)/", pathNot: "^(plugin/(frontend|emit|editor)|bench/editorLatency)/" },
+      { path: "^(plugin|tools|samples|bench)/", pathNot: "^plugin/(frontend|emit|editor)/" },
       { path: typescript },
     ),
     forbid("product-without-tests", "Only tests import tests.", { pathNot: "^test/" }, { path: "^test/" }),

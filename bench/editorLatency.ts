@@ -1,164 +1,118 @@
 /**
- * Measures the time from an edit to the language server's diagnostics, hover and lenses, compared with TypeScript's diagnostics for the
- * same edit, on the samples and on a generated project with 200 files and 50 roles. `npm run bench -- editor` prints
- * the table and writes bench/results/editor-latency.json.
+ * Measures the tsserver plugin. Two servers, one with the plugin and one without, take turns to receive the same edits.
+ * `npm run bench -- editor [protocol...]` prints the table and updates bench/results/editor-latency.json.
  */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { setTimeout } from "node:timers/promises";
-import type { Checker } from "./editorLatency/checker.ts";
-import { generateProject } from "./editorLatency/generateProject.ts";
-import { LanguageServer } from "./editorLatency/languageServer.ts";
-import { PlainTypeScript } from "./editorLatency/plainTypeScript.ts";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { describeMachine } from "../tools/bench/machine.ts";
+import { EditedProtocol } from "./editorLatency/editedProtocol.ts";
+import { TypeScriptServer } from "./editorLatency/typescriptServer.ts";
+import { createProject } from "./latency/project.ts";
 
-const EDITS = Number(process.env["BENCH_ROUNDS"] ?? 40);
-/** The first edits warm up the JIT compiler and are not measured. */
+const RESULTS = new URL("./results/editor-latency.json", import.meta.url);
+/** The edits that warm up each server's JIT compiler, and are not measured. */
 const WARM_UP = 10;
-/** Models the pause between opening a file and typing, which the language server uses to warm up. */
-const READING_MILLISECONDS = 8_000;
-const SAMPLES = ["voting", "kvs", "twopc", "twopc-locks", "lock-server", "order-pipeline", "crdt-cart", "paxos"];
+const COMPLETIONS_PER_ROUND = 4;
 
-interface Figures {
-  /** Milliseconds from process start to the first diagnostics. */
+/** Times in milliseconds, each from an edit. */
+interface Times {
+  readonly completions: number[];
+  readonly errors: number[];
+  readonly diagnostics: number[];
+}
+
+interface Side {
+  readonly hasPlugin: boolean;
+  readonly server: TypeScriptServer;
+  readonly protocol: EditedProtocol;
+  /** From the start of the server to its first complete diagnostics. */
   readonly cold: number;
-  readonly p50: number;
-  readonly p95: number;
-  /** Resident memory after the edits. */
-  readonly megabytes: number;
+  readonly times: Times;
 }
 
-/** Appends a statement that is unique to `edit` to the first handler. */
-function edited(text: string, edit: number): string {
-  const at = text.search(/^ {2}@On\(\)/m);
-  const end = text.indexOf("\n  }\n", at);
-  if (at < 0 || end < 0) throw new Error("There is no handler to edit.");
-  return `${text.slice(0, end)}\n    const edit = ${String(edit)};\n    void edit;${text.slice(end)}`;
-}
-
-async function measure(file: string): Promise<{ readonly riven: Figures; readonly typescript: Figures }> {
-  const text = readFileSync(file, "utf8");
-  const start = async (kind: { start(file: string): Promise<Checker> }): Promise<Measured> => {
-    const begin = performance.now();
-    const checker = await kind.start(file);
-    await checker.check(text);
-    return { checker, cold: performance.now() - begin, times: [] };
-  };
-  const [riven, typescript] = [await start(LanguageServer), await start(PlainTypeScript)];
-  await setTimeout(READING_MILLISECONDS);
-  for (let edit = 0; edit < WARM_UP + EDITS; edit++) {
-    for (const { checker, times } of [riven, typescript]) {
-      const begin = performance.now();
-      await checker.check(edited(text, edit));
-      if (edit >= WARM_UP) times.push(performance.now() - begin);
-    }
-  }
-  return { riven: await finish(riven), typescript: await finish(typescript) };
-}
-
-/** Measures an edit together with one request, as an editor sends them. Returns milliseconds. */
-async function measureRequests(file: string): Promise<Requests> {
-  const text = readFileSync(file, "utf8");
-  const lines = text.split("\n");
-  const line = lines.findIndex((one) => one.startsWith("  @On() "));
-  const position = { line, character: "  @On() ".length };
-  const server = await LanguageServer.start(file);
-  await Promise.all([server.settled(), server.check(text)]);
-  await setTimeout(READING_MILLISECONDS);
-  const times = { hover: [] as number[], codeLens: [] as number[] };
-  for (let edit = 0; edit < WARM_UP + EDITS; edit++) {
-    const request = edit % 2 === 0 ? "hover" : "codeLens";
-    const begin = performance.now();
-    await Promise.all([server.check(edited(text, edit)), server.ask(request, position)]);
-    if (edit >= WARM_UP) times[request].push(performance.now() - begin);
-  }
+async function start(project: string, name: string, hasPlugin: boolean): Promise<Side> {
   const begin = performance.now();
-  await server.settled();
-  const search = Math.round(performance.now() - begin);
-  await server.stop();
-  return { hover: percentiles(times.hover), lenses: percentiles(times.codeLens), search };
-}
-
-interface Requests {
-  readonly hover: Percentiles;
-  readonly lenses: Percentiles;
-  /** From the last edit until the lenses reflect it. This includes the pause and the check of the output. */
-  readonly search: number;
-}
-
-type Percentiles = Pick<Figures, "p50" | "p95">;
-
-function percentiles(times: readonly number[]): Percentiles {
-  const sorted = times.toSorted((a, b) => a - b);
-  const at = (share: number): number => Math.round(sorted[Math.ceil(sorted.length * share) - 1] ?? NaN);
-  return { p50: at(0.5), p95: at(0.95) };
-}
-
-/** Fills the compile cache, a cost that users pay only once after installation. */
-async function startOnce(file: string): Promise<void> {
-  const server = await LanguageServer.start(file);
-  await server.check(readFileSync(file, "utf8"));
-  await setTimeout(READING_MILLISECONDS);
-  await server.stop();
-}
-
-interface Measured {
-  readonly checker: Checker;
-  readonly cold: number;
-  readonly times: number[];
-}
-
-async function finish({ checker, cold, times }: Measured): Promise<Figures> {
-  const status = readFileSync(`/proc/${String(checker.pid)}/status`, "utf8");
-  const kilobytes = Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]);
-  await checker.stop();
-  return { cold: Math.round(cold), ...percentiles(times), megabytes: Math.round(kilobytes / 1024) };
-}
-
-const generated = mkdtempSync(join(tmpdir(), "riven-bench-"));
-const rows = [];
-try {
-  await startOnce(resolve("samples/voting/protocol.ts"));
-  const compilerOptions = {
-    target: "es2022",
-    module: "nodenext",
-    strict: true,
-    types: ["node"],
-    typeRoots: [resolve("node_modules/@types")],
-    allowImportingTsExtensions: true,
-    noEmit: true,
-    skipLibCheck: true,
-    paths: { riven: [resolve("decorators/index.ts")], "riven/runtime": [resolve("tools/cluster/index.ts")] },
-  };
-  writeFileSync(join(generated, "tsconfig.json"), JSON.stringify({ compilerOptions }));
-  writeFileSync(join(generated, "package.json"), `{ "type": "module" }`);
-  const projects = [
-    ...SAMPLES.map((name) => ({ name, file: resolve("samples", name, "protocol.ts") })),
-    { name: "200 files, 50 roles", file: generateProject(generated) },
-  ];
-  for (const { name, file } of projects.filter((one) => one.name.includes(process.env["BENCH_ONLY"] ?? ""))) {
-    const row = { project: name, ...(await measure(file)), ...(await measureRequests(file)) };
-    rows.push(row);
-    const print = ({ cold, p50, p95, megabytes }: Figures): string =>
-      `cold ${String(cold)} ms, p50 ${String(p50)} ms, p95 ${String(p95)} ms, ${String(megabytes)} MB`;
-    process.stdout.write(`${name.padEnd(20)} riven ${print(row.riven)}; typescript alone ${print(row.typescript)}\n`);
-    const { hover, lenses, search } = row;
-    const both = ({ p50, p95 }: Percentiles): string => `p50 ${String(p50)} ms, p95 ${String(p95)} ms`;
-    process.stdout.write(
-      `${"".padEnd(20)} hover ${both(hover)}; lenses ${both(lenses)}; new steps after ${String(search)} ms\n`,
-    );
+  const server = new TypeScriptServer("typescript", project, hasPlugin ? ["--globalPlugins", "riven"] : []);
+  const protocol = new EditedProtocol(server, join(project, name, "protocol.ts"));
+  protocol.edit({ isMarked: true });
+  await (hasPlugin ? protocol.marker() : protocol.errors());
+  const cold = performance.now() - begin;
+  for (let i = 0; i < WARM_UP; i++) {
+    protocol.edit();
+    await protocol.completions();
+    await protocol.errors();
   }
-} finally {
-  rmSync(generated, { recursive: true, force: true });
+  await protocol.idle();
+  return { hasPlugin, server, protocol, cold, times: { completions: [], errors: [], diagnostics: [] } };
 }
 
-const folder = new URL("./results/", import.meta.url);
-mkdirSync(folder, { recursive: true });
-const result = {
-  benchmark: "from an edit to its diagnostics, hover and lenses",
-  ...describeMachine("npm run bench -- editor"),
-  edits: EDITS,
-  rows,
-};
-writeFileSync(new URL("editor-latency.json", folder), `${JSON.stringify(result, null, 2)}\n`);
+async function measureRound({ hasPlugin, protocol, times }: Side): Promise<void> {
+  const begin = performance.now();
+  protocol.edit({ isMarked: true });
+  await protocol.errors();
+  times.errors.push(performance.now() - begin);
+  if (hasPlugin) await protocol.marker();
+  times.diagnostics.push(performance.now() - begin);
+  // Each request passes its edit on, so the analysis of one edit is running during the completion after the next.
+  protocol.edit();
+  await protocol.completions();
+  for (let i = 0; i < COMPLETIONS_PER_ROUND; i++) {
+    const typed = performance.now();
+    protocol.edit();
+    await protocol.completions();
+    times.completions.push(performance.now() - typed);
+  }
+  await protocol.idle();
+}
+
+function summarize({ cold, times, protocol }: Side): Record<"cold" | "megabytes" | keyof Times, number> {
+  return {
+    completions: median(times.completions),
+    errors: median(times.errors),
+    diagnostics: median(times.diagnostics),
+    cold: Math.round(cold),
+    megabytes: protocol.megabytes,
+  };
+}
+
+function median(times: readonly number[]): number {
+  const sorted = times.toSorted((a, b) => a - b);
+  const [low = NaN, high = low] = sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1);
+  return Math.round((low + high) / 2);
+}
+
+async function measure(project: string, name: string, rounds: number): Promise<object> {
+  const sides = [await start(project, name, false), await start(project, name, true)] as const;
+  for (let round = 0; round < rounds; round++) {
+    process.stderr.write(`\r${name}: round ${String(round + 1)} of ${String(rounds)}`);
+    for (const side of round % 2 === 0 ? sides : sides.toReversed()) await measureRound(side);
+  }
+  const [without, withPlugin] = [summarize(sides[0]), summarize(sides[1])];
+  await Promise.all(sides.map(({ server }) => server.stop()));
+  const row = (key: keyof typeof without): object => ({
+    without: without[key],
+    with: withPlugin[key],
+    ratio: Number((withPlugin[key] / without[key]).toFixed(2)),
+  });
+  const table = {
+    "completions, ms": row("completions"),
+    "TypeScript's errors, ms": row("errors"),
+    "all diagnostics, ms": row("diagnostics"),
+    "first diagnostics, ms": row("cold"),
+    "memory, MB": row("megabytes"),
+  };
+  process.stderr.write("\n");
+  console.table(table);
+  return { ...describeMachine(`npm run bench -- editor ${name} --rounds ${String(rounds)}`), medians: table };
+}
+
+const { values, positionals } = parseArgs({
+  options: { rounds: { type: "string", default: "15" } },
+  allowPositionals: true,
+});
+const project = createProject();
+const results = JSON.parse(readFileSync(RESULTS, "utf8")) as Record<string, object>;
+for (const name of positionals.length > 0 ? positionals : ["voting", "paxos", "exchange"])
+  results[name] = await measure(project, name, Number(values.rounds));
+writeFileSync(RESULTS, `${JSON.stringify(results, null, 2)}\n`);

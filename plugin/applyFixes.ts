@@ -59,9 +59,7 @@ function findValidFixes(
   compile: Compile,
 ): readonly AppliedFix[] {
   const candidates = diagnostics.map((diagnostic) =>
-    diagnostic.fixes
-      .filter(isAutomatic)
-      .map((fix) => ({ diagnostic, fix })),
+    diagnostic.fixes.filter(isAutomatic).map((fix) => ({ diagnostic, fix })),
   );
   const firsts = candidates.flatMap((fixes) => fixes.slice(0, 1));
   if (firsts.length === 0) return [];

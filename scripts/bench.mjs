@@ -39,9 +39,11 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     coordination: { about: "handlers that run on all partitions", command: tsx("bench/coordinationCost.ts") },
     editor: {
-      about: "latency from an edit to its diagnostics, hover and lenses",
+      about:
+        "completions and diagnostics in tsserver, with and without the plugin; takes protocol names and --rounds <n>",
       before: [BUILD],
       command: tsx("bench/editorLatency.ts"),
+      takesNames: true,
     },
     etcd: {
       about: "durable puts of batched Multi-Paxos and of etcd; needs the etcd program",

@@ -1,4 +1,4 @@
-import { TypeScriptServer, type ServerDiagnostic, type Place } from "../plugin/editor/tsserver/typescriptServer.ts";
+import { TypeScriptServer, type Place } from "../../bench/editorLatency/typescriptServer.ts";
 import type { Workspace } from "../plugin/editor/lsp/editor.ts";
 import { printEditorDiagnostics, toEditorDiagnostic, type Integration, type EditorDiagnostic } from "./integration.ts";
 import { sourcesIn } from "./languageServer.ts";
@@ -7,22 +7,20 @@ const SEVERITIES: Readonly<Record<string, string>> = { error: "error", warning: 
 
 /** Opens the tsserver plugin, which leaves TypeScript's own errors to the server. */
 export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9", project: Workspace): Integration {
-  const server = new TypeScriptServer(typescript, project.folder, project.at(`${typescript}.log`));
+  const server = new TypeScriptServer(typescript, project.folder);
   const place = ({ line, offset }: Place): [number, number] => [line, offset];
   const report = async (file: string): Promise<readonly EditorDiagnostic[]> => {
     const args = { file: project.at(file) };
     server.send("open", args);
     const diagnostics = await server.settledDiagnostics(args.file);
-    server.send("close", args);
-    return diagnostics
-      .map(({ start, end, category, code, text }) => ({
-        file,
-        severity: SEVERITIES[category] ?? category,
-        code: `RVN${String(code)}`,
-        from: place(start),
-        to: place(end),
-        text: text.replace(/\n\nRun `npx riven explain \w+` for details\.$/, ""),
-      }));
+    return diagnostics.map(({ start, end, category, code, text }) => ({
+      file,
+      severity: SEVERITIES[category] ?? category,
+      code: `RVN${String(code)}`,
+      from: place(start),
+      to: place(end),
+      text: text.replace(/\n\nRun `npx riven explain \w+` for details\.$/, ""),
+    }));
   };
   return {
     name: `plugin in ${typescript}`,
@@ -33,6 +31,7 @@ export function openTypeScriptServer(typescript: "typescript" | "typescript-5.9"
       for (const folder of folders) {
         const shown: EditorDiagnostic[] = [];
         for (const file of sourcesIn(project, folder)) shown.push(...(await report(file)));
+        for (const file of sourcesIn(project, folder)) server.send("close", { file: project.at(file) });
         reported.push(printEditorDiagnostics(shown));
       }
       return reported;

@@ -145,7 +145,8 @@ const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 /** In the repository the thread's entry point is TypeScript, so tsx must be registered inside the thread. */
 function startWorker(workerData: ThreadData): Worker {
   const here = import.meta.url;
-  if (extname(here) !== ".ts") return new Worker(new URL("../engine/builtThread.cjs", here), { workerData, resourceLimits });
+  if (extname(here) !== ".ts")
+    return new Worker(new URL("../engine/builtThread.cjs", here), { workerData, resourceLimits });
   const thread = new URL("./thread.ts", here);
   const tsx = import.meta.resolve("tsx/esm/api");
   const start = `import(${JSON.stringify(tsx)}).then(({ register }) => { register(); return import(${JSON.stringify(thread.href)}); });`;

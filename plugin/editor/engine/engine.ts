@@ -44,7 +44,9 @@ export class Engine {
 
   /** Tests whether the editor's texts for a protocol equal those on disk. */
   isSaved(folder: string): boolean {
-    return [...this.#unsaved].every(([file, text]) => this.protocolOf(file) !== folder || text === ts.sys.readFile(file));
+    return [...this.#unsaved].every(
+      ([file, text]) => this.protocolOf(file) !== folder || text === ts.sys.readFile(file),
+    );
   }
 
   /**

@@ -2,7 +2,9 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { Assistant } from "./assistant.ts";
 import type { ThreadResponse, ThreadRequest, ThreadData } from "./analysisThread.ts";
-import { Obsolete } from "./obsolete.ts";
+
+/** Thrown to cancel an analysis whose sources have changed since it started. */
+class Obsolete extends Error {}
 
 const { editsSent } = workerData as ThreadData;
 let editsReceived = 0;

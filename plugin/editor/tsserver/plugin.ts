@@ -51,7 +51,13 @@ function start({ project: { projectService }, session }: ts.server.PluginCreateI
   // A client that is not interactive sends this after a request for diagnostics, and then repeats that request.
   session?.addProtocolHandler("rivenSettled", ({ seq, command }) => {
     client.whenSettled(() => {
-      const response: ts.server.protocol.Response = { seq: 0, type: "response", request_seq: seq, command, success: true };
+      const response: ts.server.protocol.Response = {
+        seq: 0,
+        type: "response",
+        request_seq: seq,
+        command,
+        success: true,
+      };
       session.send(response);
     });
     return { responseRequired: false };
@@ -70,7 +76,10 @@ function isEnabledBy(config: unknown): boolean {
   return !(typeof config === "object" && config !== null && "enabled" in config && config.enabled === false);
 }
 
-function decorate({ languageService: service, project }: ts.server.PluginCreateInfo, state: Shared): ts.LanguageService {
+function decorate(
+  { languageService: service, project }: ts.server.PluginCreateInfo,
+  state: Shared,
+): ts.LanguageService {
   const { client, projects } = state;
   /** Passes the latest edits on, and computes Riven's additions to a response. Logs a failure and returns no additions. */
   const add = <T>(fileName: string, answer: (query: Query) => readonly T[]): readonly T[] => {

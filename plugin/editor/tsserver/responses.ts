@@ -12,6 +12,7 @@ import type { Result } from "./messages.ts";
 export const FIX = "riven";
 
 /** The values of `ts.DiagnosticCategory`, which this bundle cannot import. */
+// oxlint-disable-next-line typescript/no-unsafe-enum-assignment
 const CATEGORIES: Readonly<Record<Severity, ts.DiagnosticCategory>> = { warning: 0, error: 1, hint: 3 };
 
 interface Files {

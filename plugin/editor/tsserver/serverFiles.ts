@@ -43,9 +43,11 @@ export class ServerFiles {
     const before = this.#documents;
     const open = [...this.#server.openFiles.keys()].flatMap((path) => this.#server.getScriptInfoForPath(path) ?? []);
     this.#documents = new Map(open.map((info) => [normalize(info.fileName), this.#textIn(info)]));
-    const edits = changesBetween(before, this.#documents).map(
-      ({ file }): ToProcess => ({ kind: "text", file, text: this.#documents.get(file) }),
-    );
+    const edits = changesBetween(before, this.#documents).map(({ file }): ToProcess => ({
+      kind: "text",
+      file,
+      text: this.#documents.get(file),
+    }));
     const changes = this.#changesOnDisk(project, program).filter(({ file }) => !this.#documents.has(file));
     return changes.length === 0 ? edits : [...edits, { kind: "disk", changes }];
   }

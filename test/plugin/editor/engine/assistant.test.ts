@@ -1,7 +1,7 @@
 /** Editor results while the code has unrelated errors or an incomplete line. */
 import { exampleFiles } from "../../../../tools/cli/init/example.ts";
 import { Assistant } from "../../../../plugin/editor/engine/assistant.ts";
-import { compile } from "../../../../plugin/pipeline.ts";
+import { compile, PASSES } from "../../../../plugin/pipeline.ts";
 import { Workspace } from "../lsp/editor.ts";
 import type { Note } from "../../../../plugin/editor/engine/notes.ts";
 
@@ -98,6 +98,33 @@ describe("a lens", () => {
     expect(before?.action && assistant.takeStep(file, before.action)).toBeUndefined();
     expect(lenses().map(({ text }) => text)).not.toContain(before?.text);
   });
+});
+
+it("gives the right result after a cancellation in the middle of the analysis or of the search for fixes", () => {
+  const obsolete = new Error("An edit came in between.");
+  let [steps, limit] = [0, 0];
+  const cancelled = new Assistant(() => {
+    steps += 1;
+    if (steps > limit) throw obsolete;
+  });
+  const fixesOf = (one: Assistant): unknown => {
+    one.setText(file, countDecisions(VOTING));
+    one.setText(planFile, PLAN);
+    while (one.searchFixes(folder) !== undefined);
+    return one.analyse(folder).diagnostics;
+  };
+  const attempt = (): unknown => {
+    [steps, limit] = [0, 2 * limit + 1];
+    try {
+      return fixesOf(cancelled);
+    } catch (error) {
+      if (error === obsolete) return attempt();
+      throw error;
+    }
+  };
+  expect(attempt()).toEqual(fixesOf(assistant));
+  expect(limit).toBeGreaterThan(PASSES.length);
+  expect(cancelled.analyse(folder).diagnostics[0]?.fixes).not.toHaveLength(0);
 });
 
 it("marks the hints of a refused plan", () => {

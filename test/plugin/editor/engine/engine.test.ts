@@ -87,6 +87,23 @@ describe("Engine", () => {
     expect(codes(engine, "echo")).toEqual([]);
   });
 
+  it("reports the text that it has analysed, until it learns of a change on disk", () => {
+    const engine = new Engine();
+    engine.analyse(at("echo"));
+    write("echo/protocol.ts", `\n${ECHO}`);
+    expect(engine.textOf(at("echo/protocol.ts"))).toBe(ECHO);
+    expect(engine.setText(at("echo/protocol.ts"), `\n${ECHO}`)).toEqual([at("echo")]);
+  });
+
+  it("reports code that is nested too deeply, and recovers after its removal", () => {
+    const engine = new Engine();
+    // TypeScript checks this chain iteratively, but a recursive tree walk overflows the stack.
+    engine.setText(at("counter/protocol.ts"), COUNTER.replace("m.by;", `m.by${" + 1".repeat(3_000)};`));
+    expect(codes(engine, "counter")).toEqual(["RVN431"]);
+    engine.setText(at("counter/protocol.ts"), undefined);
+    expect(codes(engine, "counter")).toEqual([]);
+  });
+
   it("reanalyses only the protocols that an edit can affect", () => {
     const engine = new Engine();
     const [counter, echo] = [engine.check(at("counter")), engine.check(at("echo"))];

@@ -1,7 +1,7 @@
 import type { ts } from "ts-morph";
 import { createPlugin } from "../../../../plugin/editor/tsserver/plugin.ts";
 
-it("logs a failed analysis, and answers with TypeScript's own diagnostics", () => {
+it("logs its own failure, and answers with TypeScript's diagnostics", () => {
   const lines: string[] = [];
   const theirs = [{ code: 2322 }];
   const info = {
@@ -9,7 +9,7 @@ it("logs a failed analysis, and answers with TypeScript's own diagnostics", () =
     // The plugin fails on this project, which has no open files.
     project: { projectService: { logger: { info: (line: string) => lines.push(line) } } },
   };
-  const service = createPlugin().create(info as unknown as ts.server.PluginCreateInfo);
+  const service = createPlugin({ typescript: {} }).create(info as unknown as ts.server.PluginCreateInfo);
   expect(service.getSemanticDiagnostics("protocol.ts")).toEqual(theirs);
-  expect(lines.at(-1)).toMatch(/^\[riven\] The analysis failed: TypeError[^\n]*\n +at /);
+  expect(lines.at(-1)).toMatch(/^\[riven\] The plugin failed: TypeError[^\n]*\n +at /);
 });

@@ -25,7 +25,6 @@ export interface FileChanges {
 }
 
 interface Message {
-  readonly type: string;
   readonly event?: string;
   readonly request_seq?: number;
   readonly success?: boolean;
@@ -36,19 +35,33 @@ interface Message {
 export class TypeScriptServer {
   readonly #process: ChildProcess;
   readonly #answers = new Map<number, (message: Message) => void>();
-  readonly #listeners = new Set<(message: Message) => void>();
+  #refreshed = (): void => undefined;
+  #refreshes = 0;
   #received = Buffer.alloc(0);
   #sent = 0;
 
-  /** @param plugins The folder whose `node_modules` contains the plugins. */
-  constructor(typescript: "typescript" | "typescript-5.9", plugins: string, log: string) {
+  /**
+   * @param plugins The folder whose `node_modules` contains the plugins.
+   * @param options Further options of tsserver.
+   */
+  constructor(typescript: "typescript" | "typescript-5.9", plugins: string, options: readonly string[] = []) {
     const server = join(modules, typescript, "lib/tsserver.js");
-    const options = ["--pluginProbeLocations", plugins, "--logVerbosity", "terse", "--logFile", log];
-    this.#process = spawn(process.execPath, [server, ...options, "--disableAutomaticTypingAcquisition"]);
+    // Like VS Code, this client requests diagnostics itself after a refresh.
+    const common = ["--noGetErrOnBackgroundUpdate", "--disableAutomaticTypingAcquisition"];
+    this.#process = spawn(process.execPath, [server, "--pluginProbeLocations", plugins, ...common, ...options]);
     this.#process.stdout?.on("data", (data: Buffer) => {
       this.#received = Buffer.concat([this.#received, data]);
       for (let message = this.#next(); message !== undefined; message = this.#next()) this.#take(message);
     });
+  }
+
+  get pid(): number {
+    return this.#process.pid ?? NaN;
+  }
+
+  /** The number of times that the server has asked for a refresh of the diagnostics. */
+  get refreshes(): number {
+    return this.#refreshes;
   }
 
   /** Sends a request without waiting for a response, and returns its sequence number. */
@@ -68,16 +81,30 @@ export class TypeScriptServer {
     return answer.body as T;
   }
 
-  /** Resolves with the body of the next event called `name`. */
-  event(name: string): Promise<unknown> {
-    return new Promise((resolve) => {
-      const listener = (message: Message): void => {
-        if (message.event !== name) return;
-        this.#listeners.delete(listener);
-        resolve(message.body);
-      };
-      this.#listeners.add(listener);
-    });
+  /** Returns Riven's part of the diagnostics that the server has now. */
+  async diagnostics(file: string): Promise<readonly ServerDiagnostic[]> {
+    const all = await this.request<readonly ServerDiagnostic[]>("semanticDiagnosticsSync", { file });
+    return all.filter(({ source }) => source === "riven");
+  }
+
+  /** Returns Riven's diagnostics once they meet a condition. Like an editor, it asks again only after a refresh. */
+  async diagnosticsOnce(
+    file: string,
+    condition: (diagnostics: readonly ServerDiagnostic[]) => boolean,
+  ): Promise<readonly ServerDiagnostic[]> {
+    for (;;) {
+      const refreshed = new Promise<void>((resolve) => (this.#refreshed = resolve));
+      const diagnostics = await this.diagnostics(file);
+      if (condition(diagnostics)) return diagnostics;
+      await refreshed;
+    }
+  }
+
+  /** Returns Riven's diagnostics after all work on the current texts, including the search for fixes. */
+  async settledDiagnostics(file: string): Promise<readonly ServerDiagnostic[]> {
+    await this.diagnostics(file);
+    await this.request("rivenSettled", {});
+    return this.diagnostics(file);
   }
 
   async stop(): Promise<void> {
@@ -96,7 +123,9 @@ export class TypeScriptServer {
   }
 
   #take(message: Message): void {
-    if (message.type === "event") for (const listener of this.#listeners) listener(message);
-    else if (message.request_seq !== undefined) this.#answers.get(message.request_seq)?.(message);
+    if (message.request_seq !== undefined) this.#answers.get(message.request_seq)?.(message);
+    if (message.event !== "projectsUpdatedInBackground") return;
+    this.#refreshes += 1;
+    this.#refreshed();
   }
 }

@@ -48,8 +48,10 @@ export {
   type Pass,
   compile,
   compileProject,
+  emptyResult,
   hotPathOf,
   outputIndex,
+  withFixes,
 } from "./pipeline.ts";
 export type { RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";

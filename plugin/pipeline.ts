@@ -23,22 +23,24 @@ import { deepNesting } from "./frontend/deepNesting.ts";
 import { offerDisabling } from "./frontend/disabling/offerDisabling.ts";
 import { readDisablingComments } from "./frontend/disabling/readDisablingComments.ts";
 import { rootOfDiagnostics, openProject, type OpenProject } from "./frontend/project/openProject.ts";
-import { unreadableCode } from "./frontend/unreadableCode.ts";
+import { modulesReached } from "./frontend/project/modulesReached.ts";
+import { firstTypeErrors, unreadableCode } from "./frontend/unreadableCode.ts";
 import { warnOfOpaqueRoles } from "./frontend/warnOfOpaqueRoles.ts";
 import { findModule } from "./frontend/config/protocolFolder.ts";
 import { readPlans, type PlansRead } from "./frontend/read/readPlans.ts";
-import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
+import { analyseProject, reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readProtocol } from "./frontend/read/readProtocol.ts";
 import { deriveSchema } from "./frontend/schema/deriveSchema.ts";
 import { digestMessageTypes } from "./frontend/schema/digestMessageTypes.ts";
 import { checkSenders } from "./frontend/schema/senders.ts";
+import { isProjectImport } from "./frontend/syntax/source/isProjectImport.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { textsOf } from "./frontend/project/withEdits.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
-import type { Protocol } from "./model/protocol.ts";
+import type { Protocol, Role } from "./model/protocol.ts";
 import { contains, overlap } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
@@ -95,6 +97,13 @@ export interface CompileOptions {
    * @defaultValue false
    */
   readonly explore?: boolean;
+  /**
+   * Analyses every role precisely. Otherwise a large role is only summarised, if that is enough to prove its plan. The verdict is
+   * the same, but {@link CompileResult.protocol} then supports fewer other plans. {@link CompileOptions.explore} implies this.
+   *
+   * @defaultValue false
+   */
+  readonly precise?: boolean;
   /**
    * Searches for fixes and attaches those that work. Each candidate costs one compilation and rebuilds the project's syntax
    * trees. Without this option, diagnostics carry only the fixes that need no validation.
@@ -177,11 +186,17 @@ export function compileProject(open: OpenProject, options: CompileOptions = {}):
     if (cause === undefined) throw error;
     return { ...emptyResult(open.folder, [cause]), root: open.root, isUnreadable: true };
   }
-  if (options.fixes !== true || result.diagnostics.length === 0) return result;
+  return options.fixes === true ? withFixes(open, result, options) : result;
+}
+
+/** Searches for fixes for the diagnostics of a result, and attaches those that work. */
+export function withFixes(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
+  if (result.diagnostics.length === 0) return result;
   const again = (edited: OpenProject): readonly Diagnostic[] => {
     options.beforeFix?.();
-    reuseAnalysis(edited);
-    return compileProject(edited, cancellationOf(options)).diagnostics;
+    reuseAnalysis(open, edited);
+    // If the result has needed precision, the edited protocol most likely needs it too.
+    return compileProject(edited, { ...cancellationOf(options), precise: !hasSummaries(result) }).diagnostics;
   };
   const diagnostics = withoutBrokenFixes(open, result.diagnostics, options.hasTime);
   return { ...result, diagnostics: offerFixes(open, diagnostics, result, again, undefined, options.hasTime) };
@@ -198,7 +213,8 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     options.checkCancelled?.();
     options.beforeHandler?.(name);
   };
-  const read = timed("readProtocol", () => readProtocol(open, beforeHandler));
+  const precision = options.precise === true || options.explore === true ? "precise" : "automatic";
+  const read = timed("readProtocol", () => readProtocol(open, { beforeHandler, precision }));
   const language = timed("validateLanguage", () => validateLanguage(open));
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
   const protocol = dropSinks(read, requested.plans);
@@ -237,7 +253,23 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
     isUnreadable,
     files: [],
   };
+  if (needsPrecision(result)) return runPasses(open, { ...options, precise: true });
   return options.emit === false ? result : withOutput(open, result, options);
+}
+
+function hasSummaries({ protocol }: CompileResult): boolean {
+  return protocol.roles.some(({ isSummary }) => isSummary);
+}
+
+/** Tests whether a summary may be the cause of an error, or of the warning that a role is opaque. */
+function needsPrecision(result: CompileResult): boolean {
+  if (!hasSummaries(result) || result.isUnreadable) return false;
+  const isOpaque = ({ opaque, handlers }: Role): boolean =>
+    opaque.length > 0 || handlers.some(({ body }) => body !== undefined && body.opaque.length > 0);
+  return (
+    result.diagnostics.some(({ severity }) => severity === "error") ||
+    result.protocol.roles.some((role) => role.isSummary === true && isOpaque(role))
+  );
 }
 
 /** Adds the generated files, or the errors from generating them, to a result that has no errors. */
@@ -245,10 +277,16 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   const { protocol, plans, rewrite, diagnostics } = result;
   const refused = diagnostics.some((diagnostic) => diagnostic.severity === "error") && !isForced(options);
   if (refused) return result;
+  // Riven's own diagnostics about a plan say more than TypeScript's, so those come last.
+  const inPlan = open.plan === undefined || isForced(options) ? [] : firstTypeErrors(open, [open.plan.compilerNode]);
+  if (inPlan.length > 0) return { ...result, diagnostics: [...diagnostics, ...inPlan] };
+  // The emitter consults the analysis, which must not be coarser than the one that has proved the plan.
+  if (!hasSummaries(result)) analyseProject(open, { precision: "precise" });
   const schema = deriveSchema(open, protocol);
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
-  return { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
+  const complete = { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
+  return needsPrecision(complete) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;
 }
 
 /** Compiles the roles and components of a result for running. Nothing is compiled if the result has errors. */
@@ -342,7 +380,7 @@ function emit(
       errors = check();
     }
     const reported = options.allowsMissingPackage === true && errors.some(isMissingPackage) ? [] : errors;
-    return { files: errors.length === 0 ? files : [], diagnostics: reported.map(describeEmittedError) };
+    return { files: errors.length === 0 ? files : [], diagnostics: describeEmittedErrors(open, reported) };
   } catch (error) {
     if (!(error instanceof EmissionError)) throw error;
     return { files: [], diagnostics: [createDiagnostic("RVN431", error.message, error.span, error.details)] };
@@ -351,6 +389,13 @@ function emit(
 
 function isMissingPackage({ code, message }: EmittedError): boolean {
   return code === 2307 && message.includes("'riven/runtime'");
+}
+
+/** Generated files copy the author's code and the style of the author's imports, and with them any error that those have. */
+function describeEmittedErrors(open: OpenProject, errors: readonly EmittedError[]): readonly Diagnostic[] {
+  const hasTypeError = errors.some(({ code }) => code !== undefined);
+  const causes = hasTypeError ? firstTypeErrors(open, [...modulesReached(open, isProjectImport).keys()]) : [];
+  return causes.length > 0 ? causes : errors.map(describeEmittedError);
 }
 
 function describeEmittedError({ code, message, original, emitted }: EmittedError): Diagnostic {

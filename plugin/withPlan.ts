@@ -69,12 +69,12 @@ export function compileWithFix(
   return withPlan(open, file, (planned) => {
     const errorsOf = ({ diagnostics }: CompileResult) => diagnostics.filter(({ severity }) => severity === "error");
     const planPath = relativePath(open.root, file.path);
-    const fixes = errorsOf(compileProject(planned, { emit: false, fixes: true }))
+    const fixes = errorsOf(compileProject(planned, { emit: false, fixes: true, precise: true }))
       .flatMap((refusal) => refusal.fixes.map((fix) => ({ ...fix, refusal })))
       .filter(({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true)
       .filter(({ edits }) => edits.some(({ span }) => span.file !== planPath));
     for (const { title, edits, refusal } of fixes) {
-      const compiled = withEdits(planned, edits, (edited) => compileProject(edited, { emit: false }));
+      const compiled = withEdits(planned, edits, (edited) => compileProject(edited, { emit: false, precise: true }));
       if (errorsOf(compiled).length === 0) return { title, refusal, protocol: compiled.protocol };
     }
     return undefined;

@@ -121,7 +121,7 @@ export async function predictor(folder: string, quick: boolean, inFlight = IN_FL
   const opened = openProject(folder);
   if (opened.diagnostics !== undefined) throw new Error(`${folder} cannot be opened.`);
   const open = opened.project;
-  const unplanned = compileProject(open);
+  const unplanned = compileProject(open, { precise: true });
   const program = programOf(open, unplanned.protocol, CLIENTS);
   const taken = await profile({ ...program, open, protocol: unplanned.protocol, version: "", usesCache: false });
   const conditions: Conditions = { calibration: taken.calibration, inFlight, hops: taken.hops };

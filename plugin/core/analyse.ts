@@ -16,6 +16,7 @@ import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
 import { callExports, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
+import { effort } from "./memory/precision.ts";
 import { conforms } from "./operations/conformance.ts";
 import type { Declarations, Misuses, RoleDeclaration, AnalysedRole, Analysis } from "./declarations.ts";
 import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
@@ -27,7 +28,12 @@ import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts"
 export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
   const unsettled: World["unsettled"] = new Map();
   const create = (): LoadedWorld => createWorld(program, declarations, unsettled, span);
-  const chosen = declarations.roles.map((role) => chooseArguments(create, role, declarations));
+  const chosen: Attempt[] = [];
+  for (const role of declarations.roles) {
+    const willRunTogether = chosen.some(({ result }) => result === undefined);
+    const isAttemptWasted = willRunTogether && !hasChoice(role, declarations);
+    chosen.push(isAttemptWasted ? { role, result: undefined } : chooseArguments(create, role, declarations));
+  }
   const roles = chosen.map(({ role }) => role);
   const together = (execution = execute(create(), roles, declarations)): Analysis => {
     const { world, escaped } = execution;
@@ -65,18 +71,38 @@ export function analyse(program: Program, declarations: Declarations, span: Span
 }
 
 /**
+ * Analyses generated components in one world. The analysis of their roles has already chosen the arguments, and has found what
+ * the application can change in the modules.
+ */
+export function analyseComponents(program: Program, declarations: Declarations, span: Span): Analysis {
+  const world = createWorld(program, declarations, new Map(), span);
+  const { results } = execute(world, declarations.roles, declarations);
+  const executed = [...world.executed];
+  return { roles: results, alone: undefined, ...misusesIn(world), executed, ...queriesOf(world, declarations) };
+}
+
+/** Describes the arguments of a role's constructor that remain if some are omitted. */
+function remaining({ parameters }: RoleDeclaration, omitted: Omitted | undefined, declarations: Declarations): string {
+  return JSON.stringify(omitting(omitted, parameters, declarations.definitions()));
+}
+
+function hasChoice(role: RoleDeclaration, declarations: Declarations): boolean {
+  const choices = [undefined, "wrappers", "code", "instances"] as const;
+  return new Set(choices.map((omitted) => remaining(role, omitted, declarations))).size > 1;
+}
+
+/**
  * Analyses a role for all arguments or, if it is then opaque, for those that leave its injected code to the defaults. The
  * compiler cannot see the code that an application passes, but it can follow a default.
  */
 function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
-  const { known, parameters } = declared;
+  const { known } = declared;
   if (known !== undefined) return { role: { ...declared, omitted: known.role.omitted }, result: known };
   const attempt = (role: RoleDeclaration): Attempt => analyseAlone(create(), role, declarations);
   const isFollowed = ({ result }: Attempt): boolean =>
     result !== undefined && [result.role, ...result.role.handlers.values()].every(({ opaque }) => opaque.length === 0);
-  const textOf = (omitted?: Omitted): string =>
-    JSON.stringify(omitting(omitted, parameters, declarations.definitions()));
-  const differ = (a: Omitted | undefined, b: Omitted): boolean => textOf(a) !== textOf(b);
+  const differ = (a: Omitted | undefined, b: Omitted): boolean =>
+    remaining(declared, a, declarations) !== remaining(declared, b, declarations);
   let best = attempt(differ(undefined, "wrappers") ? { ...declared, omitted: "wrappers" } : declared);
   if (!isFollowed(best) && differ("wrappers", "code")) best = attempt({ ...declared, omitted: "code" });
   if (isFollowed(best) || !differ("code", "instances")) return best;
@@ -207,6 +233,7 @@ function createWorld(
   unsettled: World["unsettled"],
   span: Span,
 ): LoadedWorld {
+  effort.worlds += 1;
   const heap = new Heap();
   const world: World = {
     program,

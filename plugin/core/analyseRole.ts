@@ -28,6 +28,7 @@ import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code, Instruction } from "./ir/ir.ts";
 import { Activation, type Instance, type World } from "./memory/activation.ts";
 import { assumedKeyProperties, assumeKeyProperties, dropUnestablished } from "./memory/keyProperties.ts";
+import { effort } from "./memory/precision.ts";
 import { contentsOf, observe } from "./memory/observe.ts";
 import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
 import { knownElements } from "./operations/iteration.ts";
@@ -101,6 +102,7 @@ export function prepare(
   const untracked =
     input && construction.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
+  instance.precision = role.precision;
   const { root } = instance;
   const initialObjects = objectsByField(instance);
   const aliases = initialAliases(instance);
@@ -246,6 +248,7 @@ export function prepare(
     const keyProperties = assumedKeyProperties(assumed);
     return {
       ...(keyProperties && { keyProperties }),
+      ...(instance.precision === "summary" && { isSummary: true }),
       fields,
       handlers,
       timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
@@ -374,7 +377,10 @@ function activate(
   traces: boolean,
 ): Activation {
   role.beforeHandler?.(`${role.name}.${handler.name}`);
+  effort.activations += 1;
   const run = new Activation(world, instance, "handler", handler.name, handler.span);
+  // Nothing is sliced from a generated component.
+  run.describesValues = !run.isSummary && role.state === undefined;
   const { root } = instance;
   if (root === undefined) {
     const { why, span } = instance.unconstructed ?? {

@@ -11,9 +11,10 @@ import type { Imports, Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { Code, Slot } from "./ir/ir.ts";
 import type { FrozenWrite, World } from "./memory/activation.ts";
+import type { Precision } from "./memory/precision.ts";
 import type { HeldClass } from "./interpreter/instances.ts";
 
-export type { Analysed, Forget, FrozenWrite, Imports, Loading };
+export type { Analysed, Forget, FrozenWrite, Imports, Loading, Precision };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -41,6 +42,7 @@ export interface Declarations {
 
 export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly name: string;
+  readonly precision: Precision;
   /** Receives the name of a handler before each of its abstract executions. */
   readonly beforeHandler?: ((name: string) => void) | undefined;
   readonly fields: readonly FieldDeclaration[];
@@ -110,6 +112,8 @@ export interface Message {
 }
 
 export interface AnalysedRole {
+  /** The traces of a summary describe no values, so they yield no regions. */
+  readonly isSummary?: true;
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
   readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty">>;
   /** The class of each helper object. */

@@ -4,10 +4,12 @@
  * changes what a forward has carried.
  */
 import { posix } from "node:path";
+import { ts, type ClassDeclaration } from "ts-morph";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { analyseClasses } from "../frontend/read/analyseRoles.ts";
+import { analyseClasses, type Subject } from "../frontend/read/analyseRoles.ts";
 import { handlerMethods } from "../frontend/read/readHandlers.ts";
-import { instanceMethods } from "../frontend/syntax/lineage.ts";
+import { instanceMethods, lineageOf } from "../frontend/syntax/lineage.ts";
+import { roleDeclarations } from "../frontend/syntax/riven/roleDeclarations.ts";
 import type { Component, RewrittenRole } from "../model/component.ts";
 import type { Effect, HandlerBody } from "../model/effect.ts";
 import type { Role } from "../model/protocol.ts";
@@ -33,18 +35,22 @@ export interface Mismatch {
 
 /** @param open The project, including the generated files. */
 export function checkSummaries(open: OpenProject, classes: readonly GeneratedClass[]): readonly Mismatch[] {
-  const subjects = classes.map((generated) => {
+  const subjects = classes.flatMap((generated): readonly (Subject & { generated: GeneratedClass })[] => {
     const { output, role, component } = generated;
     const node = open.project.getSourceFile(posix.join(open.root, output.path))?.getClass(output.name);
     if (node === undefined) throw new Error(`${output.path} has no class ${output.name}.`);
+    if (isCopy(node, generated, open)) return [];
     const forwards = [...new Set(component.forwards.map(({ name }) => name))]
       .flatMap((name) => instanceMethods(node).get(name) ?? [])
       .map((method) => ({ method, trigger: { kind: "message", fifo: false } as const }));
     const methods = [...handlerMethods({ node, external: false }, open.root), ...forwards];
     const state = role.fields.filter(({ is }) => is.kind === "state").map(({ name }) => name);
-    return { name: output.name, node, methods, state, variants: component.handlers, generated };
+    const precision = role.isSummary ? "summary" : "precise";
+    const { omitted } = role;
+    return [{ name: output.name, node, methods, state, variants: component.handlers, precision, omitted, generated }];
   });
-  const analysis = analyseClasses(open, subjects);
+  if (subjects.length === 0) return [];
+  const analysis = analyseClasses(open, subjects, { areComponents: true });
   return subjects.flatMap(({ node, generated: { output, role, rewritten, component } }) => {
     const work = workOf(role, rewritten, component);
     const found = analysis.role(node)?.handlers ?? new Map<string, never>();
@@ -63,6 +69,23 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
       }),
     ].map((mismatch) => ({ ...mismatch, path: output.path }));
   });
+}
+
+/**
+ * Tests whether a component is its whole role, with the original text of every instance member. `checkNames` has shown that its
+ * names keep their meanings, so an analysis would only repeat that of the role.
+ */
+function isCopy(node: ClassDeclaration, { role, rewritten }: GeneratedClass, open: OpenProject): boolean {
+  const original = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.node;
+  return rewritten.components.length === 1 && original !== undefined && membersOf(node) === membersOf(original);
+}
+
+function membersOf(node: ClassDeclaration): string {
+  const isStatic = (member: ts.ClassElement): boolean =>
+    (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
+  const textsIn = ({ compilerNode }: ClassDeclaration): readonly string[] =>
+    compilerNode.members.filter((member) => !isStatic(member)).map((member) => member.getText());
+  return JSON.stringify(lineageOf(node).classes.map(textsIn));
 }
 
 function compare(

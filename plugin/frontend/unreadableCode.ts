@@ -1,7 +1,7 @@
 import { ts } from "ts-morph";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { syntaxErrorsIn, typeErrorsIn } from "./incremental/cachedErrors.ts";
+import { syntaxErrorsIn, typeErrorsIn, type TypeError } from "./incremental/cachedErrors.ts";
 import type { OpenProject } from "./project/project.ts";
 import { describeTypeError } from "./reporter.ts";
 import { relativePath } from "./syntax/source/relativePath.ts";
@@ -22,11 +22,7 @@ export function unreadableCode(open: OpenProject, language: readonly Diagnostic[
   const syntax = [...modulesReached(open, () => true).keys()].flatMap((file) =>
     syntaxErrorsIn(file, program)
       .slice(0, 1)
-      .map(({ start, end, text }) => {
-        const { message, scenario } = describeTypeError(text);
-        const span = placeIn(file, start, end, relativePath(open.root, file.fileName));
-        return createDiagnostic("RVN100", message, span, { scenario });
-      }),
+      .map((error) => diagnose(open, file, error)),
   );
   if (syntax.length > 0) return syntax;
   const typeErrors = language.filter(({ code }) => code === "RVN100");
@@ -38,6 +34,22 @@ export function unreadableCode(open: OpenProject, language: readonly Diagnostic[
     ),
   );
   return hasUnresolved ? typeErrors : [];
+}
+
+/** Reports the first of TypeScript's errors in each file. `validateLanguage` covers only the sources in the protocol's folder. */
+export function firstTypeErrors(open: OpenProject, files: readonly ts.SourceFile[]): readonly Diagnostic[] {
+  const program = open.project.getProgram().compilerObject;
+  return files.flatMap((file) =>
+    typeErrorsIn(file, program)
+      .slice(0, 1)
+      .map((error) => diagnose(open, file, error)),
+  );
+}
+
+function diagnose({ root }: OpenProject, file: ts.SourceFile, { start, end, text }: TypeError): Diagnostic {
+  const { message, scenario } = describeTypeError(text);
+  const span = placeIn(file, start, end, relativePath(root, file.fileName));
+  return createDiagnostic("RVN100", message, span, { scenario });
 }
 
 /** Finds the innermost node that contains a range. */

@@ -192,6 +192,8 @@ export interface Role {
    * Such a role runs, but cannot be rewritten.
    */
   readonly opaque: readonly { readonly why: string; readonly span: Span }[];
+  /** The role is large, and its handlers are only summarised: they are inexact, and have no regions. */
+  readonly isSummary?: true;
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
   readonly omitted?: Omitted;
   /** The key properties that the analysis has assumed for given or restored entries, by field. A rewritten system checks them. */
@@ -249,8 +251,9 @@ export function findTimer(
   role: Role,
   cellField: string,
 ): { readonly field: Field; readonly timer: string } | undefined {
+  if (!cellField.includes(".")) return undefined;
   const [name = "", timer] = cellField.split(".");
-  const field = timer === undefined ? undefined : role.fields.find((candidate) => candidate.name === name);
+  const field = role.fields.find((candidate) => candidate.name === name);
   return field?.is.kind === "timers" && timer !== undefined ? { field, timer } : undefined;
 }
 

@@ -6,7 +6,7 @@ import { MAX_OPEN, openInMemory } from "../support/openInMemory.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";
 
 /** Checking the output would discard the type checker that a batch shares. describeRewrites.ts checks it. */
-const VERDICT_ONLY: CompileOptions = { typeCheckOutput: false };
+export const VERDICT_ONLY: CompileOptions = { typeCheckOutput: false };
 
 /** Divides fixtures into batches that can be open at once. */
 export function inBatches(fixtures: readonly Fixture[]): readonly (readonly Fixture[])[] {

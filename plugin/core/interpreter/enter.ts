@@ -72,8 +72,9 @@ const callsOf = new WeakMap<Activation, Calls>();
 /** A function is inlined this often in any case, and without limit as long as the activation is small. */
 const [MAX_INLINED, SMALL_ACTIVATION, MAX_DEPTH] = [16, 5000, 80];
 
-/** An activation that is only a summary inlines a longer function once. */
+/** An activation without dependences inlines a longer function once. */
 const COSTLY_CALL = 1000;
+const COSTLY_CALL_IN_SUMMARY = 50;
 
 export function enter(
   run: Activation,
@@ -134,7 +135,7 @@ export function enter(
     ? callGeneric(run, inline, generics, closure, [receiver, ...args])
     : inline(run, closure, receiver, args, target);
   active.pop();
-  if (run.steps - steps > COSTLY_CALL) costly.add(code);
+  if (run.steps - steps > (run.isSummary ? COSTLY_CALL_IN_SUMMARY : COSTLY_CALL)) costly.add(code);
   return result;
 }
 

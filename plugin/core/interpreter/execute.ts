@@ -24,6 +24,7 @@ import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { nameOf } from "../memory/locals.ts";
 import { repeatWithCounters } from "../memory/loops.ts";
 import { factsOf, peek } from "../memory/observe.ts";
+import { effort, LARGE_ACTIVATION } from "../memory/precision.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
 import { noteUses, settleClasses } from "../memory/unanalysed/exposedClasses.ts";
@@ -115,7 +116,9 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
       closure.bindings.size === 0 ? [] : code.mentions,
       own,
     );
-  run.context = `${context} ${String(run.heap.idOf(instruction))}`;
+  // The sites of a library model always depend on the call, or all lists that `map` returns would be one object.
+  const sharesSites = run.isSummary && !isModel;
+  run.context = sharesSites ? `${run.instance.key} (any call)` : `${context} ${String(run.heap.idOf(instruction))}`;
   const mark = run.mark();
   run.frame = { born: ++run.world.clock, isModel };
   if (!isModel) run.stack = [...stack, span];
@@ -242,6 +245,8 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = mayChangeVisibly(frame, instruction) ? run.world.clock : 0;
   run.steps += 1;
+  effort.steps += 1;
+  if (run.steps > LARGE_ACTIVATION && run.instance.precision === "automatic") run.summarise();
   if (
     run.coverage !== undefined &&
     ++run.coverage.steps > MAX_EXPORT_STEPS &&
@@ -270,7 +275,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   observer?.(run, instruction, isUnused(frame, instruction.to) ? undefined : value);
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
-  if (run.traces && isExpression && instruction.op !== "const" && instruction.consumes !== true)
+  if (run.traces && run.describesValues && isExpression && instruction.op !== "const" && instruction.consumes !== true)
     run.record({ kind: "value", facts: run.probe(() => factsOf(run, value)) }, instruction.span);
 }
 
@@ -589,6 +594,7 @@ function enterTrace(
   later?: readonly Slot[],
 ): void {
   if (!run.traces) return;
+  if (!run.describesValues) return void run.record({ kind: "enter", trace, variables: new Map() }, span);
   const variables = snapshots(run, slots, frame.bindings);
   const entry = later === undefined ? trace : { ...trace, later: snapshots(run, later, frame.bindings) };
   run.record({ kind: "enter", trace: entry, variables }, span);

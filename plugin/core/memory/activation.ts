@@ -11,6 +11,7 @@ import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../dom
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
 import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
 import type { Variant } from "../../model/protocol.ts";
+import type { Precision } from "./precision.ts";
 import type { InitialTimer, Distributive, Action, Sequential, Event, Rejection } from "./events.ts";
 
 /** A write to an object of a message, which is frozen. */
@@ -82,6 +83,8 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
+  /** @defaultValue precise */
+  precision?: Precision;
   /** The names of the durable fields. */
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
@@ -225,6 +228,8 @@ export class Activation {
   isInitialTimer = false;
   /** The execution records a trace. */
   traces = false;
+  /** The trace describes the variables and the values, which only slicing needs. */
+  describesValues = false;
   /** The variant of the message, whose discriminant is a constant in this execution. */
   variant: Variant | undefined;
   /** `new.target` of a role is unknown, because its components are other classes. This is the class that it stands for. */
@@ -276,9 +281,23 @@ export class Activation {
     this.terms.span = span;
     // Initialisation needs the dependences to tell which values differ between processes.
     this.terms.budget = this.budget = { left: phase === "handler" ? DEPENDENCE_BUDGET : Infinity };
+    if (this.isSummary) this.summarise();
     this.context = `${instance.key} ${name}`;
     this.undefined = this.constant(undefined);
     this.never = this.data(this.undefined.term, NOTHING);
+  }
+
+  get isSummary(): boolean {
+    return this.phase === "handler" && this.instance.precision === "summary";
+  }
+
+  /** Continues as a summary, as all later activations of the role will; see precision.ts. */
+  summarise(): void {
+    // The earlier activations must run again, because a role has regions for all of its handlers or for none.
+    if (this.instance.precision !== "summary") this.heap.version += 1;
+    this.instance.precision = "summary";
+    this.budget.left = -1;
+    this.describesValues = false;
   }
 
   /** The expression of user code that is being evaluated. */

@@ -47,7 +47,7 @@ function defaultsOfTypeScript5({ module, target }: CompilerOptions): CompilerOpt
 }
 
 /**
- * Replaces Node's module modes by the mode that accepts ESM and CommonJS alike. ts-morph does not tell TypeScript the
+ * Replaces Node's module modes by the mode that accepts ESM and CommonJS alike. Riven does not tell TypeScript the
  * format of a file, so every file would count as CommonJS, and could not import a package that is ESM only.
  */
 function withoutModuleFormats({ module, customConditions = [] }: CompilerOptions): CompilerOptions {

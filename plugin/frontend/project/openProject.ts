@@ -1,21 +1,23 @@
 /** Opens the sources of a protocol on disk. Problems in the user's project produce diagnostics, not exceptions. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
-import { Project, ts, type CompilerOptions } from "ts-morph";
+import { ts, type CompilerOptions } from "ts-morph";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Span } from "../../model/span.ts";
 import { folderWith, nearestConfig } from "../config/nearestConfig.ts";
 import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
 import { findModule, isProtocolFile, isProtocolFolder, PLAN_FILE, variantsOf } from "../config/protocolFolder.ts";
-import type { EditableProject, OpenProject } from "./project.ts";
+import type { OpenProject } from "./project.ts";
+import { Workspace } from "./workspace.ts";
+import { isSelfContained, withoutHostTypes } from "./leanProgram.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 
 export type { OpenProject } from "./project.ts";
 
-export type OpenResult<Opened extends OpenProject = EditableProject> =
-  { readonly project: Opened; readonly diagnostics?: never } | { readonly diagnostics: readonly Diagnostic[] };
+export type OpenResult =
+  { readonly project: OpenProject; readonly diagnostics?: never } | { readonly diagnostics: readonly Diagnostic[] };
 
 /** The location and options of a protocol, before its sources are read. */
 export interface LocatedProtocol {
@@ -41,7 +43,7 @@ export function openProject(folder: string): OpenResult {
   const absolute = resolve(folder);
   const located = locateProtocol(absolute, folder);
   if ("diagnostics" in located) return located;
-  const lean = load(absolute, { ...located, options: { ...located.options, types: [] } });
+  const lean = load(absolute, { ...located, options: withoutHostTypes(located.options) });
   const project = isSelfContained(lean) ? lean : load(absolute, located);
   return refuseWithoutRole(project, folder);
 }
@@ -85,35 +87,22 @@ export function compilerOptionsIn(folder: string): CompilerOptions {
 }
 
 /** Returns the open protocol, or a diagnostic if it has no role. */
-export function refuseWithoutRole<Opened extends OpenProject>(project: Opened, folder: string): OpenResult<Opened> {
+export function refuseWithoutRole(project: OpenProject, folder: string): OpenResult {
   const { root, sources } = project;
   if (roleDeclarations(sources).length > 0) return { project };
   const files = sources.map((source) => source.getFilePath());
   return refuse("RVN403", files[0] ?? resolve(folder), noRole(folder, files), root);
 }
 
-function load(folder: string, { root, files, ambient, options: compilerOptions }: LocatedProtocol): EditableProject {
-  const project = new Project({ compilerOptions, skipAddingFilesFromTsConfig: true });
-  const sources = files.map((file) => project.addSourceFileAtPath(file));
-  for (const file of ambient) project.addSourceFileAtPath(file);
-  const planFile = findModule(folder, PLAN_FILE);
-  const plan = planFile === undefined ? undefined : project.addSourceFileAtPath(planFile);
-  return { root: slashes(root), folder: slashes(folder), project, sources, plan };
-}
-
-/**
- * Tests whether a protocol can be read without the ambient types (usually `@types/node`): it type-checks without them
- * and imports no package. Most protocols qualify, and those types take four times as long to read as everything else.
- */
-function isSelfContained({ project, sources }: EditableProject): boolean {
-  const program = project.getProgram().compilerObject;
-  const reachesPackage = program.getSourceFiles().some((file) => {
-    const isLibrary = program.isSourceFileDefaultLibrary(file);
-    // Riven's decorators import reflect-metadata, whose types need no others.
-    return !isLibrary && /\/node_modules\/(?!riven\/|reflect-metadata\/)/.test(file.fileName);
-  });
-  if (reachesPackage) return false;
-  return sources.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);
+function load(folder: string, { root, files, ambient, options }: LocatedProtocol): OpenProject {
+  const plan = findModule(folder, PLAN_FILE);
+  const place = {
+    root: slashes(root),
+    folder: slashes(folder),
+    files: files.map(slashes),
+    plan: plan && slashes(plan),
+  };
+  return new Workspace(options).open(place, ambient);
 }
 
 /** Lists the sources, skipping subfolders with their own plan or tsconfig.json, which are separate protocols. */

@@ -1,8 +1,8 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
 import { posix } from "node:path";
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
-import { alternativesOf, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
-import { analyse } from "../../core/analyse.ts";
+import { alternativesOf, type NamedSchema, type Omitted, type Schema } from "../../../decorators/schema.ts";
+import { analyse, analyseComponents } from "../../core/analyse.ts";
 import type {
   Analysed,
   AnalysedKey,
@@ -12,8 +12,10 @@ import type {
   Identities,
   Imports,
   Loading,
+  Precision,
   RoleDeclaration,
 } from "../../core/declarations.ts";
+import type { Trace } from "../../core/trace.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";
@@ -23,6 +25,7 @@ import type { RolePlace } from "../incremental/cachedRoles.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
+import { effectsIn, readsIn, throwsIn } from "../regions/observations.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { isAsk } from "../syntax/riven/asks.ts";
@@ -51,9 +54,14 @@ export interface Subject {
   readonly state?: readonly string[];
   /** The names of the variants to analyse. Other methods stay whole. @defaultValue those of every handler that switches */
   readonly variants?: readonly string[];
+  /** @defaultValue precise */
+  readonly precision?: Precision;
+  /** For a generated component, the arguments that its role's analysis has assumed to be omitted. */
+  readonly omitted?: Omitted | undefined;
 }
 
 export interface ProjectAnalysis {
+  readonly hasSummaries: boolean;
   role(node: ClassDeclaration): AnalysedRole | undefined;
   /** Lists the variants for which a handler was specialised, or else the handler itself. */
   specialised(
@@ -86,28 +94,40 @@ interface KnownAnalysis {
 
 const analyses = new WeakMap<OpenProject, KnownAnalysis>();
 
-/** Analyses the internal roles of a project. The result is cached until the project's program changes. */
-export function analyseProject(open: OpenProject, beforeHandler?: AnalysisOptions["beforeHandler"]): ProjectAnalysis {
+export interface ProjectOptions extends Pick<AnalysisOptions, "beforeHandler"> {
+  /** @defaultValue automatic */
+  readonly precision?: Precision;
+}
+
+/**
+ * Analyses the internal roles of a project. The result is cached until the project's program changes, or until a caller asks for
+ * a precise result in place of a summary.
+ */
+export function analyseProject(
+  open: OpenProject,
+  { precision = "automatic", beforeHandler }: ProjectOptions = {},
+): ProjectAnalysis {
   const program = open.project.getProgram().compilerObject;
   const known = analyses.get(open);
-  if (known?.program === program) return known.analysis;
+  const isTooCoarse = precision === "precise" && known?.analysis.hasSummaries === true;
+  if (known?.program === program && !isTooCoarse) return known.analysis;
   const subjects = roleDeclarations(open.sources)
     .filter(({ external }) => !external)
-    .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root) }));
+    .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root), precision }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
   analyses.set(open, { program, sources: open.sources.map(({ compilerNode }) => compilerNode), analysis });
   return analysis;
 }
 
 /**
- * Carries the last analysis over to the current program, if a fix has changed nothing but the options in the plan. This is only
- * for testing that fix: an arbitrary edit could add a statement that changes the modules.
+ * Carries an analysis over to an edited project, if a fix has changed nothing but the options in the plan. This is only for
+ * testing that fix: an arbitrary edit could add a statement that changes the modules.
  */
-export function reuseAnalysis(open: OpenProject): void {
-  const known = analyses.get(open);
-  if (known === undefined || known.analysis.dependsOnPlan || hasFunctions(open.plan)) return;
-  if (open.sources.every(({ compilerNode }, i) => compilerNode === known.sources[i]))
-    analyses.set(open, { ...known, program: open.project.getProgram().compilerObject });
+export function reuseAnalysis(original: OpenProject, edited: OpenProject): void {
+  const known = analyses.get(original);
+  if (known === undefined || known.analysis.dependsOnPlan || hasFunctions(edited.plan)) return;
+  if (edited.sources.every(({ compilerNode }, i) => compilerNode === known.sources[i]))
+    analyses.set(edited, { ...known, program: edited.project.getProgram().compilerObject });
 }
 
 function hasFunctions(plan: OpenProject["plan"]): boolean {
@@ -119,13 +139,15 @@ interface AnalysisOptions {
   readonly beforeHandler?: RoleDeclaration["beforeHandler"];
   /** If false, the result ignores what the application does to the modules, so no rule may use it. @defaultValue true */
   readonly callsExports?: boolean;
+  /** The subjects are the generated components of roles that have been analysed. @defaultValue false */
+  readonly areComponents?: boolean;
 }
 
 /** Analyses classes in the program of a project, whether or not they are roles. */
 export function analyseClasses(
   open: OpenProject,
   subjects: readonly Subject[],
-  { cache, beforeHandler, callsExports = true }: AnalysisOptions = {},
+  { cache, beforeHandler, callsExports = true, areComponents = false }: AnalysisOptions = {},
 ): ProjectAnalysis {
   const { root } = open;
   const program = open.project.getProgram().compilerObject;
@@ -209,7 +231,8 @@ export function analyseClasses(
     return [isPlanned(`${whole.name}->`) ? whole : { ...whole, variants, moved: planned }];
   }
 
-  function declareRole({ name, node, methods, state, variants }: Subject): RoleDeclaration {
+  function declareRole(subject: Subject): RoleDeclaration {
+    const { name, node, methods, state, variants, precision = "precise", omitted } = subject;
     const instance = checker.getTypeAtLocation(node.compilerNode);
     const [signature] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     // The runtime validates the arguments against one signature, which says nothing about the other overloads.
@@ -222,6 +245,8 @@ export function analyseClasses(
     const listed = parameters.filter(({ declaration }) => declaration.dotDotDotToken === undefined);
     return {
       name,
+      precision,
+      omitted,
       slot: desugared.classSlot(node.compilerNode),
       span: spanOf(node.getNameNode() ?? node, root),
       parameters: listed.map(({ symbol, declaration }) =>
@@ -277,10 +302,11 @@ export function analyseClasses(
   );
   const placeOf = ({ node }: Subject): RolePlace => ({ node: node.compilerNode, root, plan });
   const declared = subjects.map((subject) => {
-    const known = cache?.role(placeOf(subject));
+    const cached = cache?.role(placeOf(subject));
+    const known = subject.precision === "precise" && cached?.role.isSummary === true ? undefined : cached;
     return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
   });
-  const analysis = analyse(
+  const analysis = (areComponents ? analyseComponents : analyse)(
     desugared,
     {
       roles: declared,
@@ -326,6 +352,10 @@ export function analyseClasses(
     return node && checker.getTypeAtLocation(node).getCallSignatures()[0];
   }
 
+  // An analysis that `reuseAnalysis` has carried over meets other wrappers of the same syntax trees.
+  const indexOf = (owner: ClassDeclaration): number =>
+    subjects.findIndex(({ node }) => node.compilerNode === owner.compilerNode);
+
   function body(
     owner: ClassDeclaration,
     entry: MethodDeclaration | Span,
@@ -334,6 +364,11 @@ export function analyseClasses(
     // A cached handler has its regions instead of a trace.
     if (rest.root !== undefined) return { ...rest, root: rest.root };
     const method = "compilerNode" in entry ? entry : undefined;
+    if (trace !== undefined && analysis.roles[indexOf(owner)]?.isSummary === true)
+      return {
+        ...rest,
+        root: summaryRegion(trace, "compilerNode" in entry ? spanOf(entry.getBody() ?? entry, root) : entry),
+      };
     const takesPayload = method !== undefined && parameterNames(owner, method.getName()) === undefined;
     const [first] = takesPayload ? method.compilerNode.parameters : [];
     const payload =
@@ -365,7 +400,7 @@ export function analyseClasses(
   }
 
   const specialised: ProjectAnalysis["specialised"] = (owner, method) => {
-    const [i, name] = [subjects.findIndex(({ node }) => node === owner), method.getName()];
+    const [i, name] = [indexOf(owner), method.getName()];
     const variants = declared[i]?.handlers.find((one) => one.name === name)?.variants;
     return variants === undefined || analysis.roles[i]?.handlers.has(name) === true ? [{ name }] : variants;
   };
@@ -426,7 +461,8 @@ export function analyseClasses(
     return complete;
   });
   return {
-    role: (node) => results[subjects.findIndex((subject) => subject.node === node)],
+    hasSummaries: analysis.roles.some(({ isSummary }) => isSummary),
+    role: (node) => results[indexOf(node)],
     specialised,
     classNamed: (name) => {
       const file = own.get(name)?.getSourceFile();
@@ -498,6 +534,11 @@ function exportsOf(files: readonly ts.Node[], checker: ts.TypeChecker): readonly
     }
   }
   return exported;
+}
+
+/** The only region of a summarised handler. */
+function summaryRegion({ events }: Trace, span: Span): Region {
+  return { ...emptyRegion(span), effects: effectsIn(events), reads: readsIn(events), throws: throwsIn(events) };
 }
 
 /** The region of a handler that could not be entered, and of which nothing can be sliced. */

@@ -22,7 +22,7 @@ import { createTypeDescriber } from "../types/describeType.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { typeText } from "../types/typeText.ts";
 import { variantsOf } from "../types/unions.ts";
-import { analyseProject, rolesOf, type ProjectAnalysis } from "./analyseRoles.ts";
+import { analyseProject, rolesOf, type ProjectAnalysis, type ProjectOptions } from "./analyseRoles.ts";
 import { classesOf } from "./classesOf.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
@@ -35,13 +35,13 @@ import { readDependency } from "./readDependency.ts";
 import { validatedColumns } from "./validatedColumns.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
-export function readProtocol(open: OpenProject, beforeHandler?: (name: string) => void): Protocol {
+export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
   open.cache?.look(open.project.getProgram().compilerObject);
   const declarations = roleDeclarations(open.sources);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
   return {
-    roles: declarations.map((declaration) => readRole(declaration, open, analyseProject(open, beforeHandler))),
+    roles: declarations.map((declaration) => readRole(declaration, open, analyseProject(open, options))),
     modules: [...files].map((file) => readModule(file, open.root)),
   };
 }
@@ -201,6 +201,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     ...(undeclared.length > 0 && { undeclared }),
     decorators: rivenDecorators(owner).map(({ node }) => span(node)),
     foreignDecorators: foreign,
+    ...(analysed?.isSummary && { isSummary: true }),
     ...(analysed?.omitted && { omitted: analysed.omitted }),
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
+import type { OpenProject } from "../../../plugin/frontend/project/project.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../plugin/model/protocol.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";
@@ -16,7 +17,7 @@ import { inInterpreter, Instance, inV8, observe, printOutcome, type Engine, type
 import { fileOf, printMessage, printProgram, type FuzzedProgram } from "./printProgram.ts";
 import type { Count, Fault } from "./report.ts";
 
-export const CHECKS = ["desugaring", "values", "footprints", "partitions", "restarts"] as const;
+export const CHECKS = ["desugaring", "values", "footprints", "partitions", "restarts", "summaries"] as const;
 
 export interface Options {
   readonly checks: readonly (typeof CHECKS)[number][];
@@ -75,7 +76,8 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
         (checks.includes("partitions")
           ? checkPartitions(dropSinks(protocol, []), program, engine, run, count)
           : undefined) ??
-        (checks.includes("restarts") ? checkRestarts(program, engine, run, distort, count) : undefined)
+        (checks.includes("restarts") ? checkRestarts(program, engine, run, distort, count) : undefined) ??
+        (checks.includes("summaries") ? checkSummary({ ...open, sources: [file] }, program, engine, run) : undefined)
       );
     } catch (error) {
       return {
@@ -88,6 +90,22 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
     }
   };
   return { examine, close: () => open.sources.forEach((file) => file.forget()) };
+}
+
+/** Repeats the checks of footprints and partitions on the summary that a large role would get. */
+function checkSummary(
+  open: OpenProject,
+  program: FuzzedProgram,
+  engine: Engine,
+  run: readonly Observed[],
+): Fault | undefined {
+  const protocol = readProtocol(open, { precision: "summary" });
+  const role = protocol.roles.find(({ external }) => !external) as Role;
+  const uncounted: Count = () => undefined;
+  const fault =
+    checkFootprints(role, program, engine, run, uncounted) ??
+    checkPartitions(dropSinks(protocol, []), program, engine, run, uncounted);
+  return fault && { ...fault, details: `in the summary: ${fault.details}` };
 }
 
 function checkDesugaring(program: FuzzedProgram, engine: Engine, run: readonly Observed[]): Fault | undefined {

@@ -238,7 +238,7 @@ it.each([
   const original = analyseProject(open);
   const kept = new Set<boolean>();
   const offered = offerFixes(open, result.diagnostics, result, (edited) => {
-    reuseAnalysis(edited);
+    reuseAnalysis(open, edited);
     kept.add(analyseProject(edited) === original);
     return compileProject(edited).diagnostics;
   });

@@ -1,8 +1,8 @@
 /** Reads a protocol from a program that is already parsed, and whose syntax trees survive edits of other files. */
 import { posix } from "node:path";
 import { createWrappedNode, Node, SymbolFlags, type SourceFile, type ts } from "ts-morph";
-import { PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
-import type { OpenProject } from "../../frontend/project/project.ts";
+import { PLAN_FILE } from "../config/protocolFolder.ts";
+import type { OpenProject } from "./project.ts";
 
 /** The location of a protocol, as absolute paths with forward slashes. */
 export interface ProtocolPlace {

@@ -1,0 +1,43 @@
+/**
+ * Most protocols use nothing of their host. The types of Node and of the browser take several times as long to read as all the
+ * rest, so a protocol is first opened without them.
+ */
+import { ts, type CompilerOptions } from "ts-morph";
+import { isReference } from "../syntax/references.ts";
+import { isProjectImport } from "../syntax/source/isProjectImport.ts";
+import type { OpenProject } from "./project.ts";
+import { modulesReached } from "./modulesReached.ts";
+
+const HOST_LIBRARY = /^lib\.(dom|webworker|scripthost)\./;
+
+export function withoutHostTypes(options: CompilerOptions): CompilerOptions {
+  // The default library of a target, such as `lib.es2022.full.d.ts`, adds the browser's types to those of the language.
+  const libraries = options.lib ?? [ts.getDefaultLibFileName(options).replace(".full.", ".")];
+  return { ...options, types: [], lib: libraries.filter((name) => !HOST_LIBRARY.test(name)) };
+}
+
+/** Tests whether a protocol that has been opened without the host's types imports no package, and type-checks. */
+export function isSelfContained(open: OpenProject): boolean {
+  const program = open.project.getProgram().compilerObject;
+  const reachesPackage = program.getSourceFiles().some((file) => {
+    const isLibrary = program.isSourceFileDefaultLibrary(file);
+    // Riven's decorators import reflect-metadata, whose types need no others.
+    return !isLibrary && /\/node_modules\/(?!riven\/|reflect-metadata\/)/.test(file.fileName);
+  });
+  if (reachesPackage) return false;
+  const checker = program.getTypeChecker();
+  if ([...modulesReached(open, isProjectImport).keys()].some((file) => hasUnknownName(file, checker))) return false;
+  const files = open.plan === undefined ? open.sources : [...open.sources, open.plan];
+  return files.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);
+}
+
+/** Finds a use of `setTimeout` or an import of `node:crypto` much sooner than a type check does. */
+function hasUnknownName(node: ts.Node, checker: ts.TypeChecker): boolean {
+  if (ts.isImportDeclaration(node))
+    return node.importClause !== undefined && checker.getSymbolAtLocation(node.moduleSpecifier) === undefined;
+  if (ts.isIdentifier(node)) {
+    const isUse = isReference(node) && !ts.isConstTypeReference(node.parent) && !ts.isExportSpecifier(node.parent);
+    return isUse && checker.resolveName(node.text, node, ts.SymbolFlags.All, false) === undefined;
+  }
+  return ts.forEachChild(node, (child) => hasUnknownName(child, checker)) === true;
+}

@@ -1,0 +1,84 @@
+/** Bounds the work of a compilation by counts, which unlike times are the same on every machine. */
+import { effort } from "../../plugin/core/memory/precision.ts";
+import { compile, compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
+import { openInMemory } from "../support/openInMemory.ts";
+import { serverFixture } from "../support/serverFixture.ts";
+
+type Measured = CompileResult & typeof effort;
+
+function measure(run: () => CompileResult): Measured {
+  const before = { ...effort };
+  const result = run();
+  return {
+    ...result,
+    worlds: effort.worlds - before.worlds,
+    activations: effort.activations - before.activations,
+    steps: effort.steps - before.steps,
+  };
+}
+
+function compileServer(members: string, components: string, options: CompileOptions = {}): Measured {
+  return measure(() => compileProject(openInMemory(serverFixture(members, components).files), options));
+}
+
+const isSummarised = ({ protocol }: CompileResult): boolean => protocol.roles.some(({ isSummary }) => isSummary);
+
+const BY_KEY = `{ main: { by: "key", into: 3 } }`;
+const SMALL = `private totals = new Map<string, number>();
+  @On() put(m: { key: string }): void { this.totals.set(m.key, 1); this.clients.at(m.key).got({ text: "" }); }`;
+
+/** Each level calls the next one three times, so inlining all calls takes thousands of steps. */
+const LEVELS = [0, 1, 2, 3, 4].map(
+  (level) => `private level${String(level)}(key: string, n: number): void {
+    for (const step of [1, 2]) if (n > step) this.totals.set(key, (this.totals.get(key) ?? 0) + [n, step].length);
+    ${[1, 2, 3].map((i) => (level < 4 ? `this.level${String(level + 1)}(key, n - ${String(i)});` : "")).join(" ")}
+  }`,
+);
+const large = (statement = ""): string => `private totals = new Map<string, number>(); private seq = 0;
+  ${LEVELS.join("\n")}
+  @On() put(m: { key: string; n: number }, from: Ref<Client>): void { this.level0(m.key, m.n); ${statement} }`;
+
+it("does not analyse a component that is a copy of its role", () => {
+  const withOutput = compileServer(SMALL, BY_KEY);
+  expect(withOutput.files).not.toEqual([]);
+  expect(withOutput.activations).toBe(compileServer(SMALL, BY_KEY, { emit: false }).activations);
+});
+
+it("analyses all generated components in one world", () => {
+  const { diagnostics, worlds, activations, steps } = measure(() => compile("samples/voting"));
+  expect(diagnostics).toEqual([]);
+  // Two roles, the exports and the components.
+  expect(worlds).toBe(4);
+  expect(activations).toBeLessThanOrEqual(20);
+  expect(steps).toBeLessThan(2500);
+});
+
+describe("a large role", () => {
+  it("is proved by its summary in fewer steps, with the same output", () => {
+    const summarised = compileServer(large(), BY_KEY);
+    const precise = compileServer(large(), BY_KEY, { precise: true });
+    expect([isSummarised(summarised), isSummarised(precise)]).toEqual([true, false]);
+    expect(summarised.diagnostics).toEqual([]);
+    expect(summarised.files).toEqual(precise.files);
+    expect(summarised.steps).toBeLessThan(precise.steps / 2);
+  });
+
+  it("is refused as by the precise analysis", () => {
+    const members = large("from.got({ text: String(this.seq++) });");
+    const refused = compileServer(members, BY_KEY);
+    expect(isSummarised(refused)).toBe(false);
+    expect(refused.diagnostics.map(({ code }) => code)).toEqual(["RVN301"]);
+    expect(refused.diagnostics).toEqual(compileServer(members, BY_KEY, { precise: true }).diagnostics);
+  });
+
+  it("is analysed precisely for a plan that slices a handler", () => {
+    const members = `${large()} @On() echo(m: { text: string }, from: Ref<Client>): void { this.seq++; from.got(m); }`;
+    const sliced = compileServer(members, `{ sender: { moves: ["echo -> Client.got"] } }`);
+    expect(sliced.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
+    expect(isSummarised(sliced)).toBe(false);
+  });
+
+  it("is analysed precisely in a search for rewrites", () => {
+    expect(isSummarised(compileServer(large(), BY_KEY, { explore: true, emit: false }))).toBe(false);
+  });
+});

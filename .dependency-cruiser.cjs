@@ -38,6 +38,7 @@ const layers = {
     "planner",
     "fixes",
     "describe",
+    "bundle",
     "editor",
   ],
   "plugin/frontend": [

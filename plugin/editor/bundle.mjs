@@ -26,5 +26,5 @@ const common = {
 await Promise.all([
   // tsserver expects the module to be the factory itself.
   build({ ...common, entryPoints: ["tsserver/plugin.ts"], footer: { js: "module.exports = createPlugin;" } }),
-  build({ ...common, entryPoints: ["tsserver/analysisProcess.ts", "engine/builtThread.ts", "engine/thread.ts"] }),
+  build({ ...common, entryPoints: ["tsserver/analysisProcess.ts"] }),
 ]);

@@ -58,7 +58,7 @@ export function verifyOutput(compiled: CompileResult, onStart?: () => void): Ver
   return { diagnostics, report, cached: known !== undefined };
 }
 
-/** Returns the number of steps that a build simulates. `npm run bench -- build` measures what they cost. */
+/** Returns the number of steps that a build simulates. `npm run bench -- latency` measures what they cost. */
 export function buildBudget({ roles }: Protocol): number {
   const handlers = roles.flatMap((role) => (role.external ? [] : role.handlers)).length;
   return Math.min(BUDGET.max, Math.max(BUDGET.min, BUDGET.perHandler * handlers));

@@ -3,18 +3,15 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
 import { roleOf, roleSchemaOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
-import { storeHotPath } from "../build/compileForRuns.ts";
+import { compileCached } from "../build/compilation.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
   compareEmitted,
-  compileProject,
   type CompileResult,
-  deriveSchema,
   deriveWorkload,
   findModule,
   mentionsMark,
-  openProject,
   OUTPUT_FOLDER,
   outputIndex,
   PLAN_FILE,
@@ -231,19 +228,17 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
  * @throws UsageError when the project cannot be opened for another reason, such as an invalid tsconfig.json.
  */
 function readSource(folder: string, io: Io): OpenedSource | undefined {
-  const opened = openProject(folder);
-  if (opened.diagnostics !== undefined) {
-    const problem = opened.diagnostics.find(({ code }) => code !== "RVN403");
+  const { result: compiled, isOpen, schema, storeHotPath } = compileCached(folder);
+  if (!isOpen) {
+    const problem = compiled.diagnostics.find(({ code }) => code !== "RVN403");
     if (problem === undefined) return undefined;
     throw unreadableProtocol(displayPath(folder, io.cwd), problem);
   }
-  const compiled = compileProject(opened.project, { typeCheckOutput: false });
-  const { protocol, schema } = compiled;
-  const spec = deriveWorkload(folder, protocol, schema ?? deriveSchema(opened.project, protocol));
+  const { root, protocol } = compiled;
   return {
-    source: { spec, modules: roleModules(opened.project.root, protocol) },
+    source: { spec: deriveWorkload(folder, protocol, schema()), modules: roleModules(root, protocol) },
     compiled,
-    compileHotPath: () => void storeHotPath(opened.project, compiled),
+    compileHotPath: () => void storeHotPath(),
   };
 }
 

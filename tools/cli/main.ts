@@ -1,58 +1,21 @@
 /** The `riven` command as a function from arguments to an exit code. */
 import { Command, CommanderError } from "commander";
-import { declareBench } from "./commands/bench.ts";
-import { declareBuild } from "./commands/build.ts";
-import { declareBundle } from "./commands/bundle.ts";
-import { declareCheck } from "./commands/check.ts";
-import { declareCluster } from "./commands/cluster.ts";
-import { declareDeploy } from "./commands/deploy.ts";
-import { declareExplain } from "./commands/explain.ts";
-import { declareInit } from "./commands/init.ts";
-import { declareLinearizable } from "./commands/linearizable.ts";
-import { declareLsp } from "./commands/lsp.ts";
-import { declareMigrate } from "./commands/migrate.ts";
-import { declarePlan } from "./commands/plan.ts";
-import { declareRelay } from "./commands/relay.ts";
-import { declareRepartition } from "./commands/repartition.ts";
-import { declareRun } from "./commands/run.ts";
-import { declareStart } from "./commands/start.ts";
-import { declareVerify } from "./commands/verify.ts";
-import { declareViz } from "./commands/viz.ts";
-import { perform, type Run } from "./context.ts";
+import { COMMANDS } from "./commandList.ts";
+import type { Run } from "./context.ts";
 import type { Io } from "./io.ts";
 import { UsageError } from "../usageError.ts";
 import { ExitCode } from "./outcome.ts";
-
-/** The help lists the commands in this order. */
-const COMMANDS = [
-  declareInit,
-  declareCheck,
-  declareExplain,
-  declarePlan,
-  declareBuild,
-  declareVerify,
-  declareViz,
-  declareRun,
-  declareBench,
-  declareRelay,
-  declareCluster,
-  declareBundle,
-  declareStart,
-  declareDeploy,
-  declareRepartition,
-  declareMigrate,
-  declareLinearizable,
-  declareLsp,
-];
 
 /** Runs one command line (without `node` and the script). Never throws, never exits the process. */
 export async function main(argv: readonly string[], io: Io): Promise<number> {
   let exitCode: number = ExitCode.ok;
   const json = argv.includes("--json");
-  const program = createProgram(io, json, async (command, work) => {
-    exitCode = await perform(command, io, work);
-  });
+  const program = createProgram(io, json);
   try {
+    await declareCommands(program, argv, async (command, work) => {
+      const { perform } = await import("./context.ts");
+      exitCode = await perform(command, io, work);
+    });
     await program.parseAsync([...argv], { from: "user" });
     return exitCode;
   } catch (error) {
@@ -70,8 +33,8 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-function createProgram(io: Io, json: boolean, run: Run): Command {
-  const program = new Command("riven")
+function createProgram(io: Io, json: boolean): Command {
+  return new Command("riven")
     .description("Scales out distributed protocols written as TypeScript classes, by decoupling and partitioning them.")
     .version(io.version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print help")
@@ -90,8 +53,15 @@ function createProgram(io: Io, json: boolean, run: Run): Command {
       "after",
       "\nRun riven <command> --help for options and examples.\nExit codes: 0 success, 1 check failed, 2 usage error, 70 internal error.",
     );
-  for (const declare of COMMANDS) declare(program, run);
-  return program;
+}
+
+/** Lists every command, and declares the one that the arguments name, as in `riven check` or `riven help check`. */
+async function declareCommands(program: Command, argv: readonly string[], run: Run): Promise<void> {
+  const requested = argv.find((argument) => !argument.startsWith("-") && argument !== "help");
+  for (const { name, summary, load } of COMMANDS) {
+    const command = program.command(name).summary(summary);
+    if (name === requested) (await load()).declare(command, run);
+  }
 }
 
 function report(io: Io, json: boolean, exitCode: number, error: string, help: string): void {

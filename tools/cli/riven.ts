@@ -3,11 +3,15 @@ import { Console } from "node:console";
 import { createRequire } from "node:module";
 import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
+import { tuneV8ForShortRuns } from "../tuneV8.ts";
 
 const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
 
 /** In the repository this file is TypeScript, run by tsx; in the package it is JavaScript, run by Node. */
 const underTsx = import.meta.url.endsWith(".ts");
+
+/** The commands that mostly compile or verify, and measure nothing in this process. */
+const SHORT_COMMANDS = new Set(["check", "explain", "plan", "build", "verify", "viz", "bundle"]);
 
 const argv = process.argv.slice(2);
 
@@ -31,7 +35,8 @@ if (argv[0] === "lsp" && !argv.includes("--help") && !argv.includes("-h")) {
 }
 
 async function runCommand(): Promise<number> {
-  const [{ main }, { importUserModule }] = await Promise.all([import("./main.ts"), import("./importUserModule.ts")]);
+  if (SHORT_COMMANDS.has(argv[0] ?? "")) tuneV8ForShortRuns();
+  const { main } = await import("./main.ts");
   return main(argv, {
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
@@ -41,9 +46,15 @@ async function runCommand(): Promise<number> {
     uptime: () => process.uptime(),
     columns: isatty(1) ? process.stdout.columns : undefined,
     version,
-    importModule: (file) => (underTsx ? import(pathToFileURL(file).href) : importUserModule(file)),
+    importModule,
     interrupted,
   });
+}
+
+async function importModule(file: string): Promise<unknown> {
+  if (underTsx) return import(pathToFileURL(file).href);
+  const { importUserModule } = await import("./importUserModule.ts");
+  return importUserModule(file);
 }
 
 /** Resolves on the first termination signal. Repeating the signal kills the process. */

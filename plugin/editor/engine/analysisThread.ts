@@ -146,7 +146,7 @@ const resourceLimits = { maxYoungGenerationSizeMb: 192 };
 function startWorker(workerData: ThreadData): Worker {
   const here = import.meta.url;
   if (extname(here) !== ".ts")
-    return new Worker(new URL("../engine/builtThread.cjs", here), { workerData, resourceLimits });
+    return new Worker(new URL("../engine/builtThread.js", here), { workerData, resourceLimits });
   const thread = new URL("./thread.ts", here);
   const tsx = import.meta.resolve("tsx/esm/api");
   const start = `import(${JSON.stringify(tsx)}).then(({ register }) => { register(); return import(${JSON.stringify(thread.href)}); });`;

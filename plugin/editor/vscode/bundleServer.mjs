@@ -36,7 +36,7 @@ export async function bundleServer(folder) {
     build({
       ...common,
       entryPoints: [join(root, ENGINE, "thread.ts")],
-      outfile: join(folder, ENGINE, "builtThread.cjs"),
+      outfile: join(folder, ENGINE, "builtThread.js"),
     }),
   ]);
   const manifest = { name, version, license, repository, bin: { riven: `${ENGINE}/server.cjs` } };

@@ -1,11 +1,11 @@
 import { Command } from "commander";
-import { declareBench } from "../../../tools/cli/commands/bench.ts";
+import { declare } from "../../../tools/cli/commands/bench.ts";
 
 /** Returns the parsed value of `riven bench --cpu`. */
 function cpuOf(...args: readonly string[]): unknown {
   const program = new Command();
   let cpu: unknown;
-  declareBench(program, (command) => {
+  declare(program.command("bench"), (command) => {
     cpu = command.opts()["cpu"];
     return Promise.resolve();
   });

@@ -28,9 +28,8 @@ interface BenchOptions {
   readonly render?: string;
 }
 
-export function declareBench(program: Command, run: Run): void {
-  withSharedOptions(program.command("bench"))
-    .summary("compare the peak throughput of the original and the rewritten protocol")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Runs the original and the rewritten protocol alternately over TCP, with one process per instance and the " +
         "same CPU limit for every process, and raises the load until throughput levels off. Also measures the CPU " +
@@ -57,7 +56,7 @@ export function declareBench(program: Command, run: Run): void {
       "\nExamples:\n  riven bench voting\n  riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
         "  riven bench voting --cpu none --pairs 1\n  riven bench --render riven-bench/voting",
     )
-    .action((folder: string, options: BenchOptions, command: Command) =>
+    .action((folder: string, options: BenchOptions) =>
       run(command, (context) =>
         options.render === undefined ? measure(folder, options, context) : renderSavedResult(options.render, context),
       ),

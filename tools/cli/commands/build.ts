@@ -1,17 +1,14 @@
 import { join } from "node:path";
 import { Option, type Command } from "commander";
-import { storeHotPath } from "../../build/compileForRuns.ts";
+import { compileCached } from "../../build/compilation.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
   compareEmitted,
-  compile,
   type CompiledClass,
-  compileProject,
   type CompileResult,
   type Difference,
   type EmittedFile,
   ForeignFileError,
-  openProject,
   OUTPUT_FOLDER,
   relativePath,
   writeEmitted,
@@ -23,7 +20,6 @@ import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { describeVerification } from "../verify/describeVerification.ts";
-import { watchAndBuild } from "../watch/watchAndBuild.ts";
 
 interface BuildOptions {
   readonly check?: true;
@@ -31,9 +27,8 @@ interface BuildOptions {
   readonly verify: boolean;
 }
 
-export function declareBuild(program: Command, run: Run): void {
-  withSharedOptions(program.command("build"))
-    .summary("apply the plan and write the rewritten protocol")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
         "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
@@ -53,21 +48,20 @@ export function declareBuild(program: Command, run: Run): void {
       "after",
       "\nExamples:\n  riven build voting\n  riven build voting --check\n  riven build voting --watch",
     )
-    .action((folder: string, options: BuildOptions, command: Command) =>
-      run(command, (context) => build(folder, options, context)),
-    );
+    .action((folder: string, options: BuildOptions) => run(command, (context) => build(folder, options, context)));
 }
 
-function build(folder: string, options: BuildOptions, context: Context): Outcome | Promise<Outcome> {
+async function build(folder: string, options: BuildOptions, context: Context): Promise<Outcome> {
   const path = existingFolder(folder, context.io.cwd);
   const write = (compiled: CompileResult): Outcome => verifyAndWrite(path, compiled, options, context);
-  if (options.watch === true) return watchAndBuild(path, write, context);
-  const opened = openProject(path);
-  if (opened.diagnostics !== undefined) return write(compile(path));
-  const compiled = compileProject(opened.project, compilerProgress(context.progress));
+  if (options.watch === true) {
+    const { watchAndBuild } = await import("../watch/watchAndBuild.ts");
+    return watchAndBuild(path, write, context);
+  }
+  const { result: compiled, storeHotPath } = compileCached(path, compilerProgress(context.progress));
   const outcome = write(compiled);
   if (options.check === true || outcome.diagnostics.some(({ severity }) => severity === "error")) return outcome;
-  const classes = storeHotPath(opened.project, compiled);
+  const classes = storeHotPath();
   const report = describeHotPath(classes, (file) => displayPath(join(compiled.root, file), context.io.cwd));
   return { ...outcome, text: [outcome.text, ...report].join("\n"), result: { ...outcome.result, compiled: classes } };
 }

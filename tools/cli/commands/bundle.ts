@@ -3,9 +3,8 @@ import type { Command } from "commander";
 import { bundleProgram, loadProgram, outcomeOf, writeWhole } from "../cluster/options.ts";
 import { withSharedOptions, type Run } from "../context.ts";
 
-export function declareBundle(program: Command, run: Run): void {
-  withSharedOptions(program.command("bundle"))
-    .summary("compile a system into one JavaScript file for deployment")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Writes one file that holds the protocol, its rewrite and the runtime, but not the compiler. It needs only " +
         "Node, and has the commands start, relay, cluster init, cluster status and cluster replace.",

@@ -3,22 +3,15 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { count } from "../../../plugin/diagnostics/index.ts";
-import {
-  compile,
-  type CompileResult,
-  applyFixes,
-  type FixResult,
-  openProject,
-  replaceFiles,
-} from "../../../plugin/internal.ts";
+import { type CompileResult, applyFixes, type FixResult, openProject, replaceFiles } from "../../../plugin/internal.ts";
+import { compileCached } from "../../build/compilation.ts";
 import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
-export function declareCheck(program: Command, run: Run): void {
-  withSharedOptions(program.command("check"))
-    .summary("report errors and warnings in a protocol and its plan")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Analyzes the protocol in a folder, and its plan if it has one, and prints diagnostics. Every suggested " +
         "fix has been compiled. Writes nothing without --fix.",
@@ -30,7 +23,7 @@ export function declareCheck(program: Command, run: Run): void {
       "\nExamples:\n  riven check voting\n  riven check voting --fix\n" +
         "  riven check --json | jq '.diagnostics[].fixes[].title'",
     )
-    .action((folder: string, options: { readonly fix?: true }, command: Command) =>
+    .action((folder: string, options: { readonly fix?: true }) =>
       run(command, (context) => (options.fix === true ? checkAndFix(folder, context) : check(folder, context))),
     );
 }
@@ -41,8 +34,8 @@ const FIX_SECONDS = 45;
 function check(folder: string, { io, progress }: Context): Outcome {
   const path = existingFolder(folder, io.cwd);
   const hasTime = (): boolean => (io.uptime?.() ?? 0) < FIX_SECONDS;
-  const result = compile(path, { fixes: true, hasTime, ...compilerProgress(progress) });
-  return outcomeOf(result, displayPath(path, io.cwd), {}, []);
+  const { result, diagnosticsWithFixes } = compileCached(path, { hasTime, ...compilerProgress(progress) });
+  return outcomeOf({ ...result, diagnostics: diagnosticsWithFixes() }, displayPath(path, io.cwd), {}, []);
 }
 
 function checkAndFix(folder: string, context: Context): Outcome {

@@ -16,12 +16,9 @@ const COMMANDS = [
   declareCopies,
 ];
 
-export function declareCluster(program: Command, run: Run): void {
-  const cluster = program
-    .command("cluster")
-    .summary("plan and administer a cluster")
-    .description(
-      "Plans and administers a cluster. riven cluster <command> --help shows examples. See docs/guides/deploy.md.",
-    );
-  for (const declare of COMMANDS) declare(cluster, run);
+export function declare(command: Command, run: Run): void {
+  command.description(
+    "Plans and administers a cluster. riven cluster <command> --help shows examples. See docs/guides/deploy.md.",
+  );
+  for (const declareSubcommand of COMMANDS) declareSubcommand(command, run);
 }

@@ -13,9 +13,8 @@ interface DeployCommandOptions extends ClusterOption {
   readonly requireSpread?: true;
 }
 
-export function declareDeploy(program: Command, run: Run): void {
-  withClusterOption(withSharedOptions(program.command("deploy")))
-    .summary("write the files that run a cluster on Kubernetes, Compose or systemd")
+export function declare(command: Command, run: Run): void {
+  withClusterOption(withSharedOptions(command))
     .description(
       "Writes the files that run the processes of the cluster file, and runs nothing. See docs/guides/deploy.md.",
     )

@@ -47,9 +47,8 @@ function isAnalysis(name: string): name is Analysis {
   return Object.hasOwn(ANALYSES, name);
 }
 
-export function declareExplain(program: Command, run: Run): void {
-  withSharedOptions(program.command("explain"))
-    .summary("show how a protocol can be scaled out, or explain a diagnostic code")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Given a folder, prints each role's state, the reads, writes and sends of each handler, the rewrites that " +
         "are safe, the reasons why others are refused, and the result of the plan. Given a diagnostic code, " +
@@ -63,7 +62,7 @@ export function declareExplain(program: Command, run: Run): void {
       "\nExamples:\n  riven explain voting\n  riven explain voting --effects\n" +
         "  riven explain voting --after inferKeys\n  riven explain RVN302",
     )
-    .action((subject: string, options: ExplainOptions, command: Command) =>
+    .action((subject: string, options: ExplainOptions) =>
       run(command, (context) => {
         if (/^rvn\d+$/i.test(subject)) return explainCode(subject.toUpperCase(), context);
         if (options.after !== undefined) return explainPass(subject, options.after, context);
@@ -99,6 +98,7 @@ function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Co
   const path = existingFolder(folder, io.cwd);
   let found: { readonly output: unknown; readonly milliseconds: number } | undefined;
   const { root, protocol, diagnostics } = compile(path, {
+    precise: true,
     explore: after === "inferRewrites",
     trace: (pass, output, milliseconds) => {
       if (pass === after) found = { output, milliseconds };

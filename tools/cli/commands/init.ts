@@ -14,9 +14,8 @@ interface InitCommandOptions {
   readonly dryRun?: true;
 }
 
-export function declareInit(program: Command, run: Run): void {
-  withSharedOptions(program.command("init"))
-    .summary("add Riven to a project")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Adds the dependency to package.json, enables the editor plugin in tsconfig.json if the project's " +
         "TypeScript supports plugins, and writes a small example protocol. Preserves existing settings and " +
@@ -27,9 +26,7 @@ export function declareInit(program: Command, run: Run): void {
     .option("--no-example", "do not write the example")
     .option("--dry-run", "list the changes without writing them")
     .addHelpText("after", "\nExamples:\n  riven init --dry-run\n  riven init\n  riven init --example protocols/voting")
-    .action((folder: string, options: InitCommandOptions, command: Command) =>
-      run(command, (context) => init(folder, options, context)),
-    );
+    .action((folder: string, options: InitCommandOptions) => run(command, (context) => init(folder, options, context)));
 }
 
 function init(folder: string, options: InitCommandOptions, { io }: Context): Outcome {

@@ -34,9 +34,8 @@ interface LinearizableCommandOptions {
   readonly svg?: string;
 }
 
-export function declareLinearizable(program: Command, run: Run): void {
-  withSharedOptions(program.command("linearizable"))
-    .summary("check a history of client operations for linearizability")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Reads a history (JSON Lines, Jepsen or Porcupine EDN, or a Jepsen log) and decides whether each " +
         "operation could have taken effect atomically between its invocation and its response.",
@@ -66,7 +65,7 @@ export function declareLinearizable(program: Command, run: Run): void {
         "  riven linearizable history.edn --model register --independent\n" +
         "  riven linearizable etcd_000.log --model register --failed-cas-answers --svg etcd.svg",
     )
-    .action((file: string, options: LinearizableCommandOptions, command: Command) =>
+    .action((file: string, options: LinearizableCommandOptions) =>
       run(command, (context) => linearizable(file, options, context)),
     );
 }

@@ -1,10 +1,8 @@
 import type { Command } from "commander";
 import type { Run } from "../context.ts";
 
-export function declareLsp(program: Command, run: Run): void {
-  program
-    .command("lsp")
-    .summary("start the language server")
+export function declare(command: Command, run: Run): void {
+  command
     .description(
       "Serves diagnostics, fixes, hovers and code lenses over the Language Server Protocol on standard input " +
         "and output. Editors start this command; see docs/guides/editors.md.",
@@ -12,7 +10,7 @@ export function declareLsp(program: Command, run: Run): void {
     .option("--stdio", "accepted for compatibility; the server always uses standard input and output")
     .option("--clientProcessId <pid>", "exit when the editor process with this id exits")
     .addHelpText("after", "\nExample command for an editor's settings:\n  npx riven lsp --stdio")
-    .action((_options: object, command: Command) =>
+    .action(() =>
       run(command, async ({ io }) => {
         // Imported lazily, so that other commands do not load the server.
         const { serveStandardStreams } = await import("../../../plugin/editor/lsp/serveStandardStreams.ts");

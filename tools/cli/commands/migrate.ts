@@ -21,9 +21,8 @@ interface MigrateCommandOptions extends DataOptions {
 const SHAPE =
   "A migration has a function for each role that changes: export default { Store: (stored) => ({ ...stored, … }) }.";
 
-export function declareMigrate(program: Command, run: Run): void {
-  withSharedOptions(program.command("migrate"))
-    .summary("convert durable state after its fields or types change")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Applies your migration to the stored fields of each node, and checks the result against the current " +
         "types. The system must be stopped. The old data is moved to a backup directory. An interrupted migration " +
@@ -44,7 +43,7 @@ export function declareMigrate(program: Command, run: Run): void {
       "\nExamples:\n  riven migrate twopc --data /tmp/twopc --with migrations/decisions.ts\n" +
         "  riven migrate twopc --data /tmp/twopc --base --with migrations/decisions.ts --dry-run",
     )
-    .action((folder: string, options: MigrateCommandOptions, command: Command) =>
+    .action((folder: string, options: MigrateCommandOptions) =>
       run(command, (context) => migrateData(folder, options, context)),
     );
 }

@@ -39,9 +39,8 @@ const GOOD_ENOUGH = 0.85;
 const REPARTITION =
   "The protocol has durable state. If a cluster has stored it with other components or partitions, run riven repartition\nbefore you start the new build.";
 
-export function declarePlan(program: Command, run: Run): void {
-  withSharedOptions(program.command("plan"))
-    .summary("find the best plan for a number of machines")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Profiles the protocol under its workload, prices every legal plan, and confirms the best ones by replaying their " +
         "components. Prints the plan, its predicted speedup, the bottleneck and the change to the protocol that would gain " +
@@ -66,7 +65,7 @@ export function declarePlan(program: Command, run: Run): void {
       "\nExamples:\n  riven plan voting\n  riven plan voting --machines 12 --write\n" +
         "  riven plan paxos --machines 20 --one-address --quick\n  riven plan paxos --check",
     )
-    .action((folder: string, options: PlanOptions, command: Command) =>
+    .action((folder: string, options: PlanOptions) =>
       run(command, async (context) => {
         const interruption = new AbortController();
         void context.io.interrupted().then(() => interruption.abort());
@@ -111,12 +110,12 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
   requireReplaceable();
 
   // An error in the existing plan does not prevent the search for a new one.
-  const planned = compileProject(open, { emit: false });
+  const planned = compileProject(open, { emit: false, precise: true });
   const existing = planPath === undefined || hasError(planned) ? undefined : planned;
   const isPlanBroken = planPath !== undefined && existing === undefined;
   const compiled =
     isPlanBroken && options.check === undefined
-      ? compileProject({ ...open, plan: undefined }, { emit: false })
+      ? compileProject({ ...open, plan: undefined }, { emit: false, precise: true })
       : planned;
   const { root, protocol, diagnostics } = compiled;
   if (hasError(compiled)) return { diagnostics, root, text: "", result: null };

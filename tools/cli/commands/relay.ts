@@ -29,9 +29,8 @@ interface RelayCommandOptions extends Partial<AccessCommandOptions> {
   readonly seconds?: number;
 }
 
-export function declareRelay(program: Command, run: Run): void {
-  withTlsOptions(withSharedOptions(program.command("relay")), "the client, with --cluster")
-    .summary("serve a protocol to external clients written in any language")
+export function declare(command: Command, run: Run): void {
+  withTlsOptions(withSharedOptions(command), "the client, with --cluster")
     .description(
       "Runs the system that run.ts describes over TCP, with one process per instance and a relay in place of " +
         "its clients. External programs connect to the relay and exchange JSON lines. With --cluster, it runs only " +
@@ -56,7 +55,7 @@ export function declareRelay(program: Command, run: Run): void {
       "\nExamples:\n  riven relay voting --port 7000\n  riven relay voting --port 7000 --partitions 5 --clients 100\n" +
         "  riven relay voting --port 7000 --cluster riven.cluster.json --tls certs/Client/python",
     )
-    .action((folder: string, options: RelayCommandOptions, command: Command) =>
+    .action((folder: string, options: RelayCommandOptions) =>
       run(command, (context) => relay(folder, options, context)),
     );
 }

@@ -15,9 +15,8 @@ interface RepartitionCommandOptions extends DataOptions {
   readonly dryRun?: true;
 }
 
-export function declareRepartition(program: Command, run: Run): void {
-  withSharedOptions(program.command("repartition"))
-    .summary("redistribute durable state over a different number of partitions")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Rewrites the logs in a data directory after a partition count or key function changes. The system must " +
         "be stopped. Each entry moves to the partition that owns it according to the routing table in rewritten/. " +
@@ -44,7 +43,7 @@ export function declareRepartition(program: Command, run: Run): void {
         "  riven repartition twopc --data /tmp/twopc --partitions 5 --dry-run\n" +
         "  riven repartition twopc --data /tmp/twopc --component committer",
     )
-    .action((folder: string, options: RepartitionCommandOptions, command: Command) =>
+    .action((folder: string, options: RepartitionCommandOptions) =>
       run(command, (context) => repartitionData(folder, options, context)),
     );
 }

@@ -32,9 +32,8 @@ const GENERATED_NOTE =
   "There is no run.ts, so the clients were generated from the payload types, and any reply completed an operation.\n" +
   "Write a run.ts to measure a real workload.";
 
-export function declareRun(program: Command, run: Run): void {
-  withSharedOptions(program.command("run"))
-    .summary("run a protocol under load and measure it")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Runs the system that run.ts describes under closed-loop clients, and reports throughput, latency and CPU " +
         "time. Uses the code in rewritten/, or the original protocol if there is no plan. Without a run.ts, Riven " +
@@ -61,7 +60,7 @@ export function declareRun(program: Command, run: Run): void {
       "\nExamples:\n  riven run voting\n  riven run voting --transport tcp --partitions 3\n" +
         "  riven run voting --transport tcp --base --seconds 10\n  riven run twopc --transport tcp --data /tmp/twopc",
     )
-    .action((folder: string, options: RunCommandOptions, command: Command) =>
+    .action((folder: string, options: RunCommandOptions) =>
       run(command, (context) => runSystem(folder, options, context)),
     );
 }

@@ -14,9 +14,8 @@ import {
 } from "../cluster/options.ts";
 import { withSharedOptions, type Run } from "../context.ts";
 
-export function declareStart(program: Command, run: Run): void {
-  withTlsOptions(withClusterOption(withSharedOptions(program.command("start"))), "the process's node")
-    .summary("run one process of a cluster")
+export function declare(command: Command, run: Run): void {
+  withTlsOptions(withClusterOption(withSharedOptions(command)), "the process's node")
     .description(
       "Runs one process in the foreground until SIGTERM or Ctrl-C, and logs JSON lines to standard error. This " +
         "command also loads the compiler; in production, run the same command of the file that riven bundle writes.",

@@ -65,9 +65,8 @@ const CONFLICTS_WITH_REPLAY = [
 /** These options apply only to sampled runs. */
 const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
 
-export function declareVerify(program: Command, run: Run): void {
-  withSharedOptions(program.command("verify"))
-    .summary("check the rewritten protocol against the original, by running both")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Runs the rewritten protocol in a simulator that delivers messages in any order, and replays the original against " +
         "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample " +
@@ -119,7 +118,7 @@ export function declareVerify(program: Command, run: Run): void {
     .option("--svg <file>", "write a diagram of both runs")
     .addOption(new Option("--replay <file>", "replay a saved counterexample").conflicts(CONFLICTS_WITH_REPLAY))
     .addHelpText("after", EXAMPLES)
-    .action((folder: string | undefined, options: VerifyCommandOptions, command: Command) =>
+    .action((folder: string | undefined, options: VerifyCommandOptions) =>
       run(command, (context) => {
         if (options.exact !== true) checkOnlyWithExact(command);
         return options.replay !== undefined

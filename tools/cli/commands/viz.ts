@@ -28,9 +28,8 @@ interface VizOptions extends RunOptions {
   readonly json?: true;
 }
 
-export function declareViz(program: Command, run: Run): void {
-  withSharedOptions(program.command("viz"))
-    .summary("visualize a protocol before and after its rewrite")
+export function declare(command: Command, run: Run): void {
+  withSharedOptions(command)
     .description(
       "Writes a self-contained HTML page that shows the roles, their components and partitions, the messages " +
         "between them, the justification for each rewrite, and any refused steps. SVG and Mermaid output are " +
@@ -60,7 +59,7 @@ export function declareViz(program: Command, run: Run): void {
     )
     .option("--faults", "inject message loss, crashes and restarts into --run")
     .addHelpText("after", EXAMPLES)
-    .action((folder: string | undefined, options: VizOptions, command: Command) =>
+    .action((folder: string | undefined, options: VizOptions) =>
       run(command, (context) => {
         checkRunOptions(command, options);
         return show(folder, options, context);

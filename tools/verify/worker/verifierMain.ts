@@ -1,9 +1,12 @@
 /** The verifier's process: reads a job from standard input, and writes the report to file descriptor 3. Its argument is a file in a scratch folder. */
 import { writeFileSync } from "node:fs";
 import { json } from "node:stream/consumers";
+import { tuneV8ForShortRuns } from "../../tuneV8.ts";
 import { recordActivations } from "./fatalActivations.ts";
 import type { VerificationJob } from "./job.ts";
 import { runJob } from "./runJob.ts";
+
+tuneV8ForShortRuns();
 
 // A handler that logs would do so thousands of times.
 for (const method of ["log", "info", "debug", "warn", "error", "trace"] as const) console[method] = () => undefined;

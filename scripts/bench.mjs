@@ -22,11 +22,6 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       about: "growth of the analysis with branches and with the depth of calls",
       command: tsx("bench/analysisTime.ts"),
     },
-    build: {
-      about: "time of a cold build, and the time that verification adds",
-      before: [tsx("bench/buildTime.ts"), BUILD],
-      command: tsx("bench/buildVerification.ts"),
-    },
     cluster: {
       about: "cost of TLS, latency of connect(), overload and failover; takes tls, idle, overload or failover",
       command: tsx("bench/cluster.ts"),
@@ -51,6 +46,12 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
     },
     "model-checking": { about: "speed and memory of the model checker", command: tsx("bench/modelChecking.ts") },
     hop: { about: "a forward over each kind of channel", command: tsx("bench/channelHop.ts") },
+    latency: {
+      about: "CPU time of check, build, explain and plan, relative to tsc; takes parts of the rows' names",
+      before: [BUILD],
+      command: tsx("bench/latency.ts"),
+      takesNames: true,
+    },
     leader: {
       about: "unavailability of Multi-Paxos after its leader is killed",
       command: tsx("bench/leaderChange.ts"),

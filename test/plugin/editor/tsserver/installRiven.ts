@@ -1,12 +1,12 @@
-/** Sets up a project as `riven init` would, with this checkout installed and its plugin built. */
+/** Sets up a project as `riven init` would, with a build of this checkout installed. */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const repository = process.cwd();
 
 /** The file that tsserver loads, relative to the package. */
-export const PLUGIN = "./plugin/editor/tsserver/plugin.cjs";
+export const PLUGIN = "./dist/plugin/editor/tsserver/plugin.cjs";
 
 /** @param project The project's folder, which may already contain sources. */
 export function installRiven(project: string): void {
@@ -15,11 +15,9 @@ export function installRiven(project: string): void {
   };
   const installed = join(project, "node_modules/riven");
   mkdirSync(installed, { recursive: true });
-  const build = join(repository, "plugin/editor/bundle.mjs");
-  execFileSync(process.execPath, [build, installed]);
-  for (const name of ["decorators", "runtime", "tools"]) symlinkSync(join(repository, name), join(installed, name));
-  const exports = { ".": "./decorators/index.ts", "./runtime": "./tools/cluster/index.ts" };
-  write("node_modules/riven/package.json", { name: "riven", type: "module", main: PLUGIN, exports });
+  execFileSync(process.execPath, [join(repository, "scripts/build.mjs"), join(installed, "dist")]);
+  copyFileSync(join(repository, "package.json"), join(installed, "package.json"));
+  for (const name of ["node_modules", "docs"]) symlinkSync(join(repository, name), join(installed, name));
   write("package.json", { type: "module" });
   const compilerOptions = {
     ...{ target: "es2022", lib: ["es2023", "esnext.decorators"], module: "nodenext", types: [], strict: true },

@@ -1,6 +1,7 @@
 /**
- * Runs one tier of tests: `standard` for `npm test`, or `full` for `npm run test:full`. With further arguments, which go
- * to Jest, the tier's static checks are left out. The last line counts each test and each static check.
+ * `node scripts/test.mjs TIER[,TIER] [argument...]` runs tiers of tests: `standard` for `npm test`, and `full` for
+ * `npm run test:full`. Further arguments go to Jest, and leave out the static checks. The last line counts each test and
+ * each static check.
  */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -30,11 +31,12 @@ function runJest(args, env) {
 }
 
 if (!ensureInstalled(root)) process.exit(1);
-const [tier, ...args] = process.argv.slice(2);
-const results = [
-  await runStaticChecks(args.length > 0 ? [] : CHECKS_OF_TIER[tier]),
-  runJest(args, { RIVEN_TIER: tier }),
-];
+const [tiers, ...args] = process.argv.slice(2);
+const results = [];
+for (const tier of tiers.split(",")) {
+  if (args.length === 0) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
+  results.push(runJest(args, { RIVEN_TIER: tier }));
+}
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
 process.exitCode = total("failed") === 0 ? 0 : 1;

@@ -1,3 +1,4 @@
+# Runs what .ci/run does, divided among jobs.
 name: CI
 
 on:
@@ -10,8 +11,25 @@ permissions:
 
 jobs:
   test:
+    name: npm test on Node ${{ matrix.node }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [20, 22, 24]
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+          cache: npm
+      - run: npm test
+
+  # A shard of test:full leaves out the static checks.
+  lint:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
     steps:
       - uses: actions/checkout@v4
       # test:full follows the tutorial on Node 24.
@@ -23,4 +41,26 @@ jobs:
         with:
           node-version: 20
           cache: npm
-      - run: .ci/run
+      - run: npm ci
+      - run: npm run lint
+
+  full:
+    name: npm run test:full, shard ${{ matrix.shard }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1/3, 2/3, 3/3]
+    steps:
+      - uses: actions/checkout@v4
+      # test:full follows the tutorial on Node 24.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: echo "RIVEN_NODE_24=$(command -v node)" >> "$GITHUB_ENV"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - run: npm run test:full -- --shard=${{ matrix.shard }}

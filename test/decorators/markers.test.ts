@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runInThisContext } from "node:vm";
@@ -130,21 +130,20 @@ describe.each([
     expect(JSON.parse(output)).toEqual(expected);
   });
 
-  // Each run of tsc takes seconds, so the standard tier runs it on one program only.
+  // Each run of tsc takes seconds, so only the long tier runs it on every program.
   for (const mode of modes)
     (name === "marked" ? it : itLong)(`checked and compiled by tsc, ${mode} decorators`, () => {
       const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
       try {
         symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));
+        writeFileSync(join(folder, "package.json"), JSON.stringify({ type: "module" }));
         const compiler = join(root, "node_modules/typescript/bin/tsc");
         execFileSync(process.execPath, [compiler, "-p", tsconfig(mode), "--outDir", folder], {
           cwd: root,
           encoding: "utf8",
         });
         const compiled = join(folder, `test/fixtures/decorators/${name}.js`);
-        const output = execFileSync(process.execPath, ["--experimental-default-type=module", compiled], {
-          encoding: "utf8",
-        });
+        const output = execFileSync(process.execPath, [compiled], { encoding: "utf8" });
         expect(JSON.parse(output)).toEqual(expected);
       } finally {
         rmSync(folder, { recursive: true });

@@ -1,90 +1,19 @@
-/** Checks that each sample's committed output is current and refines the original, with and without faults. */
-import { existsSync, readFileSync } from "node:fs";
+/** Checks every sample but voting, which has a file in `npm test`, and the rules by which each is rewritten. */
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { builtPage } from "../../tools/viz/builtPage.ts";
-import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
-import { describePicture } from "../../tools/viz/picture/describePicture.ts";
-import { Engine } from "../../plugin/editor/engine/engine.ts";
 import type { Component } from "../../plugin/model/component.ts";
-import { compile, type CompileResult } from "../../plugin/pipeline.ts";
-import { verifySystem } from "../../tools/verify/index.ts";
+import type { CompileResult } from "../../plugin/pipeline.ts";
 import { applySource } from "../support/protocolInMemory.ts";
-import { loadSample, SAMPLES } from "./sampleNames.ts";
+import { compiled, describeSample } from "./describeSample.ts";
+import { SAMPLES } from "./sampleNames.ts";
 
-/** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
-const SEEDS = 30;
-const SEEDS_WITH_FAULTS = 15;
-
-/** Searching for further possible rewrites takes longer than checking the plan. */
-const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
-
-const samples: readonly (readonly [name: string, compiled: CompileResult])[] = SAMPLES.map((name) => [
-  name,
-  compile(join(process.cwd(), "samples", name), { explore: EXPLORED.has(name) }),
-]);
-
-function compiled(name: string): CompileResult {
-  const found = samples.find(([sample]) => sample === name)?.[1];
-  if (found === undefined) throw new Error(`no sample ${name}`);
-  return found;
-}
+for (const name of SAMPLES) if (name !== "voting") describeSample(name);
 
 /** Returns the rules that produced a component, in order. */
 function rulesOf(result: CompileResult, role: string, component: string): readonly string[] {
   const components: readonly Component[] = result.rewrite.roles.find((one) => one.role === role)?.components ?? [];
   return components.find(({ name }) => name === component)?.proofs.map(({ rule }) => rule) ?? [];
 }
-
-const editor = new Engine();
-
-describe.each(samples)("samples/%s", (name, { diagnostics, files, root, folder }) => {
-  it("has no diagnostics", () => {
-    expect(diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
-  });
-
-  it("has the same diagnostics in the editor", () => {
-    expect(editor.analyse(folder).diagnostics).toEqual(diagnostics);
-  });
-
-  it("matches its committed output", () => {
-    expect(files.length).toBeGreaterThan(0);
-    for (const { path, text } of files) {
-      const file = join(root, path);
-      expect([path, existsSync(file) ? readFileSync(file, "utf8") : "is missing"]).toEqual([path, text]);
-    }
-  });
-
-  it.each([false, true])("refines the original; with faults: %s", async (faults) => {
-    const { system, rewritten } = await loadSample(name);
-    const { verdict, violations, coverage } = verifySystem({
-      system,
-      rewritten,
-      faults,
-      seeds: faults ? SEEDS_WITH_FAULTS : SEEDS,
-    });
-    expect(violations).toEqual([]);
-    expect(verdict).toBe("refines");
-    expect(coverage.instancesTouched).toBe(coverage.instances);
-    expect(coverage.crashes > 0).toBe(faults);
-  });
-});
-
-describe("pictures", () => {
-  const { renderStill } = builtPage();
-  const drawn = samples.filter(([name]) => existsSync(join("samples", name, "picture.svg")));
-
-  it.each(drawn)("samples/%s/picture.svg matches the output of riven viz --format svg", async (name, result) => {
-    const picture = describePicture(result, { name, folder: `samples/${name}`, file: (path) => path });
-    const file = join("samples", name, "picture.svg");
-    const isAsDrawn = readFileSync(file, "utf8") === renderStill(picture, await computeLayout(picture), "after");
-    // A diff of the pictures would fill the screen.
-    expect(isAsDrawn || `riven viz samples/${name} --format svg --out ${file}`).toBe(true);
-  });
-
-  it("shows the current picture of voting in the README", () => {
-    expect(readFileSync("docs/voting.svg").equals(readFileSync("samples/voting/picture.svg"))).toBe(true);
-  });
-});
 
 describe("the derived rewrite", () => {
   const INDEPENDENT = "mutually independent decoupling";

@@ -1,0 +1,76 @@
+/** Checks that a sample's committed output is current and refines the original, with and without faults. */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Engine } from "../../plugin/editor/engine/engine.ts";
+import { compile, type CompileResult } from "../../plugin/pipeline.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
+import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
+import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
+import { describePicture } from "../../tools/viz/picture/describePicture.ts";
+import { byTier, itLong } from "../support/tier.ts";
+import { loadSample } from "./sampleNames.ts";
+
+/** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
+const SEEDS = byTier({ standard: 10, long: 30 });
+const SEEDS_WITH_FAULTS = byTier({ standard: 5, long: 15 });
+
+/** Searching for further possible rewrites takes longer than checking the plan. */
+const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
+
+/** The editor would analyse these large samples a second time, so only the long tier compares its diagnostics. */
+const LARGE: ReadonlySet<string> = new Set(["paxos", "paxos-batched", "raft"]);
+
+const results = new Map<string, CompileResult>();
+const editor = new Engine();
+let page: BuiltPage | undefined;
+
+export function compiled(name: string): CompileResult {
+  const result = results.get(name) ?? compile(join(process.cwd(), "samples", name), { explore: EXPLORED.has(name) });
+  results.set(name, result);
+  return result;
+}
+
+export function describeSample(name: string): void {
+  describe(`samples/${name}`, () => {
+    it("has no diagnostics", () => {
+      expect(compiled(name).diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
+    });
+
+    (LARGE.has(name) ? itLong : it)("has the same diagnostics in the editor", () => {
+      const { folder, diagnostics } = compiled(name);
+      expect(editor.analyse(folder).diagnostics).toEqual(diagnostics);
+    });
+
+    it("matches its committed output", () => expectCommitted(compiled(name)));
+
+    it.each([false, true])("refines the original; with faults: %s", (faults) => expectRefinement(name, faults));
+
+    const picture = join("samples", name, "picture.svg");
+    if (existsSync(picture)) it("has the picture that riven viz draws", () => expectPicture(name, picture));
+  });
+}
+
+function expectCommitted({ files, root }: CompileResult): void {
+  expect(files.length).toBeGreaterThan(0);
+  for (const { path, text } of files) {
+    const file = join(root, path);
+    expect([path, existsSync(file) ? readFileSync(file, "utf8") : "is missing"]).toEqual([path, text]);
+  }
+}
+
+async function expectRefinement(name: string, faults: boolean): Promise<void> {
+  const seeds = faults ? SEEDS_WITH_FAULTS : SEEDS;
+  const { verdict, violations, coverage } = verifySystem({ ...(await loadSample(name)), faults, seeds });
+  expect(violations).toEqual([]);
+  expect(verdict).toBe("refines");
+  expect(coverage.instancesTouched).toBe(coverage.instances);
+  expect(coverage.crashes > 0).toBe(faults);
+}
+
+async function expectPicture(name: string, file: string): Promise<void> {
+  const picture = describePicture(compiled(name), { name, folder: `samples/${name}`, file: (path) => path });
+  page ??= builtPage();
+  const isAsDrawn = readFileSync(file, "utf8") === page.renderStill(picture, await computeLayout(picture), "after");
+  // A diff of the pictures would fill the screen.
+  expect(isAsDrawn || `riven viz samples/${name} --format svg --out ${file}`).toBe(true);
+}

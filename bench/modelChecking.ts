@@ -15,7 +15,7 @@ import { twoPhaseCommit } from "../test/fixtures/modelcheck/twoPhaseCommit.ts";
 import { rewrittenVoting, voting } from "../test/fixtures/verify/voting.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
 
-/** Options that reproduce Stateright's state counts; see test/tools/simulator/modelcheck/counts.test.ts. */
+/** Options that reproduce Stateright's state counts; see test/tools/simulator/modelcheck/counts.full.test.ts. */
 const PUBLISHED: ModelCheckOptions = {
   operations: 2,
   issue: "eager",

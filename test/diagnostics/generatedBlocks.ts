@@ -1,4 +1,4 @@
-/** Computes the generated text in docs/diagnostics. `refresh.ts` writes it, and `pages.test.ts` checks it. */
+/** Computes the generated text in docs/diagnostics. `refresh.ts` writes it, and `pages.full.test.ts` checks it. */
 import { readFileSync } from "node:fs";
 import { catalog, isCode, type Code, type Group } from "../../plugin/diagnostics/catalog.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";

@@ -11,7 +11,7 @@ import { byTier } from "../support/tier.ts";
 /** The refusals whose failure no simulated run shows. Each page explains why. */
 const NOT_SIMULATED = ["RVN310", "RVN316", "RVN320", "RVN324", "RVN325"];
 
-/** These examples need a verified build, which takes seconds. Other tests in the standard tier produce the same codes. */
+/** These examples need a verified build, which takes seconds. The tests of `riven build` produce the same codes. */
 const SLOW = ["RVN432", "RVN435"];
 const CHECKED = byTier({ standard: CODES.filter((code) => !SLOW.includes(code)), long: CODES });
 

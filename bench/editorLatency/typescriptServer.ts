@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 
 const modules = join(process.cwd(), "node_modules");
+const REFRESH = "projectsUpdatedInBackground";
 
 export interface Place {
   readonly line: number;
@@ -35,7 +36,7 @@ interface Message {
 export class TypeScriptServer {
   readonly #process: ChildProcess;
   readonly #answers = new Map<number, (message: Message) => void>();
-  #refreshed = (): void => undefined;
+  readonly #listeners = new Map<string, (body: unknown) => void>();
   #refreshes = 0;
   #received = Buffer.alloc(0);
   #sent = 0;
@@ -81,6 +82,11 @@ export class TypeScriptServer {
     return answer.body as T;
   }
 
+  /** Resolves with the body of the next event called `name`. Only the latest call for each name is answered. */
+  event(name: string): Promise<unknown> {
+    return new Promise((resolve) => this.#listeners.set(name, resolve));
+  }
+
   /** Returns Riven's part of the diagnostics that the server has now. */
   async diagnostics(file: string): Promise<readonly ServerDiagnostic[]> {
     const all = await this.request<readonly ServerDiagnostic[]>("semanticDiagnosticsSync", { file });
@@ -93,7 +99,7 @@ export class TypeScriptServer {
     condition: (diagnostics: readonly ServerDiagnostic[]) => boolean,
   ): Promise<readonly ServerDiagnostic[]> {
     for (;;) {
-      const refreshed = new Promise<void>((resolve) => (this.#refreshed = resolve));
+      const refreshed = this.event(REFRESH);
       const diagnostics = await this.diagnostics(file);
       if (condition(diagnostics)) return diagnostics;
       await refreshed;
@@ -124,8 +130,7 @@ export class TypeScriptServer {
 
   #take(message: Message): void {
     if (message.request_seq !== undefined) this.#answers.get(message.request_seq)?.(message);
-    if (message.event !== "projectsUpdatedInBackground") return;
-    this.#refreshes += 1;
-    this.#refreshed();
+    if (message.event === REFRESH) this.#refreshes += 1;
+    if (message.event !== undefined) this.#listeners.get(message.event)?.(message.body);
   }
 }

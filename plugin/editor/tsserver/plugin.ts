@@ -16,6 +16,14 @@ interface Shared {
   readonly projects: Map<ts.server.Project, boolean>;
 }
 
+/** An internal method, with which the server first checks the visible part of a long file. */
+interface RegionChecks {
+  getRegionSemanticDiagnostics(
+    fileName: string,
+    ranges: readonly ts.TextRange[],
+  ): { readonly diagnostics: readonly ts.Diagnostic[]; readonly spans: readonly ts.TextSpan[] } | undefined;
+}
+
 let shared: Shared | undefined;
 
 /** Creates the plugin instance for one project. The server calls this again whenever it reloads the project. */
@@ -95,11 +103,20 @@ function decorate(
       return [];
     }
   };
-  const changed: Partial<ts.LanguageService> = {
+  const changed: Partial<ts.LanguageService> & RegionChecks = {
     getSemanticDiagnostics: (fileName) => {
       // Ours come first, so that the analysis of an edit runs while TypeScript checks it.
       const ours = add(fileName, diagnosticsFor);
       return [...service.getSemanticDiagnostics(fileName), ...ours];
+    },
+    // The response replaces all diagnostics in its spans, so ours would vanish until the whole file is checked.
+    getRegionSemanticDiagnostics: (fileName, ranges) => {
+      const ours = add(fileName, diagnosticsFor);
+      const theirs = (service as ts.LanguageService & RegionChecks).getRegionSemanticDiagnostics(fileName, ranges);
+      if (theirs === undefined) return undefined;
+      const isReplaced = ({ start: from = 0, length = 0 }: ts.Diagnostic): boolean =>
+        theirs.spans.some((span) => span.start <= from + length && from <= span.start + span.length);
+      return { ...theirs, diagnostics: [...theirs.diagnostics, ...ours.filter(isReplaced)] };
     },
     getCompletionsAtPosition: (fileName, ...rest) => {
       const completions = service.getCompletionsAtPosition(fileName, ...rest);

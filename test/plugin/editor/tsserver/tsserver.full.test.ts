@@ -160,6 +160,16 @@ describe.each(["typescript", "typescript-5.9"] as const)("the plugin in %s", (ty
     await untilCodes(ledger, []);
   });
 
+  test("keeps its diagnostics when the server first checks the visible part of a long file", async () => {
+    open(ledger, LEDGER);
+    await server.settledDiagnostics(ledger);
+    open(ledger, LEDGER + "\n".repeat(500));
+    const checked = server.event("regionSemanticDiag");
+    const ranges = [{ startLine: 5, startOffset: 1, endLine: 6, endOffset: 1 }];
+    server.send("geterr", { files: [{ file: ledger, ranges }], delay: 0 });
+    expect(await checked).toMatchObject({ diagnostics: [{ code: 111, start: { line: 5 } }] });
+  });
+
   test.each(["const z: number = 'a';", "if ("])(
     "adds nothing to TypeScript's errors for `%s`, and keeps its earlier diagnostics",
     async (line) => {

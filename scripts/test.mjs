@@ -7,6 +7,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { JEST, root, run } from "./lib/commands.mjs";
+import { ensureBuilt } from "./lib/ensureBuilt.mjs";
 import { ensureInstalled } from "./lib/ensureInstalled.mjs";
 import { runStaticChecks, STATIC_CHECKS } from "./lib/staticChecks.mjs";
 
@@ -32,9 +33,11 @@ function runJest(args, env) {
 
 if (!ensureInstalled(root)) process.exit(1);
 const [tiers, ...args] = process.argv.slice(2);
-const results = [];
+const isWhole = args.length === 0;
+// The tests that need dist would build it too, but other workers might have to wait for them.
+const results = isWhole && !ensureBuilt() ? [{ passed: 0, failed: 1 }] : [];
 for (const tier of tiers.split(",")) {
-  if (args.length === 0) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
+  if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
   results.push(runJest(args, { RIVEN_TIER: tier }));
 }
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);

@@ -18,6 +18,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
+import { copyBuild } from "../support/copyBuild.ts";
 import { describeLong, itLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { loadedProgram } from "./loadedProgram.ts";
@@ -47,9 +48,9 @@ function node(...args: readonly string[]): string {
   }
 }
 
-/** Builds the package in a folder, and packs it there. Returns the path of the tarball. */
+/** Copies the package into a folder, and packs it there. Returns the path of the tarball. */
 function pack(staging: string): string {
-  execFileSync(process.execPath, [join(root, "scripts/build.mjs"), join(staging, "dist")]);
+  copyBuild(join(staging, "dist"));
   for (const file of ["package.json", ...packageJson.files].filter(
     (name) => name !== "dist" && existsSync(join(root, name)),
   )) {

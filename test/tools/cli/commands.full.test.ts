@@ -1,7 +1,60 @@
-/** Runs the commands in this process, without mocks, on a small protocol. commands.test.ts has the shortest path. */
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+/** Runs the commands in this process, without mocks, on a small protocol. */
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { folder, inFolder, json } from "./echoProject.ts";
+import { repository, riven, type CommandResult } from "./riven.ts";
+
+const echo = join(repository, "test", "package", "echo");
+let folder: string;
+
+/** Copies the protocol into a project that resolves "riven" to this repository. */
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "riven-echo-"));
+  cpSync(echo, folder, { recursive: true });
+  const tsconfig = { extends: join(repository, "tsconfig.json"), compilerOptions: { types: [] } };
+  writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const inFolder = (...argv: readonly string[]): Promise<CommandResult> => riven(argv, { cwd: folder });
+const json = ({ out }: CommandResult): unknown => JSON.parse(out);
+
+test("check reports no problems in a valid protocol", async () => {
+  expect(await inFolder("check")).toEqual({
+    exitCode: 0,
+    out: "2 roles and 1 plan in .: no problems found.\n",
+    err: "",
+  });
+  expect(json(await inFolder("check", "--json"))).toEqual({
+    command: "check",
+    ok: true,
+    exitCode: 0,
+    error: null,
+    diagnostics: [],
+    result: { folder: ".", roles: ["Client", "Server"], plans: ["Server"] },
+  });
+});
+
+test("explain prints the roles, the possible rewrites and the plan", async () => {
+  const { exitCode, out } = await inFolder("explain");
+  expect(exitCode).toBe(0);
+  expect(out).toContain(`Server  protocol.ts:9:14
+  state         counts: Map<string, number>
+  on say(m: { id: string }) from Client
+    reads       counts[m.id]
+    writes      set counts[m.id]
+    sends       say -> Client.echoed
+`);
+  expect(out).toContain(`  yes  partition Server by id  (co-hashing)
+  no   partition Server by from.id
+`);
+  expect(out).toContain(`Plan for Server
+  component main (2 partitions)
+    runs: say
+    routes: say by id
+    partitioned state: counts
+    safe by co-hashing: `);
+});
 
 test("explain prints effects and the output of a pass", async () => {
   const { out } = await inFolder("explain", "--effects");

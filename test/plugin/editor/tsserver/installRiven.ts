@@ -1,7 +1,7 @@
 /** Sets up a project as `riven init` would, with a build of this checkout installed. */
-import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { copyBuild } from "../../../support/copyBuild.ts";
 
 const repository = process.cwd();
 
@@ -15,7 +15,7 @@ export function installRiven(project: string): void {
   };
   const installed = join(project, "node_modules/riven");
   mkdirSync(installed, { recursive: true });
-  execFileSync(process.execPath, [join(repository, "scripts/build.mjs"), join(installed, "dist")]);
+  copyBuild(join(installed, "dist"));
   copyFileSync(join(repository, "package.json"), join(installed, "package.json"));
   for (const name of ["node_modules", "docs"]) symlinkSync(join(repository, name), join(installed, name));
   write("package.json", { type: "module" });

@@ -9,7 +9,8 @@ export const STATIC_CHECKS = {
   lint: ["node_modules/oxlint/bin/oxlint", "--type-aware", "--deny-warnings", "--report-unused-disable-directives"],
   imports: ["node_modules/dependency-cruiser/bin/dependency-cruise.mjs", ...SOURCE_FOLDERS],
   unused: ["node_modules/knip/bin/knip.js", "--no-progress"],
-  types: [TSC, "-p", "tsconfig.json"],
+  // Each further checker repeats much of the work.
+  types: [TSC, "-p", "tsconfig.json", "--checkers", "1"],
   "page-types": [TSC, "-p", "tools/viz/page/tsconfig.json"],
   vocabulary: ["scripts/checkVocabulary.mjs"],
 };

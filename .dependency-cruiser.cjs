@@ -22,7 +22,11 @@ const entries = {
     // `riven lsp` loads this file alone, because the server keeps the compiler in another thread.
     "plugin/editor/lsp/serveStandardStreams.ts",
   ],
-  runtime: ["runtime/index.ts"],
+  runtime: [
+    "runtime/index.ts",
+    // `riven build` names handlers in its report, and needs nothing else of the runtime.
+    "runtime/wire/reservedHandlers.ts",
+  ],
 };
 
 /** The subfolders of a folder, lowest layer first. A layer may import only the layers before it. */

@@ -2,7 +2,7 @@
  * Ends simulated code that runs without bound. The time limit also bounds what a loop can allocate.
  *
  * A limit for each activation would cost more than most activations. A whole run therefore gets one limit first, and only a run
- * that exceeds it is repeated with a limit for each activation. A slow machine thus changes the time that a run takes, and not
+ * that may contain a slow activation is repeated with a limit for each. A slow machine thus changes the time that a run takes, and not
  * its verdict.
  */
 import { Script } from "node:vm";
@@ -14,6 +14,11 @@ import { restoringTraps } from "./hostCalls.ts";
 /** The time that one activation may take, in milliseconds. */
 const ACTIVATION_LIMIT = 400;
 const MAX_ATTEMPTS = 6;
+
+/** The time for a whole run, once a run of the same campaign has turned out to consist of many short activations. */
+const LONG_RUN_LIMIT = 4000;
+const MANY_ACTIVATIONS = 200;
+const withLongRuns = new WeakSet<object>();
 
 /** Replaces the result of an activation that the watchdog has terminated. */
 class RunawayError extends Error {
@@ -56,7 +61,8 @@ export function monitorActivations(observer: ActivationMonitor): void {
   monitor = observer;
 }
 
-/** The simulator traps this function while it runs. */
+/** The simulator traps these functions while it runs. */
+const now = performance.now.bind(performance);
 const cpuUsage = process.cpuUsage.bind(process);
 const CALLEE = Symbol.for("riven.watchdog");
 const call = new Script(`globalThis[Symbol.for("riven.watchdog")]()`);
@@ -87,13 +93,13 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
  * Calls the deterministic function `run`, and calls it again under a guard if it takes long. An activation that then exceeds
  * 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises.
  *
+ * @param campaign Any object that is the same for runs of a similar length.
  * @example
  * const run = withWatchdog(() => simulate({ deployment, operations: 4, scheduler: randomScheduler(seed) }));
  */
-export function withWatchdog<T>(run: () => T): T {
-  const quick = within(ACTIVATION_LIMIT, run);
+export function withWatchdog<T>(run: () => T, campaign: object = {}): T {
+  const quick = runWithOneLimit(run, campaign);
   if (quick !== undefined) return quick.value;
-  resetAmbient();
   let previous: Attempt | undefined;
   for (let count = 1, stretch = 1; ; count++) {
     const attempt: Attempt = { terminated: [], isStarved: false };
@@ -111,6 +117,31 @@ export function withWatchdog<T>(run: () => T): T {
     if (attempt.isStarved) stretch *= 2;
     previous = attempt;
   }
+}
+
+/** Returns undefined unless the run has ended, and no activation has exceeded its limit. */
+function runWithOneLimit<T>(run: () => T, campaign: object): { readonly value: T } | undefined {
+  const isLong = withLongRuns.has(campaign);
+  const activations = { ended: 0, longest: 0 };
+  current = (activation) => {
+    const start = now();
+    try {
+      return activation();
+    } finally {
+      activations.ended += 1;
+      activations.longest = Math.max(activations.longest, now() - start);
+    }
+  };
+  let result: { readonly value: T } | undefined;
+  try {
+    result = withTimeLimit(isLong ? LONG_RUN_LIMIT : ACTIVATION_LIMIT, run);
+  } finally {
+    current = undefined;
+  }
+  if (activations.longest > ACTIVATION_LIMIT) return undefined;
+  if (result !== undefined || isLong || activations.ended < MANY_ACTIVATIONS) return result;
+  withLongRuns.add(campaign);
+  return runWithOneLimit(run, campaign);
 }
 
 interface Attempt {

@@ -37,7 +37,7 @@ export interface SimulateAndVerifyOptions {
 /** @param plan Creates the run's options with a fresh scheduler. It is called again if the watchdog repeats the run. */
 export function simulateAndVerify(plan: () => SimulationOptions, options: SimulateAndVerifyOptions): RunOutcome {
   try {
-    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), options)));
+    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), options), options.original));
   } catch (error) {
     if (!(error instanceof HostCallError)) throw error;
     const { site, call } = error;

@@ -7,6 +7,7 @@ import { PLAN_FILE } from "./frontend/config/protocolFolder.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { withEdits } from "./frontend/project/withEdits.ts";
 import { withTexts } from "./frontend/project/withTexts.ts";
+import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { readPlans } from "./frontend/read/readPlans.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
@@ -41,6 +42,7 @@ export function compileWithPlan(
   options?: CompileOptions,
 ): CompileResult {
   return withPlan(open, file, (planned) => {
+    reuseAnalysis(open, planned);
     const { plans, diagnostics } = readPlans(planned, roleDeclarations(planned.sources));
     const applied = applyPlans(protocol, plans);
     const all = [...diagnostics, ...applied.diagnostics];

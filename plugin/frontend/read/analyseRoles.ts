@@ -120,8 +120,8 @@ export function analyseProject(
 }
 
 /**
- * Carries an analysis over to an edited project, if a fix has changed nothing but the options in the plan. This is only for
- * testing that fix: an arbitrary edit could add a statement that changes the modules.
+ * Carries an analysis over to an edited project, if a fix or the optimizer has changed nothing but the options in the plan. This is
+ * only for trying that plan: an arbitrary edit could add a statement that changes the modules.
  */
 export function reuseAnalysis(original: OpenProject, edited: OpenProject): void {
   const known = analyses.get(original);

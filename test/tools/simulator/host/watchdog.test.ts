@@ -1,0 +1,16 @@
+import { currentGuard, withWatchdog } from "../../../../tools/simulator/host/watchdog.ts";
+
+it("executes a long run of short activations once, as soon as its campaign is known to have such runs", () => {
+  let executions = 0;
+  const longRun = (): void => {
+    executions += 1;
+    const guard = currentGuard(() => undefined);
+    // The watchdog works by the clock, so the run must outlast the limit of one activation.
+    for (const end = performance.now() + 500; performance.now() < end;) guard?.(() => undefined);
+  };
+  const campaign = {};
+  withWatchdog(longRun, campaign);
+  executions = 0;
+  withWatchdog(longRun, campaign);
+  expect(executions).toBe(1);
+});

@@ -113,7 +113,12 @@ export default defineConfig({
     "README.md",
   ],
   rewrites: { "docs/index.md": "index.md" },
-  vite: { publicDir: join(import.meta.dirname, "public"), build: { chunkSizeWarningLimit: 2000 } },
+  vite: {
+    publicDir: join(import.meta.dirname, "public"),
+    build: { chunkSizeWarningLimit: 2000 },
+    // Only browsers load Mermaid. Vite would bundle it for the server too, because it is not installed in the root.
+    ssr: { external: ["mermaid"] },
+  },
   markdown: { config: (md) => md.use(adaptRepositoryLinks).use(adaptCodeBlocks).use(embedViewers) },
   themeConfig: {
     nav: [

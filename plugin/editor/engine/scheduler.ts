@@ -12,7 +12,7 @@ const PAUSE_MILLISECONDS = 400;
 /** Further warm-up iterations bring little speedup. */
 const WARM_UP_ITERATIONS = 20;
 /** A large protocol warms the code up in fewer iterations. */
-const WARM_UP_MILLISECONDS = 10_000;
+const WARM_UP_MILLISECONDS = 20_000;
 
 /** The editor's side of a {@link Scheduler}. */
 export interface Presenter {

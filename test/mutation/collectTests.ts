@@ -14,7 +14,7 @@ interface Define {
 }
 
 export interface Framework {
-  readonly describe: (name: string, define: () => void) => void;
+  readonly describe: Define;
   readonly it: Define;
   readonly test: Define;
 }
@@ -28,6 +28,18 @@ export function collectTests(load: (framework: Framework) => void): readonly Tes
     const unique = tests.has(full) ? `${full} (${String(tests.size)})` : full;
     tests.set(unique, { name: unique, run });
   };
+  const describe = (name: string, inside: () => unknown): void => {
+    const outside = around;
+    around = [...around, name];
+    inside();
+    around = outside;
+  };
+  const it = withEach(define);
+  load({ describe: withEach(describe), it, test: it });
+  return [...tests.values()];
+}
+
+function withEach(define: (name: string, run: () => unknown) => void): Define {
   const each: Define["each"] = (rows) => (name, body) => {
     for (const row of rows) {
       const values: readonly unknown[] = Array.isArray(row) ? row : [row];
@@ -35,16 +47,5 @@ export function collectTests(load: (framework: Framework) => void): readonly Tes
       define(format(name, ...shown), () => body(...values));
     }
   };
-  const it = Object.assign(define, { each });
-  load({
-    describe: (name, inside) => {
-      const outside = around;
-      around = [...around, name];
-      inside();
-      around = outside;
-    },
-    it,
-    test: it,
-  });
-  return [...tests.values()];
+  return Object.assign(define, { each });
 }

@@ -2,7 +2,7 @@
  * Loads the mutation tests into this process as one bundled script. Evaluating the script takes tens of milliseconds,
  * and is repeated for mutants that take effect while modules load.
  */
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Script } from "node:vm";
@@ -16,6 +16,9 @@ const TESTS = ["test/mutation", "test/plugin/analysis", "test/plugin/rules", "te
 
 /** Property tests that execute generated programs take as long as all other tests together. */
 const SLOW = /\.property\./;
+
+/** These helpers run the frontend, which cannot be repeated for each mutant. */
+const COMPILES = /\/support\/(fixtures|keyedService|openInMemory|serverFixture)\.ts"/;
 
 /** Replaces the frontend with its recorded output for the protocols in unit tests. */
 const recordedSources: Plugin = {
@@ -32,7 +35,8 @@ export function testFiles(): readonly string[] {
     readdirSync(folder, { recursive: true, encoding: "utf8" })
       .filter((file) => /\.(mutation|test)\.ts$/.test(file) && !SLOW.test(file))
       .sort()
-      .map((file) => `./${folder}/${file}`),
+      .map((file) => `./${folder}/${file}`)
+      .filter((file) => !COMPILES.test(readFileSync(file, "utf8"))),
   );
 }
 

@@ -1,7 +1,7 @@
 /** A short run of `npm run test:long -- fuzz-order`. */
 import { longOnly } from "../../support/tier.ts";
 import { checkComponents, checkOrders } from "./checkOrders.ts";
-import { REGRESSIONS } from "./regressions.ts";
+import { BOUNDARY_CASES } from "./boundaryCases.ts";
 
 it.each([1, ...longOnly(2, 3)])("accepted components send the same messages in every order (seed %d)", (seed) => {
   const { accepted, sending, wrong } = checkOrders(seed, 200);
@@ -10,8 +10,10 @@ it.each([1, ...longOnly(2, 3)])("accepted components send the same messages in e
   expect(sending).toBeGreaterThan(1);
 });
 
-it("accepted regression cases send the same messages in every order", () => {
-  const { accepted, wrong } = checkComponents(REGRESSIONS, 1, 300);
+it("accepted boundary cases send the same messages in every order", () => {
+  const { accepted, wrong } = checkComponents(BOUNDARY_CASES, 1, 300);
   expect(wrong).toEqual([]);
-  expect(accepted).toBe(REGRESSIONS.filter(({ expected }) => expected.every((line) => line.endsWith(" waits"))).length);
+  expect(accepted).toBe(
+    BOUNDARY_CASES.filter(({ expected }) => expected.every((line) => line.endsWith(" waits"))).length,
+  );
 });

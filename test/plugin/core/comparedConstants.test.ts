@@ -1,4 +1,5 @@
 /** Whether the state presents a constant as a view depends on the class and on the activation, so no plan may rely on its identity. */
+import { codesOfAccounts } from "./accounts.ts";
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { codesOf } from "../../support/serverFixture.ts";
 
@@ -40,4 +41,15 @@ it("takes an object that a closure has captured for a constant", () => {
       from.got({ text: String(this.names === this.get()) });
     }`;
   expect(codesOf(members, '{ out: { moves: ["go -> Client.got"] } }')).toEqual(["RVN212"]);
+});
+
+it.each<[idiom: string, accepted: string, twin: string, code: string]>([
+  [
+    "a comparison with a constant",
+    "a.status = Status.PAID; return a.status.name === Status.OPEN.name;",
+    "const was = a.status; a.status = Status.PAID; return was === Status.OPEN;",
+    "RVN184",
+  ],
+])("accepts %s, and reports its twin", (_, accepted, twin, code) => {
+  expect([codesOfAccounts(accepted), codesOfAccounts(twin)]).toEqual([[], [code]]);
 });

@@ -1,5 +1,5 @@
 /** Exported code may run outside a handler, so it must leave the constants of its module alone. */
-import { codesOf, COUNT, type Service } from "./services.ts";
+import { codesOf, COUNT, type Service } from "../../support/keyedService.ts";
 
 it.each([
   ["/^a/", "TABLE.test(p)", true],

@@ -5,7 +5,7 @@ import { deploy } from "../../../runtime/system/deployment.ts";
 import { checkFixture, removeScratchFolder, writeToScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated, verifyGenerated } from "../../support/generatedClients.ts";
 import { expectVerified, serverFixture } from "../../support/serverFixture.ts";
-import { codesOf, filesOf, NOW, type Service } from "./services.ts";
+import { codesOf, filesOf, NOW, type Service } from "../../support/keyedService.ts";
 
 afterAll(removeScratchFolder);
 

@@ -83,3 +83,31 @@ it.each([
   const top = 'const SETTINGS = { name: "total" };';
   expect(codesOf(members, '{ out: { moves: ["put -> Client.got"] } }', top)).toEqual([]);
 });
+
+const members = (statements: string): string => `
+  private n = 0;
+  private readonly limit = 3;
+  private readonly jobs: number[] = [];
+  private count(twice?: boolean): void { if (twice) this.n += 2; }
+  @On() h(m: { id: string; yes: boolean; all: string[] }): void { ${statements} }`;
+
+it.each([
+  "const x: typeof this.jobs = [this.n++]; this.n += x.length; this.jobs.push(1);",
+  "const c = this.n++ as Cents; this.jobs.push(c);",
+  "this.n++; this.jobs.push(this.price);",
+])("emits components that type-check for %s", (statements) => {
+  const files = {
+    "protocol.ts": `import { On, Role } from "riven";
+declare const brand: unique symbol;
+type Cents = number & { [brand]: true };
+@Role() export class Node {
+  private price = 0 as Cents;
+  @On() reprice(): void { this.price = this.n as Cents; }
+  ${members(statements)}
+}`,
+    "riven.plan.ts": `import { plan } from "riven";
+import { Node } from "./protocol.ts";
+export default plan(Node, { store: { moves: ["jobs"] } });`,
+  };
+  expect(checkFixture({ files }).errors).toEqual([]);
+});

@@ -1,4 +1,5 @@
 /** A key passes through `structuredClone`, as long as the clone certainly holds it. */
+import { codesOfAccounts } from "../accounts.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { codesOf, expectVerified } from "../../../support/serverFixture.ts";
 
@@ -85,4 +86,15 @@ describe("a listing of stored clones", () => {
       expect(codesOf(documents(body), PLAN)).toEqual([]);
     },
   );
+});
+
+it.each<[idiom: string, accepted: string, twin: string, code: string]>([
+  [
+    "an assignment to a clone",
+    'const c = structuredClone(a.prefs); c["z"] = 1; c[m.k] = 2; return c;',
+    'const c: any = structuredClone(m.n > 0 ? a.prefs : a.tags); c["z"] = 1; return 0;',
+    "RVN185",
+  ],
+])("accepts %s, and reports its twin", (_, accepted, twin, code) => {
+  expect([codesOfAccounts(accepted), codesOfAccounts(twin)]).toEqual([[], [code]]);
 });

@@ -27,3 +27,22 @@ it("describes a class of an ambient module as one of a package", () => {
   const { schema } = checkFixture({ files: { ...files, ...declarations } });
   expect(schema?.roles["Server"]?.parameters).toMatchObject([{ schema: { type: "Registry", isOfPackage: true } }]);
 });
+
+it.each([
+  ["id: string; extra?: unknown", []],
+  ["id: string; close(): void", ["RVN121"]],
+  ["id: string } export declare namespace Account { function create(): Account", []],
+  ["id: string } export declare const Account: { parse(text: string): Account", []],
+  ["id: string } export declare const Account: { new (): Account", ["RVN121"]],
+])("checks a package's interface { %s } by its members", (members, codes) => {
+  const { files } = serverFixture(
+    "@On() put(_m: { account: Account }): void {}",
+    "{}",
+    'import type { Account } from "accounts";',
+  );
+  const all = {
+    "protocol.ts": files["protocol.ts"] ?? "",
+    "node_modules/accounts/index.d.ts": `export interface Account { ${members} }`,
+  };
+  expect(checkFixture({ files: all }).errors.map(({ code }) => code)).toEqual(codes);
+});

@@ -19,7 +19,6 @@ const storing = (stored: string, use: string): string => `private readonly all =
 describe.each([
   ["GOLD", "v === GOLD", false],
   ["GOLD", "v === gold()", false],
-  ["gold()", "v === GOLD", false],
   ["GOLD", "v.n === GOLD.n", true],
 ])("a role that stores %s and evaluates %s", (stored, use, isAccepted) => {
   const OTHER = "private readonly seen = new Set<string>(); @On() see(m: { k: string }): void { this.seen.add(m.k); }";

@@ -47,8 +47,8 @@ it.each<Twins>([
   ["a mutable result", CALLBACK, stored("() => this.rows.get(m.k)"), "RVN315"],
   ["the draws of a stored function", CALLBACK, stored("() => randomUUID()"), "RVN315"],
   ["a test for a function", queued("m.k"), queued('"all"'), "RVN3"],
-  ["the other branch of that test", queued("m.k"), queued("m.k", 'this.locks["all"] = 1;'), "RVN3"],
-  ["`Function` only in that test", queued("m.k"), returning('new Function("") instanceof Function'), "RVN128"],
+  ["the other branch of a test for a function", queued("m.k"), queued("m.k", 'this.locks["all"] = 1;'), "RVN3"],
+  ["`Function` only in a test for a function", queued("m.k"), returning('new Function("") instanceof Function'), "RVN128"],
 ])("accepts %s, and reports its twin", expectTwins);
 
 it.each([

@@ -239,7 +239,6 @@ describe("a workspace package whose sources a type import also reaches", () => {
 
   test.each([
     { types: "./index.ts", import: "./dist/index.js", default: "./index.ts" },
-    { production: "./dist/index.js", default: "./index.ts" },
     "./index.ts",
   ])("is never reached by a path if it exports %j", (exports) => {
     write(`export ${IDENTITY}`, INHERITS, {

@@ -45,7 +45,11 @@ export const REFUSAL_CLASSES = [
 type RefusalClass = (typeof REFUSAL_CLASSES)[number];
 
 export type Expectation =
-  | { readonly kind: "accepted" }
+  | {
+      readonly kind: "accepted";
+      /** Names an assumption of the analysis that the protocol violates, so that the verifier refutes the rewrite. */
+      readonly refuted?: string | undefined;
+    }
   | {
       readonly kind: "refused";
       readonly diagnostics: readonly ExpectedDiagnostic[];
@@ -85,7 +89,7 @@ export function hasSystem({ files }: Pick<Fixture, "files">): boolean {
 
 function readExpectation(name: string, header: (key: string) => readonly string[]): Expectation {
   const expected = header("expect");
-  if (expected.length === 1 && expected[0] === "accepted") return { kind: "accepted" };
+  if (expected.length === 1 && expected[0] === "accepted") return { kind: "accepted", refuted: header("refuted")[0] };
   const diagnostics = expected.flatMap((text) => {
     const [, code, at] = /^refused (RVN\d+) at "(.*)"$/.exec(text) ?? [];
     return code === undefined || at === undefined ? [] : [{ code, at }];

@@ -35,6 +35,7 @@ export function describeRewrites(fixtures: readonly Fixture[]): void {
 
   it.each(fixtures.map((fixture) => [fixturePath(fixture.name), fixture] as const))("%s", async (_, fixture) => {
     if (fixture.expectation.kind === "refused") await expectExposed(fixture, fixture.expectation.notShown);
+    else if (fixture.expectation.refuted !== undefined) await expectRefuted(fixture);
     else if (fixture.needsDisk === true) expectBuiltOnDisk(fixture);
     else if (hasSystem(fixture)) comparisons.push(await expectRefinement(fixture));
     else await expectBuilt(fixture);
@@ -83,6 +84,11 @@ async function expectBuilt(fixture: Fixture): Promise<void> {
   const { counterexample, brokenOutput, runs } = await verifyGenerated(fixture, checked, buildBudget(checked.protocol));
   expect({ counterexample: counterexample?.problem, brokenOutput }).toEqual({});
   expect(runs).toBeGreaterThan(0);
+}
+
+async function expectRefuted(fixture: Fixture): Promise<void> {
+  const checked = expectEmitted(fixture);
+  expect((await verifyGenerated(fixture, checked, buildBudget(checked.protocol))).counterexample).toBeDefined();
 }
 
 function expectBuiltOnDisk(fixture: Fixture): void {

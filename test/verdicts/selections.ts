@@ -23,7 +23,8 @@ export function shardOf(fixtures: readonly Fixture[], shard: number): readonly F
 }
 
 function isOrdinary({ expectation, needsDisk }: Fixture): boolean {
-  return needsDisk !== true && (expectation.kind === "accepted" || expectation.notShown === undefined);
+  const exception = expectation.kind === "accepted" ? expectation.refuted : expectation.notShown;
+  return needsDisk !== true && exception === undefined;
 }
 
 function lengthOf({ files }: Fixture): number {

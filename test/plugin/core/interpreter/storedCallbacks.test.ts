@@ -48,7 +48,12 @@ it.each<Twins>([
   ["the draws of a stored function", CALLBACK, stored("() => randomUUID()"), "RVN315"],
   ["a test for a function", queued("m.k"), queued('"all"'), "RVN3"],
   ["the other branch of a test for a function", queued("m.k"), queued("m.k", 'this.locks["all"] = 1;'), "RVN3"],
-  ["`Function` only in a test for a function", queued("m.k"), returning('new Function("") instanceof Function'), "RVN128"],
+  [
+    "`Function` only in a test for a function",
+    queued("m.k"),
+    returning('new Function("") instanceof Function'),
+    "RVN128",
+  ],
 ])("accepts %s, and reports its twin", expectTwins);
 
 it.each([

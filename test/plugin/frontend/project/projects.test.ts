@@ -237,16 +237,16 @@ describe("a workspace package whose sources a type import also reaches", () => {
     },
   );
 
-  test.each([
-    { types: "./index.ts", import: "./dist/index.js", default: "./index.ts" },
-    "./index.ts",
-  ])("is never reached by a path if it exports %j", (exports) => {
-    write(`export ${IDENTITY}`, INHERITS, {
-      "shared/package.json": { type: "module", exports },
-      "shared/dist/index.js": "",
-    });
-    expect(codes()).toEqual(["RVN431"]);
-  });
+  test.each([{ types: "./index.ts", import: "./dist/index.js", default: "./index.ts" }, "./index.ts"])(
+    "is never reached by a path if it exports %j",
+    (exports) => {
+      write(`export ${IDENTITY}`, INHERITS, {
+        "shared/package.json": { type: "module", exports },
+        "shared/dist/index.js": "",
+      });
+      expect(codes()).toEqual(["RVN431"]);
+    },
+  );
 
   test.each(["void Promise.resolve();", "void (async () => key)();", "Math.random();", "setTimeout(() => key, 1);"])(
     "should depend on Riven if a role runs its `%s`",

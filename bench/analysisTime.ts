@@ -2,8 +2,9 @@
  * Measures how the analysis grows with the branches of a handler and with the depth of its calls. `npm run bench --
  * analysis` prints the table and writes bench/results/analysis-time.json.
  */
-import { writeFileSync } from "node:fs";
-import { openInMemory } from "../test/support/openInMemory.ts";
+import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { openProject, type OpenProject } from "../plugin/frontend/project/openProject.ts";
 import { readPlans } from "../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../plugin/frontend/read/readProtocol.ts";
 import { roleDeclarations } from "../plugin/frontend/syntax/riven/roleDeclarations.ts";
@@ -12,10 +13,22 @@ import { describeMachine } from "../tools/bench/machine.ts";
 import { PLAN, SHAPES } from "./analysisTime/shapes.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
+/** Lies inside the repository so that `riven` resolves there. */
+const FOLDER = resolve("bench/generated/analysis-time");
+process.on("exit", () => rmSync(FOLDER, { recursive: true, force: true }));
 
 function cpuMilliseconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000;
+}
+
+function openSource(source: string): OpenProject {
+  mkdirSync(FOLDER, { recursive: true });
+  writeFileSync(`${FOLDER}/protocol.ts`, source);
+  writeFileSync(`${FOLDER}/riven.plan.ts`, PLAN);
+  const opened = openProject(FOLDER);
+  if (opened.diagnostics !== undefined) throw new Error(opened.diagnostics.map(({ message }) => message).join("\n"));
+  return opened.project;
 }
 
 /**
@@ -23,7 +36,7 @@ function cpuMilliseconds(): number {
  * answers to type queries are cached after the first round.
  */
 function measure(source: string): { readonly milliseconds: number; readonly verdict: string } {
-  const open = openInMemory({ "protocol.ts": source, "riven.plan.ts": PLAN });
+  const open = openSource(source);
   const runs = Array.from({ length: ROUNDS }, () => {
     // The analysis is cached by the identity of the open project.
     const fresh = { ...open };

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { Counter, GrowMap, GrowSet, MaxReg, Once, Tally } from "../../decorators/index.ts";
 import { compareOrdered, type Ordered } from "../../decorators/maxReg.ts";
-import { contentsOf, latticeSteps, Ledger, applyStep, type Step } from "../support/latticeSteps.ts";
+import { contentsOf, latticeSteps, Ledger, applyStep, type Step } from "./latticeSteps.ts";
 
 function ledgerAfter(steps: readonly Step[]): Ledger {
   const ledger = new Ledger();

@@ -12,7 +12,7 @@ import type { EmittedFile } from "../../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
-import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";
+import { rewriteByHand, type ComponentByHand } from "./rewriteByHand.ts";
 import { itLong } from "../../support/tier.ts";
 
 const root = join(__dirname, "..", "..", "..");

@@ -5,7 +5,7 @@ import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Partitioning } from "../../../plugin/model/component.ts";
-import { rewriteByHand, type ComponentByHand } from "../../support/rewriteByHand.ts";
+import { rewriteByHand, type ComponentByHand } from "./rewriteByHand.ts";
 
 const protocol = (hub: string, top = ""): string => `import { On, peers, Role, type Ref } from "riven";
 ${top}

@@ -9,7 +9,7 @@ import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema } from "../../../plugin/frontend/schema/deriveSchema.ts";
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { verifyGenerated } from "../../support/generatedClients.ts";
-import { rewriteByHand } from "../../support/rewriteByHand.ts";
+import { rewriteByHand } from "./rewriteByHand.ts";
 
 interface Case {
   /** The code before the role. */

@@ -5,7 +5,7 @@ import { DurableState } from "../../../runtime/durability/durableState.ts";
 import { FieldDependencies } from "../../../runtime/state/fieldDependencies.ts";
 import { createMembrane } from "../../../runtime/host/createMembrane.ts";
 import type { Membrane } from "../../../runtime/state/membrane.ts";
-import { contentsOf, latticeActivations, Ledger, applyStep } from "../../support/latticeSteps.ts";
+import { contentsOf, latticeActivations, Ledger, applyStep } from "../../decorators/latticeSteps.ts";
 
 const NAMES = Object.keys(new Ledger()) as readonly (keyof Ledger)[];
 

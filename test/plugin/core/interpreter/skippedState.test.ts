@@ -1,4 +1,4 @@
-/** The analysis distrusts its own finding that no activation reaches a use of the state. */
+/** The analysis distrusts its own conclusion that no activation reaches a use of the state. */
 import { bodyOf } from "../analysed.ts";
 import { codesOf } from "../../../support/serverFixture.ts";
 

@@ -1,3 +1,8 @@
+/**
+ * The shared realm lacks `Object.prototype.__proto__`, which some of these programs use.
+ *
+ * @jest-environment node
+ */
 import type { Instruction, Program } from "../../../../plugin/core/ir/ir.ts";
 import { verify } from "../../../../plugin/core/ir/verify.ts";
 import { Halt, type RunOptions } from "../../../support/core/interpreter.ts";

@@ -1,9 +1,9 @@
 /** Builds a rewrite without the planner, for tests of emission. Slices are identified by their source text. */
-import { joinRegions } from "../../plugin/analysis/slicing/sliceStatements.ts";
-import type { Component, Forward, Partitioning, Proof, Rewrite } from "../../plugin/model/component.ts";
-import type { Region } from "../../plugin/model/effect.ts";
-import { findHandler, findRole, type Protocol, type Role } from "../../plugin/model/protocol.ts";
-import { operand } from "./model.ts";
+import { joinRegions } from "../../../plugin/analysis/slicing/sliceStatements.ts";
+import type { Component, Forward, Partitioning, Proof, Rewrite } from "../../../plugin/model/component.ts";
+import type { Region } from "../../../plugin/model/effect.ts";
+import { findHandler, findRole, type Protocol, type Role } from "../../../plugin/model/protocol.ts";
+import { operand } from "../../support/model.ts";
 
 export interface ForwardByHand {
   readonly name: string;

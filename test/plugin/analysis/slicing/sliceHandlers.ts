@@ -1,4 +1,4 @@
-/** Handler bodies and their expected slices, for `sliceStatements.test.ts`. */
+/** Handler bodies and their expected slices, for `sliceStatements.full.test.ts`. */
 export const HANDLERS: readonly (readonly [body: string, found: readonly string[]])[] = [
   ["this.votes.set(this.box.label, new Set([[...this.open].join()]));", ["stored-copy"]],
   ["const x = m.id; while (Number(BigInt(x)) + this.next > 1) { this.done.add(x); }", ["this.done.add(x); <- x"]],

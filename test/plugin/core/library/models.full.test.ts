@@ -11,7 +11,7 @@ import { evaluate } from "./values.ts";
 
 const models = evaluateModels();
 
-/** These models only summarise their members. operations/continuations.test.ts tests them. */
+/** These models only summarise their members. operations/continuations.full.test.ts tests them. */
 const summaries = [...(CONTINUATION_MODELS + NODE_MODELS).matchAll(/^ {2}(?:async )?"([^"]+)"/gm)].map(
   ([, name]) => name ?? "",
 );

@@ -1,5 +1,5 @@
 /** Typical project configurations. Each combines several features, because testing a project takes four processes. */
-import { NORMAL, storeProtocol } from "../support/storeProtocol.ts";
+import { NORMAL, storeProtocol } from "../plugin/frontend/project/storeProtocol.ts";
 import type { Files } from "../support/writeFiles.ts";
 
 /** The options that `tsc --init` writes in TypeScript 5.9, except the output options. */

@@ -7,7 +7,7 @@ import { openProject } from "../../../../plugin/frontend/project/openProject.ts"
 import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
 import { compile, compileProject, hotPathOf } from "../../../../plugin/pipeline.ts";
 import { compileWithPlan, planFile } from "../../../../plugin/withPlan.ts";
-import { NORMAL, storeProtocol } from "../../../support/storeProtocol.ts";
+import { NORMAL, storeProtocol } from "./storeProtocol.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
 
 let root: string;

@@ -1,5 +1,5 @@
 /** A small protocol with a plan and a system, for tests of project configurations. */
-import type { Files } from "./writeFiles.ts";
+import type { Files } from "../../../support/writeFiles.ts";
 
 interface Variant {
   /** The extension of the three files. */

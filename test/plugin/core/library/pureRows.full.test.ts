@@ -71,6 +71,12 @@ function objectsIn(value: unknown): ReadonlySet<unknown> {
   return new Set([...found].filter((one) => Object(one) === one));
 }
 
+/** Node 24 fails an internal assertion, which ends the process, when it searches a buffer for a lone surrogate. */
+function abortsNode(name: string, [sought]: readonly unknown[]): boolean {
+  const isSearch = /^Buffer\.prototype\.(includes|indexOf|lastIndexOf)$/.test(name);
+  return process.version.startsWith("v24.") && isSearch && typeof sought === "string" && /\p{Cs}/u.test(sought);
+}
+
 /** Calls the member, and throws if it contradicts its row. */
 function check(name: string, row: PureRow, self: string, texts: readonly string[]): "total" | "returned" | "other" {
   const call = (receiver: unknown, args: unknown[]): unknown =>
@@ -78,7 +84,7 @@ function check(name: string, row: PureRow, self: string, texts: readonly string[
   const receiver = evaluate(self);
   const args = texts.map(evaluate);
   const operands = [operandOf(receiver), args.map(operandOf)] as const;
-  if (row.applies?.(...operands) === false) return "other";
+  if (row.applies?.(...operands) === false || abortsNode(name, args)) return "other";
   const each: Operand = { types: new Set(args.map(typeOf)) };
   const isTotal = row.total !== undefined && (row.total(...operands) || row.total(operands[0], undefined, each));
   const before = printGraph([receiver, args]);

@@ -7,12 +7,12 @@ import { verifySystem } from "../../tools/verify/index.ts";
 import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../tools/viz/picture/describePicture.ts";
-import { byTier, itLong } from "../support/tier.ts";
+import { itLong } from "../support/tier.ts";
 import { loadSample } from "./sampleNames.ts";
 
 /** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
-const SEEDS = byTier({ standard: 10, long: 30 });
-const SEEDS_WITH_FAULTS = byTier({ standard: 5, long: 15 });
+const SEEDS = 30;
+const SEEDS_WITH_FAULTS = 15;
 
 /** Searching for further possible rewrites takes longer than checking the plan. */
 const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);

@@ -40,7 +40,7 @@ import { validateLanguage } from "./frontend/validate/validateLanguage.ts";
 import { textsOf } from "./frontend/project/withEdits.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
-import type { Protocol, Role } from "./model/protocol.ts";
+import type { Handler, Protocol, Role } from "./model/protocol.ts";
 import { contains, overlap } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
@@ -257,18 +257,19 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   return options.emit === false ? result : withOutput(open, result, options);
 }
 
-function hasSummaries({ protocol }: CompileResult): boolean {
+export function hasSummaries({ protocol }: CompileResult): boolean {
   return protocol.roles.some(({ isSummary }) => isSummary);
 }
 
-/** Tests whether a summary may be the cause of an error, or of the warning that a role is opaque. */
+/** Tests whether a summary may be the cause of an error or of the warning that a role is opaque, or may hide a warning. */
 function needsPrecision(result: CompileResult): boolean {
   if (!hasSummaries(result) || result.isUnreadable) return false;
-  const isOpaque = ({ opaque, handlers }: Role): boolean =>
-    opaque.length > 0 || handlers.some(({ body }) => body !== undefined && body.opaque.length > 0);
+  const isDoubtful = ({ body }: Handler): boolean =>
+    body !== undefined && (body.opaque.length > 0 || body.mayHideWarning === true);
+  const hasDoubts = ({ opaque, handlers }: Role): boolean => opaque.length > 0 || handlers.some(isDoubtful);
   return (
     result.diagnostics.some(({ severity }) => severity === "error") ||
-    result.protocol.roles.some((role) => role.isSummary === true && isOpaque(role))
+    result.protocol.roles.some((role) => role.isSummary === true && hasDoubts(role))
   );
 }
 

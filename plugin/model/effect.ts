@@ -407,6 +407,8 @@ export interface Reply {
 
 /** The result of lowering a handler. */
 export interface HandlerBody {
+  /** The body is a summary, and the precise analysis may find a race in it. */
+  readonly mayHideWarning?: true;
   readonly effects: readonly Effect[];
   /** Every observation of mutable state, whether or not an effect depends on it. */
   readonly reads: readonly Access[];

@@ -1,4 +1,7 @@
 /** Bounds the work of a compilation by counts, which unlike times are the same on every machine. */
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { Engine } from "../../plugin/editor/engine/engine.ts";
 import { effort } from "../../plugin/core/memory/precision.ts";
 import { compile, compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
 import { openInMemory } from "../support/openInMemory.ts";
@@ -53,6 +56,17 @@ it("analyses all generated components in one world", () => {
   expect(steps).toBeLessThan(2500);
 });
 
+it("analyses only the edited role again in an editor, also if there is a plan", () => {
+  const engine = new Engine();
+  const [folder, file] = [resolve("samples/voting"), resolve("samples/voting/protocol.ts")];
+  engine.analyse(folder);
+  const text = readFileSync(file, "utf8");
+  engine.setText(file, text.replace(/@On\(\) propose.*\{$/m, "$& void 0;"));
+  const roles = new Set<string | undefined>();
+  engine.analyse(folder, { beforeHandler: (name) => void roles.add(name.split(".")[0]) });
+  expect([...roles]).toEqual(["Leader"]);
+});
+
 describe("a large role", () => {
   it("is proved by its summary in fewer steps, with the same output", () => {
     const summarised = compileServer(large(), BY_KEY);
@@ -76,6 +90,17 @@ describe("a large role", () => {
     const sliced = compileServer(members, `{ sender: { moves: ["echo -> Client.got"] } }`);
     expect(sliced.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
     expect(isSummarised(sliced)).toBe(false);
+  });
+
+  it("is analysed precisely if its summary may hide a race", () => {
+    const members = `${large()} private cash = new Map<string, number>();
+      @On() async pay(m: { key: string; items: number[] }): Promise<void> {
+        const left = m.items.reduce((a, b) => a - b, this.cash.get(m.key) ?? 0);
+        if (left < 0) return;
+        await new Promise((resolve) => setTimeout(resolve, 5));
+        this.cash.set(m.key, left);
+      }`;
+    expect(compileServer(members, BY_KEY, { emit: false }).diagnostics.map(({ code }) => code)).toContain("RVN172");
   });
 
   it("is analysed precisely in a search for rewrites", () => {

@@ -18,7 +18,7 @@ import { iterationsOf, type Activation } from "../memory/activation.ts";
 import type { Action, Event, Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { noteZones } from "./inertStatements.ts";
-import { findStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
+import { findStaleCheck, mayHideStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
 import { findUndoneWrite, type UndoneWrite } from "./warnings/undoneWrites.ts";
 import { reachable } from "../domain/heap.ts";
 
@@ -100,6 +100,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
     ...(staleCheck && { staleCheck }),
+    ...(run.isSummary && mayHideStaleCheck(run) && { mayHideWarning: true }),
     ...(undoneWrite && { undoneWrite }),
     ...(untracked.length > 0 && { untracked }),
     ...(run.storedConstants.length > 0 && { storedConstants: run.storedConstants }),

@@ -141,13 +141,13 @@ export class Assistant {
 
   /** Makes one trial of the search for the lenses of a file. Returns false once they are up to date. */
   searchSteps(file: string): boolean {
-    const result = this.#resultFor(file);
+    const result = this.#preciseResultFor(file);
     return result !== undefined && !result.isUnreadable && this.#search.advance(result, relativeTo(result, file));
   }
 
   /** Returns the edits of a lens's step, or undefined if it is not safe in the current text. */
   takeStep(file: string, { role: name, step }: NonNullable<Note["action"]>): Fix | undefined {
-    const result = this.#resultFor(file);
+    const result = this.#preciseResultFor(file);
     const role = result?.protocol.roles.find((one) => one.name === name);
     if (result === undefined || role === undefined) return undefined;
     const fix = proveStep(this.#engine.open(result.folder), result, role, step, this.#options());
@@ -161,7 +161,7 @@ export class Assistant {
 
   /** Returns the safe plan steps for the role, handler or field at `offset`. An edit may create the plan file. */
   stepsAt(file: string, offset: number): readonly Fix[] {
-    const result = this.#resultFor(file);
+    const result = this.#preciseResultFor(file);
     if (result === undefined) return [];
     const steps = planSteps(
       this.#engine.open(result.folder),
@@ -210,6 +210,12 @@ export class Assistant {
   #resultFor(file: string): CompileResult | undefined {
     const folder = this.protocolOf(file);
     return folder === undefined ? undefined : this.#engine.analyse(folder, this.#options());
+  }
+
+  /** A summary proves the present plan, but supports fewer further steps. */
+  #preciseResultFor(file: string): CompileResult | undefined {
+    const folder = this.protocolOf(file);
+    return folder === undefined ? undefined : this.#engine.analyse(folder, { ...this.#options(), precise: true });
   }
 
   #options(): CompileOptions {

@@ -4,7 +4,14 @@
  */
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
-import { compileProject, emptyResult, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
+import {
+  compileProject,
+  emptyResult,
+  hasSummaries,
+  withOutput,
+  type CompileOptions,
+  type CompileResult,
+} from "../../pipeline.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { findProtocol } from "./findProtocol.ts";
 import { filesReached } from "./filesReached.ts";
@@ -79,7 +86,8 @@ export class Engine {
    */
   analyse(folder: string, options: CompileOptions = {}): CompileResult {
     const known = this.#analysed.get(folder);
-    if (known !== undefined) return known.result;
+    const isTooCoarse = options.precise === true && known !== undefined && hasSummaries(known.result);
+    if (known !== undefined && !isTooCoarse) return known.result;
     const opened = this.#programs.open(folder);
     if (opened.diagnostics !== undefined) {
       const result = emptyResult(folder, opened.diagnostics);

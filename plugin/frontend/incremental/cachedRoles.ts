@@ -17,8 +17,8 @@ export interface RolePlace {
   readonly node: ts.ClassDeclaration;
   /** The absolute path of the project, to which spans are relative. */
   readonly root: string;
-  /** The text of the plan, which is evaluated with the modules but is not among the seen sources. */
-  readonly plan: string;
+  /** The plan is evaluated with the modules, but is not among the seen sources. `file` is relative to the root. */
+  readonly plan: { readonly file: string; readonly text: string } | undefined;
 }
 
 interface Entry {
@@ -42,7 +42,8 @@ export class CachedRoles {
     if (entry?.inputs !== inputsOf(sources, place)) return undefined;
     const lost: Span[] = [];
     const move = (span: Span): Span => {
-      const isFixed = span.file === LIBRARY_FILE || span.file === "";
+      // The text of the plan is among the inputs, so it is unchanged.
+      const isFixed = [LIBRARY_FILE, "", place.plan?.file].includes(span.file);
       const moved = isFixed ? span : sources.place(entry.sources, span, place.root);
       if (moved === undefined) lost.push(span);
       return moved ?? span;
@@ -65,5 +66,5 @@ function nameOf({ node }: RolePlace): string {
 }
 
 function inputsOf(sources: SeenSources, { node, plan }: RolePlace): string {
-  return [plan, ...sources.hiddenIn(node).map(({ text }) => text)].join("\0");
+  return [plan?.file, plan?.text, ...sources.hiddenIn(node).map(({ text }) => text)].join("\0");
 }

@@ -2,8 +2,10 @@
  * Most protocols use nothing of their host. The types of Node and of the browser take several times as long to read as all the
  * rest, so a protocol is first opened without them.
  */
+import { posix } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
 import { isReference } from "../syntax/references.ts";
+import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 import type { OpenProject } from "./project.ts";
 import { modulesReached } from "./modulesReached.ts";
@@ -26,18 +28,37 @@ export function isSelfContained(open: OpenProject): boolean {
   });
   if (reachesPackage) return false;
   const checker = program.getTypeChecker();
-  if ([...modulesReached(open, isProjectImport).keys()].some((file) => hasUnknownName(file, checker))) return false;
+  if (authorsFiles(open).some((file) => hasUnknownName(file, checker))) return false;
   const files = open.plan === undefined ? open.sources : [...open.sources, open.plan];
   return files.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);
 }
 
+/** Includes declaration files. TypeScript reports no error in those, and takes an unknown name in one for `any`. */
+function authorsFiles(open: OpenProject): readonly ts.SourceFile[] {
+  const program = open.project.getProgram().compilerObject;
+  const references = [...modulesReached(open, isProjectImport).values()].flat();
+  const entry = references.find(({ specifier }) => specifier === RIVEN)?.module.declarations?.find(ts.isSourceFile);
+  const isRivens = ({ fileName }: ts.SourceFile): boolean =>
+    fileName.includes("/node_modules/") ||
+    (entry !== undefined && posix.dirname(fileName) === posix.dirname(entry.fileName));
+  return program.getSourceFiles().filter((file) => !program.isSourceFileDefaultLibrary(file) && !isRivens(file));
+}
+
 /** Finds a use of `setTimeout` or an import of `node:crypto` much sooner than a type check does. */
 function hasUnknownName(node: ts.Node, checker: ts.TypeChecker): boolean {
-  if (ts.isImportDeclaration(node))
-    return node.importClause !== undefined && checker.getSymbolAtLocation(node.moduleSpecifier) === undefined;
+  if (ts.isStringLiteral(node)) return isSpecifier(node) && checker.getSymbolAtLocation(node) === undefined;
   if (ts.isIdentifier(node)) {
     const isUse = isReference(node) && !ts.isConstTypeReference(node.parent) && !ts.isExportSpecifier(node.parent);
-    return isUse && checker.resolveName(node.text, node, ts.SymbolFlags.All, false) === undefined;
+    if (!isUse) return false;
+    const symbol = checker.resolveName(node.text, node, ts.SymbolFlags.All, false);
+    // The members of `globalThis` are the host's names too.
+    return symbol === undefined || symbol.name === "globalThis";
   }
   return ts.forEachChild(node, (child) => hasUnknownName(child, checker)) === true;
+}
+
+function isSpecifier({ parent }: ts.StringLiteral): boolean {
+  const isImportType =
+    ts.isLiteralTypeNode(parent) && ts.isImportTypeNode(parent.parent) && parent.parent.argument === parent;
+  return isImportType || ts.isImportDeclaration(parent) || ts.isExportDeclaration(parent);
 }

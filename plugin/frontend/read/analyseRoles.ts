@@ -296,7 +296,7 @@ export function analyseClasses(
   }
 
   const classes = [...roles, ...subjects].flatMap(({ node }) => lineageOf(node).classes);
-  const plan = open.plan?.getFullText() ?? "";
+  const plan = open.plan && { file: relativePath(root, open.plan.getFilePath()), text: open.plan.getFullText() };
   const planned = (open.plan?.getDescendants() ?? []).flatMap(({ compilerNode: node }) =>
     ts.isStringLiteralLike(node) ? node.text.replace(/\s/g, "") : [],
   );

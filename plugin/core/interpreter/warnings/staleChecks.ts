@@ -1,6 +1,6 @@
 /** Finds a test of the state that other messages can invalidate before the handler acts on it. */
 import type { Span } from "../../../model/span.ts";
-import { cellsRead, type Cell } from "../../../model/term.ts";
+import { cellsRead, termsWithin, type Cell } from "../../../model/term.ts";
 import { holds } from "../../domain/guard.ts";
 import type { Activation } from "../../memory/activation.ts";
 import type { Event } from "../../memory/events.ts";
@@ -46,6 +46,24 @@ export function findStaleCheck({ events, terms }: Activation): StaleCheck | unde
     return { field, read: read.span, wait: wait.span, write: write.span };
   }
   return undefined;
+}
+
+/**
+ * Tests whether a field is read before an `await` and written after it, under a condition that terms cannot express. In a summary,
+ * such a condition does not list its reads, as with `if (items.reduce(subtract, this.cash) < 0) return; await …; this.cash = …`.
+ */
+export function mayHideStaleCheck({ events }: Activation): boolean {
+  const read = new Set<string>();
+  let readBeforeWait: ReadonlySet<string> = new Set();
+  for (const event of events) {
+    if (event.kind === "read") read.add(event.access.cell.field);
+    else if (event.kind === "wait") readBeforeWait = new Set(read);
+    else if (event.kind === "effect" && event.action.kind === "write" && readBeforeWait.has(event.action.cell.field)) {
+      const conditions = event.guard.conjuncts.flatMap(({ term }) => termsWithin(term));
+      if (conditions.some(({ kind }) => kind === "opaque")) return true;
+    }
+  }
+  return false;
 }
 
 function writesCell(event: Event, { field, keys }: Cell): boolean {

@@ -169,7 +169,6 @@ export { describeMessage } from "./wire/description.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./wire/message.ts";
 export {
   coordinationKind,
-  describeHandler,
   resumptionOf,
   deadlineHandler,
   replyHandler,

@@ -20,6 +20,9 @@ const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
 /** The editor would analyse these large samples a second time, so only the long tier compares its diagnostics. */
 const LARGE: ReadonlySet<string> = new Set(["paxos", "paxos-batched", "raft"]);
 
+/** These samples keep no durable state, so a crash breaks their invariants in the original too. They must still refine it. */
+const VOLATILE: ReadonlySet<string> = new Set(["notary"]);
+
 const results = new Map<string, CompileResult>();
 const editor = new Engine();
 let page: BuiltPage | undefined;
@@ -60,7 +63,9 @@ function expectCommitted({ files, root }: CompileResult): void {
 
 async function expectRefinement(name: string, faults: boolean): Promise<void> {
   const seeds = faults ? SEEDS_WITH_FAULTS : SEEDS;
-  const { verdict, violations, coverage } = verifySystem({ ...(await loadSample(name)), faults, seeds });
+  const { system: declared, rewritten } = await loadSample(name);
+  const system = faults && VOLATILE.has(name) ? { ...declared, invariants: [] } : declared;
+  const { verdict, violations, coverage } = verifySystem({ system, rewritten, faults, seeds });
   expect(violations).toEqual([]);
   expect(verdict).toBe("refines");
   expect(coverage.instancesTouched).toBe(coverage.instances);

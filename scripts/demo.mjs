@@ -48,9 +48,9 @@ async function demonstrate(session, seconds) {
   console.log("A notary verifies three signatures on a deed, numbers it within its parcel, and signs a receipt.\n");
   await session.show("plan notary --machines 2 --clients 4 --quick --write");
   console.log();
-  await session.show("build notary");
-  console.log();
-  await Promise.all([verifyAndRefuse(session), session.runSilently("viz notary --out notary.html")]);
+  await Promise.all([buildAndVerify(session), session.runSilently("viz notary --out notary.html")]);
+  console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
+  await session.show("check global-numbers", { exitCode: 1 });
 
   console.log("\nBoth versions get the same load. Clients reuse signed deeds, and the notary verifies every copy.");
   const run = `run notary --transport tcp --clients 4 --inflight 64 --warm-up 1.5 --seconds ${seconds}`;
@@ -60,10 +60,10 @@ async function demonstrate(session, seconds) {
   console.log(`Open ${FOLDER}/notary.html, which riven viz wrote, to explore the rewrite.`);
 }
 
-async function verifyAndRefuse(session) {
+async function buildAndVerify(session) {
+  await session.show("build notary");
+  console.log();
   await session.show("verify notary --seeds 50");
-  console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
-  await session.show("check global-numbers", { exitCode: 1 });
 }
 
 /** Returns the time to measure, or ends the process with the usage. */

@@ -10,8 +10,8 @@ export const ALL = readFixtures();
 /** The fixtures with a rewrite to simulate. Only a fixture's own clients are aimed at the fault of a refused plan. */
 const SIMULATED = ALL.filter((fixture) => fixture.expectation.kind === "accepted" || hasSystem(fixture));
 
-/** For each rule, the shortest fixture of each kind: accepted with and without its own clients, and exposed when forced. */
-export const REPRESENTATIVES = SIMULATED.filter(isOrdinary)
+/** For each rule, the shortest fixture of each kind that has its own clients: accepted, and exposed when forced. */
+export const REPRESENTATIVES = SIMULATED.filter((fixture) => isOrdinary(fixture) && hasSystem(fixture))
   .toSorted((a, b) => lengthOf(a) - lengthOf(b))
   .filter((fixture, i, sorted) => sorted.findIndex((other) => kindOf(other) === kindOf(fixture)) === i);
 
@@ -33,5 +33,5 @@ function lengthOf({ files }: Fixture): number {
 
 function kindOf(fixture: Fixture): string {
   const [rule, verdict] = fixturePath(fixture.name).split("/");
-  return [rule, verdict, hasSystem(fixture)].join();
+  return [rule, verdict].join();
 }

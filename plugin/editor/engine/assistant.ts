@@ -123,7 +123,7 @@ export class Assistant {
 
   /** Returns the hover for the role, handler or field whose name is at `offset`. */
   describe(file: string, offset: number): Hover | undefined {
-    const result = this.#resultFor(file);
+    const result = this.#preciseResultFor(file);
     if (result === undefined || result.isUnreadable) return undefined;
     return describeAt(result, relativeTo(result, file), offset);
   }

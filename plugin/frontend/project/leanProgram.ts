@@ -18,7 +18,7 @@ export function withoutHostTypes(options: CompilerOptions): CompilerOptions {
   return { ...options, types: [], lib: libraries.filter((name) => !HOST_LIBRARY.test(name)) };
 }
 
-/** Tests whether a protocol that has been opened without the host's types imports no package, and type-checks. */
+/** Tests whether a protocol that has been opened without the host's types imports no package, and all of its files type-check. */
 export function isSelfContained(open: OpenProject): boolean {
   const program = open.project.getProgram().compilerObject;
   const reachesPackage = program.getSourceFiles().some((file) => {
@@ -27,13 +27,17 @@ export function isSelfContained(open: OpenProject): boolean {
     return !isLibrary && /\/node_modules\/(?!riven\/|reflect-metadata\/)/.test(file.fileName);
   });
   if (reachesPackage) return false;
+  const files = authorsFiles(open);
   const checker = program.getTypeChecker();
-  if (authorsFiles(open).some((file) => hasUnknownName(file, checker))) return false;
-  const files = open.plan === undefined ? open.sources : [...open.sources, open.plan];
-  return files.every(({ compilerNode }) => program.getSemanticDiagnostics(compilerNode).length === 0);
+  if (!files.every(isChecked) || files.some((file) => hasUnknownName(file, checker))) return false;
+  return files.every((file) => program.getSemanticDiagnostics(file).length === 0);
 }
 
-/** Includes declaration files. TypeScript reports no error in those, and takes an unknown name in one for `any`. */
+/** TypeScript reports no error in a declaration file or in JavaScript, and takes an unknown type there for `any`. */
+function isChecked({ isDeclarationFile, fileName }: ts.SourceFile): boolean {
+  return !isDeclarationFile && /\.([cm]?ts|tsx|json)$/.test(fileName);
+}
+
 function authorsFiles(open: OpenProject): readonly ts.SourceFile[] {
   const program = open.project.getProgram().compilerObject;
   const references = [...modulesReached(open, isProjectImport).values()].flat();
@@ -46,19 +50,10 @@ function authorsFiles(open: OpenProject): readonly ts.SourceFile[] {
 
 /** Finds a use of `setTimeout` or an import of `node:crypto` much sooner than a type check does. */
 function hasUnknownName(node: ts.Node, checker: ts.TypeChecker): boolean {
-  if (ts.isStringLiteral(node)) return isSpecifier(node) && checker.getSymbolAtLocation(node) === undefined;
+  if (ts.isImportDeclaration(node)) return checker.getSymbolAtLocation(node.moduleSpecifier) === undefined;
   if (ts.isIdentifier(node)) {
     const isUse = isReference(node) && !ts.isConstTypeReference(node.parent) && !ts.isExportSpecifier(node.parent);
-    if (!isUse) return false;
-    const symbol = checker.resolveName(node.text, node, ts.SymbolFlags.All, false);
-    // The members of `globalThis` are the host's names too.
-    return symbol === undefined || symbol.name === "globalThis";
+    return isUse && checker.resolveName(node.text, node, ts.SymbolFlags.All, false) === undefined;
   }
   return ts.forEachChild(node, (child) => hasUnknownName(child, checker)) === true;
-}
-
-function isSpecifier({ parent }: ts.StringLiteral): boolean {
-  const isImportType =
-    ts.isLiteralTypeNode(parent) && ts.isImportTypeNode(parent.parent) && parent.parent.argument === parent;
-  return isImportType || ts.isImportDeclaration(parent) || ts.isExportDeclaration(parent);
 }

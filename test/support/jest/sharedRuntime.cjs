@@ -3,6 +3,7 @@
  * Loads Riven and test/support once per worker, so that optimized code and parsed libraries outlive a test file. The
  * tests, their local helpers, samples and generated code are evaluated afresh for each file, as in a sandbox.
  */
+const { readFileSync } = require("node:fs");
 const { createRequire } = require("node:module");
 const { dirname, join, relative } = require("node:path");
 const { fileURLToPath } = require("node:url");
@@ -63,7 +64,8 @@ module.exports = class SharedRuntime {
   }
 
   #evaluate(path, module) {
-    const { code, sourceMapPath } = this.#transformer.transform(path, {});
+    // The transformer would keep the text that it read first, although a test may have changed the file.
+    const { code, sourceMapPath } = this.#transformer.transform(path, {}, readFileSync(path, "utf8"));
     sourceMaps.set(path, sourceMapPath);
     const load = (specifier) => current.requireModule(current.#resolve(specifier, path));
     const body = compileFunction(code, PARAMETERS, { filename: path });

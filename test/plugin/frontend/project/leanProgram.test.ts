@@ -7,14 +7,15 @@ const PROTOCOL = `import { On, Role } from "riven"; import type { Put } from "..
   @Role() export class Store { private last = ""; @On() put(m: Put): void { this.last = m.key as string; } }`;
 
 it.each([
-  ["export interface Put { key: string; [index: number]: [first: string] }", false],
-  ["export interface Put { key: string; link: URL }", true],
-  ["export interface Put extends DOMPointInit { key: string }", true],
-  ["export interface Put { key: string; link: globalThis.URL }", true],
-  [`export interface Put { key: string; headers: import("node:http").IncomingHttpHeaders }`, true],
-])("given the declaration file %s, reads the host's types: %s", (declarations, readsHost) => {
-  const files = { "types.d.ts": declarations, "store/protocol.ts": PROTOCOL };
-  const root = writeTemporaryProject(files, { lib: ["es2023", "esnext.decorators", "dom"] });
+  ["types.ts", "export interface Put { key: string; [index: number]: [first: string] }", false],
+  ["types.ts", "export interface Put { key: string; link: URL }", true],
+  ["types.ts", "export interface Put { key: string; link: globalThis.URL }", true],
+  ["types.ts", `export interface Put { key: string; headers: import("node:http").IncomingHttpHeaders }`, true],
+  ["types.d.ts", "export interface Put extends DOMPointInit { key: string }", true],
+  ["types.js", "/** @typedef {{ key: string, link: URL }} Put */ export {};", true],
+])("given %s with %s, reads the host's types: %s", (path, text, readsHost) => {
+  const files = { [path]: text, "store/protocol.ts": PROTOCOL };
+  const root = writeTemporaryProject(files, { lib: ["es2023", "esnext.decorators", "dom"], allowJs: true });
   try {
     const opened = openProject(join(root, "store"));
     if (opened.diagnostics !== undefined) throw new Error(opened.diagnostics[0]?.message);

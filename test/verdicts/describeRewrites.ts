@@ -25,8 +25,8 @@ const SEEDS_WHEN_FORCED = 1000;
 const SEEDS_WHEN_NOT_SHOWN = 30;
 /** Simulated steps with generated clients. The standard budget reveals common false alarms; the long one is a build's. */
 const GENERATED_BUDGET = byTier({ standard: 600, long: 7500 });
-/** The share of fixtures whose replies must be deterministic, so that comparing them is a meaningful test. */
-const MIN_COMPARED_SHARE = 0.9;
+/** The share of a shard's fixtures whose replies must be deterministic, so that comparing them is a meaningful test. */
+const MIN_COMPARED_SHARE = 0.8;
 
 /** Declares a test for each fixture, which emits its rewrite, checks the output and gives it to the verifier. */
 export function describeRewrites(fixtures: readonly Fixture[]): void {

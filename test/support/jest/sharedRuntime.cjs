@@ -46,6 +46,8 @@ module.exports = class SharedRuntime {
     const { ambient } = load("decorators/ambient.ts");
     delete ambient.isLoaded;
     delete ambient.wrap;
+    // The watchdog may have terminated a constructor.
+    delete globalThis[Symbol.for("riven.binding")];
   }
 
   requireModule(path) {

@@ -8,6 +8,7 @@
 import { Script } from "node:vm";
 import { isDeepStrictEqual } from "node:util";
 import { isNativeError } from "node:util/types";
+import { withMutedSinks } from "../../../decorators/sink.ts";
 import { type Guard, resetAmbient, resetEncoder } from "../../../runtime/index.ts";
 import { restoringTraps } from "./hostCalls.ts";
 
@@ -188,7 +189,9 @@ export function withTimeLimit<T>(milliseconds: number, run: () => T): { readonly
 function within<T>(milliseconds: number, work: () => T): { readonly value: T } | undefined {
   realGlobal[CALLEE] = work;
   try {
-    return { value: restoringTraps(() => call.runInThisContext({ timeout: milliseconds, displayErrors: false }) as T) };
+    const run = (): T => call.runInThisContext({ timeout: milliseconds, displayErrors: false }) as T;
+    // The simulation mutes the sinks itself, but would leave them muted if it is terminated.
+    return { value: restoringTraps(() => withMutedSinks(run)) };
   } catch (error) {
     if ((error as NodeJS.ErrnoException | null)?.code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
     resetEncoder();

@@ -1,4 +1,6 @@
-import { currentGuard, withWatchdog } from "../../../../tools/simulator/host/watchdog.ts";
+import { sink } from "../../../../decorators/index.ts";
+import { withoutHostCalls, withHostTraps } from "../../../../tools/simulator/host/hostCalls.ts";
+import { currentGuard, withTimeLimit, withWatchdog } from "../../../../tools/simulator/host/watchdog.ts";
 
 it("executes a long run of short activations once, as soon as its campaign is known to have such runs", () => {
   let executions = 0;
@@ -13,4 +15,14 @@ it("executes a long run of short activations once, as soon as its campaign is kn
   executions = 0;
   withWatchdog(longRun, campaign);
   expect(executions).toBe(1);
+});
+
+it("lets sinks work again after it has terminated a simulation", () => {
+  const hang = (): void => {
+    for (;;);
+  };
+  expect(withHostTraps(() => withTimeLimit(20, () => withoutHostCalls(hang)))).toBeUndefined();
+  const lines: string[] = [];
+  sink(lines).push("logged");
+  expect(lines).toEqual(["logged"]);
 });

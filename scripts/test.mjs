@@ -16,19 +16,44 @@ const CHECKS_OF_TIER = {
   full: Object.keys(STATIC_CHECKS).filter((name) => name !== "types"),
 };
 
+/** More failing files than this are no accident of their order. */
+const MOST_REPEATED = 30;
+
+/**
+ * The files of a worker share a realm, so one can disturb a later one. A file that fails is therefore run again in a process of
+ * its own, and that result counts. The output names each file whose result depended on its neighbours.
+ */
+function runTier(args, env) {
+  const files = runJest(args, env);
+  const failing = files.filter(({ failed, path }) => failed > 0 && path !== undefined);
+  if (files.length === 1 || failing.length > MOST_REPEATED) return files;
+  const repeated = failing.flatMap(({ path }) => {
+    const alone = runJest(["--runTestsByPath", path], env);
+    if (alone.every(({ failed }) => failed === 0))
+      console.log(`WARNING ${path} failed with other files, and passed alone.`);
+    return alone;
+  });
+  return [...files.filter((file) => !failing.includes(file)), ...repeated];
+}
+
+/** Returns the counts of each file. */
 function runJest(args, env) {
   const scratch = mkdtempSync(join(tmpdir(), "riven-test-"));
   const reportFile = join(scratch, "jest.json");
   try {
     const status = run([[JEST, "--ci", "--json", `--outputFile=${reportFile}`, ...args]], env);
-    if (!existsSync(reportFile)) return { passed: 0, failed: 1 };
-    const report = JSON.parse(readFileSync(reportFile, "utf8"));
-    // A test file that cannot load counts as one failure.
-    const failed = report.numFailedTests + report.numRuntimeErrorTestSuites;
-    return { passed: report.numPassedTests, failed: status === 0 ? failed : Math.max(1, failed) };
+    const files = existsSync(reportFile) ? JSON.parse(readFileSync(reportFile, "utf8")).testResults.map(countFile) : [];
+    const isUnexplained = status !== 0 && files.every(({ failed }) => failed === 0);
+    return isUnexplained ? [...files, { passed: 0, failed: 1 }] : files;
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** A test file that cannot load counts as one failure. */
+function countFile({ name, status, assertionResults }) {
+  const count = (wanted) => assertionResults.filter((test) => test.status === wanted).length;
+  return { path: name, passed: count("passed"), failed: Math.max(count("failed"), status === "failed" ? 1 : 0) };
 }
 
 if (!ensureInstalled(root)) process.exit(1);
@@ -38,7 +63,7 @@ const isWhole = args.length === 0;
 const results = isWhole && !ensureBuilt() ? [{ passed: 0, failed: 1 }] : [];
 for (const tier of tiers.split(",")) {
   if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
-  results.push(runJest(args, { RIVEN_TIER: tier }));
+  results.push(...runTier(args, { RIVEN_TIER: tier }));
 }
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);

@@ -43,6 +43,9 @@ ${top}
   return { ...others, "protocol.ts": protocol };
 }
 
+// Later test files use the same project.
+afterAll(() => openInMemory({}).project.compilerOptions.set({ noUnusedLocals: false, noUnusedParameters: false }));
+
 function translate(files: { readonly [path: string]: string }) {
   const open = openInMemory(files);
   open.project.compilerOptions.set({ noUnusedLocals: true, noUnusedParameters: true });

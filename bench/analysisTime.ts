@@ -41,7 +41,7 @@ function measure(source: string): { readonly milliseconds: number; readonly verd
     // The analysis is cached by the identity of the open project.
     const fresh = { ...open };
     const start = cpuMilliseconds();
-    const protocol = readProtocol(fresh);
+    const protocol = readProtocol(fresh, { precision: "precise" });
     const { diagnostics } = applyPlans(protocol, readPlans(fresh, roleDeclarations(open.sources)).plans);
     const refusal = diagnostics.find(({ severity }) => severity === "error");
     return { milliseconds: cpuMilliseconds() - start, verdict: refusal?.code ?? "proved" };

@@ -7,7 +7,7 @@ import { serverFixture } from "../../support/serverFixture.ts";
 describe("the analysis of large handlers", () => {
   it.each(SHAPES)("follows $name within its limit of steps", ({ name, sizes, source }) => {
     const open = openInMemory({ "protocol.ts": source(Math.max(...sizes)), "riven.plan.ts": PLAN });
-    const { protocol, diagnostics } = compileProject(open, { emit: false });
+    const { protocol, diagnostics } = compileProject(open, { emit: false, precise: true });
     const body = protocol.roles.find(({ external }) => !external)?.handlers[0]?.body;
     // An activation that exceeds the limit is opaque.
     expect(body?.opaque).toEqual([]);
@@ -28,6 +28,6 @@ it("follows an object that many nested conditions store", () => {
   const members = `private readonly rows = new Map<string, { n: number }>();
     @Ask() put(m: { a: number; b: number; c: number }): number { const row = { n: 0 }; ${stores.join(" ")} return ++row.n; }`;
   const { "protocol.ts": source = "" } = serverFixture(members, "{}").files;
-  const { protocol } = compileProject(openInMemory({ "protocol.ts": source }), { emit: false });
+  const { protocol } = compileProject(openInMemory({ "protocol.ts": source }), { emit: false, precise: true });
   expect(protocol.roles.find(({ external }) => !external)?.handlers[0]?.body?.opaque).toEqual([]);
 });

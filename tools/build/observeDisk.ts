@@ -9,7 +9,7 @@ import { basename, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { OUTPUT_FOLDER } from "../../plugin/internal.ts";
 
-/** What was found at an absolute path: either only whether and where it exists, or also its content. */
+/** The state of an absolute path: either only whether and where it exists, or also its content. */
 export interface Observation {
   readonly path: string;
   readonly aspect: "presence" | "content";

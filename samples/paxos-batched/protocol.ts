@@ -215,8 +215,12 @@ export class Proposer {
     const voters = this.votes.get(proposal) ?? new Set<string>();
     if (voters.size === 0) this.timers.votes.set(VOTES_KEPT, proposal);
     this.votes.set(proposal, voters.add(from.id));
-    if (voters.size < majority(this.acceptors.size)) return;
-    this.votes.delete(proposal);
+    // The entry outlives the decision, because a later vote would create it again.
+    if (voters.size === this.acceptors.size) {
+      this.votes.delete(proposal);
+      this.timers.votes.clear(proposal);
+    }
+    if (voters.size !== majority(this.acceptors.size)) return;
     for (const replica of this.replicas) replica.commit({ slot: m.slot, value: m.value });
   }
 

@@ -55,7 +55,7 @@ const BUGS: readonly Bug[] = [
   {
     sample: "paxos",
     breaks: "Replica.oneValuePerSlot",
-    was: "if (voters.size < majority(this.acceptors.size)) return;",
+    was: "if (voters.size !== majority(this.acceptors.size)) return;",
     is: "if (voters.size < 1) return;",
     faults: true,
   },

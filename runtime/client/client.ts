@@ -1,17 +1,17 @@
 /** The typed client through which an application sends messages as one node of an external role. */
 import { randomBytes } from "node:crypto";
-import { SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Arguments } from "../../decorators/references.ts";
-import { traceOf } from "../host/fragmentSpans.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
+import { ProcessClock } from "../host/processClock.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
-import { type DeployedAsk, type Deployment, receives } from "../system/deployment.ts";
-import type { Transport } from "../transport/transport.ts";
-import { printLogical, type LogicalAddress } from "../wire/address.ts";
+import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
-import { deployProxies, type ClientMessage } from "./proxyDriver.ts";
+import { ClientOutbox } from "./clientOutbox.ts";
+import { PendingCall, type Completion } from "./pendingCall.ts";
+import { deployProxies } from "./proxyDriver.ts";
 import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../continuations/asks.ts";
 import { payloadOf, targetOf } from "../system/references.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
@@ -176,13 +176,6 @@ export interface CarrierHooks {
   readonly onAdmitted: (message: Outgoing) => void;
 }
 
-/** A call or a send that has not settled. */
-interface Pending {
-  readonly onAdmitted: () => void;
-  readonly settle: (outcome: Outcome) => void;
-  readonly fail: (reason: string, cause?: unknown) => void;
-}
-
 interface Received {
   readonly kind: string;
   readonly payload: unknown;
@@ -190,59 +183,58 @@ interface Received {
 }
 
 type Listener = (payload: never, from: LogicalAddress) => unknown;
-type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>> & { readonly isAsk?: true };
+type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
+/** The calls that wait for one kind of answer, by the values of the properties `by`. */
+type CallTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
+type Place = readonly [calls: CallTable["calls"], key: string];
 
 const DEADLINE_MILLISECONDS = 10_000;
+/** The clock knows the deadline of a call by this name and the call's id. */
+const DEADLINE = "deadline";
 /** Node replaces a longer timeout with 1 ms. */
 const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
 export class ApplicationClient<C> implements Client<C> {
   readonly id: string;
-  readonly #self: LogicalAddress;
+  readonly #self: DeployedInstance;
   readonly #deployment: Deployment;
   readonly #carrier: Carrier;
-  readonly #send: Transport["send"];
+  readonly #outbox: ClientOutbox;
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #repliers = new Map<string, Listener>();
-  /** Receives the reply to each pending request, by id. A reply may still be on its way to an earlier client with this id. */
-  readonly #requests = new Map<string, (reply: Incoming) => void>();
+  /** Begins the id of each call. A reply may still be on its way to an earlier client with this client's id. */
   readonly #prefix = randomBytes(6).toString("base64url");
-  #asked = 0;
-  readonly #pending = new Set<Pending>();
-  readonly #awaitingCredit = new Map<Outgoing, Pending>();
-  /** The pending calls by answer, then by the names of the `by` properties, then by their values. */
-  readonly #calls = new Map<string, Map<string, { by: readonly PropertyKey[]; calls: Map<string, Pending> }>>();
-  /** The input and the output of the driver's running activation. */
-  #message: ClientMessage | undefined;
-  #routed: Outgoing | string = "";
+  #called = 0;
+  /** By id. */
+  readonly #pending = new Map<string, PendingCall>();
+  /** By the kind of answer, then by the names of the `by` properties. */
+  readonly #tables = new Map<string, Map<string, CallTable>>();
+  readonly #deadlines = new ProcessClock((_, id = "") => {
+    const call = this.#pending.get(id);
+    if (call !== undefined) this.#fail(call, `the deadline of ${String(call.deadline)} ms passed`);
+    return true;
+  });
   #closing: Promise<void> | undefined;
 
-  constructor(deployment: Deployment, self: LogicalAddress, createCarrier: (hooks: CarrierHooks) => Carrier) {
+  /** @param self The only instance of the client's node. */
+  constructor(deployment: Deployment, self: DeployedInstance, createCarrier: (hooks: CarrierHooks) => Carrier) {
     this.id = self.id;
     this.#self = self;
     this.#deployment = deployment;
+    this.#outbox = new ClientOutbox(deployment, self);
     this.#carrier = createCarrier({
       deployment: deployProxies({
         deployment,
-        isRelayed: false,
-        next: () => this.#message as ClientMessage,
-        onProblem: (problem) => (this.#routed = problem),
         // Listeners must run outside the activation, because they may send.
         onMessage: (_, kind, payload, from) => queueMicrotask(() => this.#receive({ kind, payload, from })),
       }),
       onAdmitted: (message) => {
-        const pending = this.#awaitingCredit.get(message);
-        this.#awaitingCredit.delete(message);
-        pending?.onAdmitted();
+        if (message instanceof PendingCall) this.#admit(message);
       },
     });
-    // The host validates and routes a message, and this class decides when it is sent.
-    const { transport } = this.#carrier.runtime;
-    this.#send = transport.send.bind(transport);
-    transport.send = ([message]) => (this.#routed = message ?? "");
     this.#carrier.runtime.onAsk = (message) => {
       if (resumptionOf(message.handler) === undefined) void this.#reply(message);
-      else this.#requests.get(message.ask?.id ?? "")?.(message);
+      else this.#receiveReply(message);
     };
   }
 
@@ -250,27 +242,22 @@ export class ApplicationClient<C> implements Client<C> {
     return this.#deployment.roles.get(roleOf(role).name)?.nodes.map(({ id }) => id) ?? [];
   }
 
-  at<R extends object>(role: RoleClass, id: string, options?: SendOptions): Remote<R> {
-    const handlers = [...(this.#deployment.roles.get(roleOf(role).name)?.handlers.values() ?? [])];
+  at<R extends object>(role: RoleClass, id: string, options: SendOptions = {}): Remote<R> {
+    const to = { role: roleOf(role).name, id };
+    const handlers = [...(this.#deployment.roles.get(to.role)?.handlers.values() ?? [])];
     const methods = handlers
       .filter(({ internal }) => !internal)
       .map(({ message, ask, parameters }) => {
+        const completion = ask === undefined ? "credit" : "reply";
         const call = (...values: readonly unknown[]): Promise<unknown> =>
-          this[ask === undefined ? "send" : "ask"](
-            role,
-            id,
-            message,
-            takesSeveral(parameters) ? values : values[0],
-            options,
-          );
+          this.#request(to, message, takesSeveral(parameters) ? values : values[0], completion, options);
         return [message, call] as const;
       });
     return Object.fromEntries(methods) as Remote<R>;
   }
 
   ask<T>(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<T> {
-    const { deadline, signal } = options;
-    return this.#request(role, id, handler, payload, { deadline, signal, isAsk: true }) as Promise<T>;
+    return this.#request({ role, id }, handler, payload, "reply", options) as Promise<T>;
   }
 
   answer(kind: string, reply: Listener): () => void {
@@ -291,11 +278,11 @@ export class ApplicationClient<C> implements Client<C> {
     payload: unknown,
     options: CallOptions<A, PropertyKey>,
   ): Promise<Answer<C, A>> {
-    return this.#request(role, id, handler, payload, options) as Promise<Answer<C, A>>;
+    return this.#request({ role, id }, handler, payload, "answer", options) as Promise<Answer<C, A>>;
   }
 
-  async send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
-    await this.#request(role, id, handler, payload, { deadline: options.deadline, signal: options.signal });
+  send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
+    return this.#request({ role, id }, handler, payload, "credit", options) as Promise<void>;
   }
 
   on(kind: string, listener: Listener): () => void {
@@ -306,90 +293,108 @@ export class ApplicationClient<C> implements Client<C> {
 
   close(): Promise<void> {
     this.#closing ??= Promise.resolve().then(() => this.#carrier.close());
-    for (const pending of this.#pending) pending.fail("the client was closed");
+    for (const call of this.#pending.values()) this.#fail(call, "the client was closed");
     return this.#closing;
   }
 
-  /** Resolves with the answer or, if none is expected, once the message has credit. */
-  #request(role: RoleClass, id: string, handler: string, given: unknown, options: AnyOptions): Promise<unknown> {
-    const { signal, answers, resend, isAsk } = options;
+  #request(
+    { role, id }: { readonly role: RoleClass | string; readonly id: string },
+    handler: string,
+    given: unknown,
+    completion: Completion,
+    options: AnyOptions,
+  ): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const to = { role: roleOf(role).name, id };
-      const parameters = this.#deployment.roles.get(to.role)?.handlers.get(handler)?.parameters;
-      const values = takesSeveral(parameters) && Array.isArray(given) ? given : [given];
-      const payload = parameters === undefined ? given : payloadOf(parameters, values);
-      const subject = `${handler} to ${printLogical(to)}`;
-      const refuse = (reason: string, cause?: unknown): never => {
-        throw new NotSent(`${subject} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
-      };
-      if (signal?.aborted === true) refuse("it was aborted", signal.reason);
-      for (const option of ["deadline", "resend"] as const) {
-        const value = options[option];
-        if (value !== undefined && !(value >= 0)) refuse(`its ${option} is ${String(value)}, but must be at least 0`);
-      }
-      const routed = this.#route({ to, handler, payload });
-      if (typeof routed === "string") return refuse(routed);
-      const ask = isAsk && (this.#askOf(to.role, routed.handler) ?? refuse("the handler is not marked @Ask()"));
-      const address = ask && { component: 0, partition: 0, id: this.#prefix + (this.#asked++).toString(36) };
+      const { signal } = options;
+      const to = { role: typeof role === "string" ? role : roleOf(role).name, id };
+      if (signal?.aborted === true) throw notSent(handler, to, "it was aborted", signal.reason);
+      const payload = this.#payloadOf(to.role, handler, given);
+      const routed = this.#findProblem(options) ?? this.#outbox.route(to, handler, payload);
+      if (typeof routed === "string") throw notSent(handler, to, routed);
+      const ask = completion === "reply" ? routed.handler.ask : undefined;
+      if (completion === "reply" && ask === undefined) throw notSent(handler, to, "the handler is not marked @Ask()");
+      const places = completion === "answer" ? this.#placesOf(options, payload) : undefined;
+      if (typeof places === "string") throw notSent(handler, to, places);
+
       const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
-      const places = answers === undefined ? [] : this.#placesOf(answers, [options.by ?? []].flat(), payload, refuse);
-      const span = trace.getTracer("riven").startSpan(`${to.role}.${handler}`, { kind: SpanKind.CLIENT });
-      const message = { ...routed, trace: traceOf(span), ask: address };
-      let hasLeft = false;
-      const settle = (): void => {
-        clearTimeout(timer);
-        clearInterval(repeater);
-        signal?.removeEventListener("abort", abort);
-        for (const [calls, key] of places) calls.delete(key);
-        if (address !== undefined) this.#requests.delete(address.id);
-        this.#pending.delete(pending);
-        if (this.#awaitingCredit.delete(message)) this.#carrier.withdraw(message);
-        span.end();
-      };
-      const pending: Pending = {
-        onAdmitted: () => {
-          hasLeft = true;
-          if (answers !== undefined || ask !== undefined) return;
-          settle();
-          resolve(undefined);
-        },
-        settle: (outcome) => {
-          if ("error" in outcome) span.setStatus({ code: SpanStatusCode.ERROR });
-          settle();
-          // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- passes on what the handler threw
-          if ("error" in outcome) reject(outcome.error);
-          else resolve(outcome.value);
-        },
-        fail: (reason, cause) => {
-          span.setStatus({ code: SpanStatusCode.ERROR });
-          settle();
-          const error = hasLeft
-            ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
-            : new NotSent(`${subject} was not sent: ${reason} while the node was unreachable or busy.`, { cause });
-          reject(error);
-        },
-      };
-      const transmit = (): void => {
-        if (this.#awaitingCredit.has(message)) return;
-        this.#awaitingCredit.set(message, pending);
-        this.#send([message]);
-        this.#carrier.runtime.wake();
-      };
-      const abort = (): void => pending.fail("it was aborted", signal?.reason);
-      const expire = (): void => pending.fail(`the deadline of ${String(deadline)} ms passed`);
-      const timer = setTimeout(expire, Math.min(deadline, LONGEST_TIMEOUT));
-      const repeater = resend === undefined ? undefined : setInterval(transmit, Math.min(resend, LONGEST_TIMEOUT));
-      signal?.addEventListener("abort", abort);
-      for (const [calls, key] of places) calls.set(key, pending);
-      if (ask !== undefined && address !== undefined) {
-        this.#requests.set(address.id, ({ from, payload: reply }) => {
-          // No analysis relies on the types in an application, so it receives what a direct call would return, such as a missing entry.
-          if (from.role === to.role && from.id === to.id) pending.settle(readReply(ask.message, from, reply));
-        });
-      }
-      this.#pending.add(pending);
-      transmit();
+      const callId = this.#prefix + (this.#called++).toString(36);
+      const call = new PendingCall(callId, this.#self.node, routed, completion, deadline, resolve, reject);
+      this.#pending.set(callId, call);
+      this.#deadlines.set(DEADLINE, callId, deadline);
+      if (signal !== undefined) this.#abortOn(signal, call);
+      if (places !== undefined) this.#awaitAnswer(call, places, options.resend);
+      this.#transmit(call);
     });
+  }
+
+  #payloadOf(role: string, handler: string, given: unknown): unknown {
+    const parameters = this.#deployment.roles.get(role)?.handlers.get(handler)?.parameters;
+    if (parameters === undefined) return given;
+    return payloadOf(parameters, takesSeveral(parameters) && Array.isArray(given) ? given : [given]);
+  }
+
+  #findProblem({ deadline, resend }: AnyOptions): string | undefined {
+    if (this.#closing !== undefined) return "the client is closed";
+    return findDurationProblem("deadline", deadline) ?? findDurationProblem("resend", resend);
+  }
+
+  #abortOn(signal: AbortSignal, call: PendingCall): void {
+    const abort = (): void => this.#fail(call, "it was aborted", signal.reason);
+    signal.addEventListener("abort", abort);
+    call.onSettled(() => signal.removeEventListener("abort", abort));
+  }
+
+  #awaitAnswer(call: PendingCall, places: readonly Place[], resend: number | undefined): void {
+    for (const [calls, key] of places) {
+      calls.set(key, call);
+      call.onSettled(() => calls.delete(key));
+    }
+    if (resend === undefined) return;
+    const repeater = setInterval(() => this.#transmit(call), Math.min(resend, LONGEST_TIMEOUT));
+    call.onSettled(() => clearInterval(repeater));
+  }
+
+  #transmit(call: PendingCall): void {
+    if (call.awaitsCredit) return;
+    call.awaitsCredit = true;
+    this.#send(call);
+  }
+
+  #send(message: Outgoing): void {
+    const { runtime } = this.#carrier;
+    runtime.transport.send([message]);
+    runtime.wake();
+  }
+
+  #admit(call: PendingCall): void {
+    call.awaitsCredit = false;
+    call.hasLeft = true;
+    if (call.completion === "credit") this.#settle(call, { value: undefined });
+  }
+
+  /** Ignores a late reply, and one from a node that was not asked. */
+  #receiveReply({ ask: address, from, payload }: Incoming): void {
+    const call = this.#pending.get(address?.id ?? "");
+    if (call?.completion !== "reply" || call.route.ask === undefined) return;
+    if (from.role !== call.destination.role || from.id !== call.destination.id) return;
+    // No analysis relies on the types in an application, so it receives what a direct call would return, such as a missing entry.
+    this.#settle(call, readReply(call.route.ask, from, payload));
+  }
+
+  #settle(call: PendingCall, outcome: Outcome): void {
+    if (!this.#pending.delete(call.id)) return;
+    this.#deadlines.clear(DEADLINE, call.id);
+    if (call.awaitsCredit) this.#carrier.withdraw(call);
+    call.settle(outcome);
+  }
+
+  #fail(call: PendingCall, reason: string, cause?: unknown): void {
+    const { hasLeft, route, destination } = call;
+    const subject = `${route.message} to ${printLogical(destination)}`;
+    const error = hasLeft
+      ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
+      : notSent(route.message, destination, `${reason} while the node was unreachable or busy`, cause);
+    this.#settle(call, { error });
   }
 
   #askOf(role: string, handler: string): DeployedAsk | undefined {
@@ -399,8 +404,8 @@ export class ApplicationClient<C> implements Client<C> {
   async #reply({ handler, from, payload, ask: address }: Incoming): Promise<void> {
     const ask = this.#askOf(this.#self.role, handler);
     const role = this.#deployment.roles.get(from.role);
-    const self = this.#carrier.runtime.hosts[0]?.instance.node;
-    if (ask === undefined || address === undefined || role === undefined || self === undefined) return;
+    const self = this.#self.node;
+    if (ask === undefined || address === undefined || role === undefined) return;
     const request = { ask, asker: targetOf(role, from.id), address };
     let reply: Outgoing | undefined;
     try {
@@ -411,53 +416,43 @@ export class ApplicationClient<C> implements Client<C> {
     } catch (error) {
       reply = replyTo(request, self, { error });
     }
-    if (reply === undefined || this.#closing !== undefined) return;
-    this.#send([reply]);
-    this.#carrier.runtime.wake();
+    if (reply !== undefined && this.#closing === undefined) this.#send(reply);
   }
 
-  /** Returns the encoded message with its destination, or the reason why it cannot be sent. */
-  #route(message: ClientMessage): Outgoing | string {
-    const { to, handler } = message;
-    const role = this.#deployment.roles.get(to.role);
-    if (this.#closing !== undefined) return "the client is closed";
-    if (role?.external !== false) return `the system has no role ${to.role} that clients can send to`;
-    if (!role.instances.has(to.id))
-      return `there is no such node; there are ${role.nodes.map(({ id }) => id).join(", ")}`;
-    if (!receives(role, handler)) return `${to.role} has no such message handler`;
-    [this.#message, this.#routed] = [message, "its payload is too large"];
-    this.#carrier.runtime.hosts[0]?.request(0);
-    this.#message = undefined;
-    return this.#routed;
-  }
-
-  /** Finds the entries under which a call waits for each of its answers. */
-  #placesOf(
-    answers: readonly string[],
-    by: readonly PropertyKey[],
-    payload: unknown,
-    refuse: (reason: string) => never,
-  ): readonly (readonly [calls: Map<string, Pending>, key: string])[] {
+  /** Finds the entries under which a call waits for each of its answers, or returns the reason why it cannot wait. */
+  #placesOf({ answers = [], by: properties = [] }: AnyOptions, payload: unknown): readonly Place[] | string {
+    const by = [properties].flat();
     const [names, key] = [by.map(String).join(), keyOf(by, payload)];
-    if (answers.length === 0) refuse("the call lists no answers");
-    return answers.map((kind) => {
+    if (answers.length === 0) return "the call lists no answers";
+    const places: Place[] = [];
+    for (const kind of answers) {
       if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
-        refuse(`${this.#self.role} has no message ${kind}`);
-      const tables =
-        this.#calls.get(kind) ?? new Map<string, { by: readonly PropertyKey[]; calls: Map<string, Pending> }>();
-      const table = tables.get(names) ?? { by, calls: new Map<string, Pending>() };
-      this.#calls.set(kind, tables.set(names, table));
-      if (table.calls.has(key)) refuse(`another call with the same ${names} is waiting for ${kind}`);
-      return [table.calls, key];
-    });
+        return `${this.#self.role} has no message ${kind}`;
+      const tables = this.#tables.get(kind) ?? new Map<string, CallTable>();
+      const table = tables.get(names) ?? { by, calls: new Map<string, PendingCall>() };
+      this.#tables.set(kind, tables.set(names, table));
+      if (table.calls.has(key)) return `another call with the same ${names} is waiting for ${kind}`;
+      places.push([table.calls, key]);
+    }
+    return places;
   }
 
   #receive(received: Received): void {
     const { kind, payload, from } = received;
-    for (const { by, calls } of this.#calls.get(kind)?.values() ?? [])
-      calls.get(keyOf(by, payload))?.settle({ value: received });
+    for (const { by, calls } of this.#tables.get(kind)?.values() ?? []) {
+      const call = calls.get(keyOf(by, payload));
+      if (call !== undefined) this.#settle(call, { value: received });
+    }
     for (const listener of this.#listeners.get(kind) ?? []) listener(payload as never, from);
   }
+}
+
+function notSent(handler: string, to: LogicalAddress, reason: string, cause?: unknown): NotSent {
+  return new NotSent(`${handler} to ${printLogical(to)} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
+}
+
+function findDurationProblem(option: string, value: number | undefined): string | undefined {
+  return value === undefined || value >= 0 ? undefined : `its ${option} is ${String(value)}, but must be at least 0`;
 }
 
 function keyOf(by: readonly PropertyKey[], payload: unknown): string {

@@ -10,7 +10,7 @@ import { openAccess, watchAccess, type Access, type AccessOptions } from "../tra
 import { RefusedError } from "../transport/handshake.ts";
 import { permitsClient } from "../transport/security.ts";
 import type { Log } from "../transport/transport.ts";
-import { printLogical, type LogicalAddress } from "../wire/address.ts";
+import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { ApplicationClient, type Client } from "./client.ts";
 
 /** The options of {@link connect}. */
@@ -42,7 +42,7 @@ export interface ConnectOptions extends Program, AccessOptions {
 export async function connect<C extends object>(role: RoleClass<C>, options: ConnectOptions): Promise<Client<C>> {
   const { name } = roleOf(role);
   const clients = openClients(options, (access) => [{ role: name, id: options.id ?? defaultId(name, access) }]);
-  const self = clients.addresses[0] as LogicalAddress;
+  const self = clients.instances[0] as DeployedInstance;
   const client = new ApplicationClient<C>(clients.deployment, self, ({ deployment, onAdmitted }) => {
     const { runtime, transport } = clients.open({ deployment, onAdmitted });
     return { runtime, withdraw: (message) => transport.withdraw(message), close: clients.close };
@@ -71,6 +71,7 @@ function defaultId(role: string, access: Access): string {
 /** The clients of one process, for an application or a relay. */
 export interface Clients {
   readonly addresses: readonly LogicalAddress[];
+  readonly instances: readonly DeployedInstance[];
   readonly deployment: Deployment;
   /** Creates the hosts, with the drivers of the given deployment, and begins to connect. */
   readonly open: (options: Pick<TcpRuntimeOptions, "deployment" | "onAdmitted" | "onChange">) => TcpRuntime;
@@ -120,6 +121,7 @@ export function openClients(
   };
   return {
     addresses,
+    instances,
     deployment,
     close,
     open: (hooks) => {

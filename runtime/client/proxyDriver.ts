@@ -1,6 +1,6 @@
 /**
  * Generates the driver class of external nodes that an application or a relay speaks for. It replaces a load driver, so
- * its messages are validated, routed and merged in the same way.
+ * the messages that it receives are merged in the same way.
  */
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import { currentBinding, type RoleClass } from "../../decorators/binding.ts";
@@ -22,10 +22,13 @@ export interface ClientMessage {
 
 export interface ProxyDriverOptions {
   readonly deployment: Deployment;
-  /** Rejects undeclared properties instead of removing them, because no compiler has checked the messages. */
-  readonly isRelayed: boolean;
   /** Receives each message to an external node. */
   readonly onMessage: (to: LogicalAddress, handler: string, payload: unknown, from: LogicalAddress) => void;
+  /** Present for a relay. An application sends its messages without the driver. */
+  readonly relay?: RelayedMessages;
+}
+
+interface RelayedMessages {
   /** Returns the message that the current `request` call sends. */
   readonly next: () => ClientMessage;
   /** Called when the payload is not plain data or the handler does not accept it. */
@@ -46,24 +49,13 @@ export function deployProxies(options: ProxyDriverOptions): Deployment {
   const proxied = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass }));
-    return [
-      external.name,
-      {
-        ...external,
-        issuesOperations: true,
-        isApplication: !options.isRelayed,
-        isRelayed: options.isRelayed,
-        components,
-      },
-    ];
+    const isRelayed = options.relay !== undefined;
+    return [external.name, { ...external, issuesOperations: isRelayed, isRelayed, components }];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };
 }
 
-function createDriver(
-  external: DeployedRole,
-  { deployment, onMessage, next, onProblem }: ProxyDriverOptions,
-): NodeClass {
+function createDriver(external: DeployedRole, { deployment, onMessage, relay }: ProxyDriverOptions): NodeClass {
   const receivers = [...deployment.roles.values()].filter((role) => !role.external);
   const bind = (roleClass: RoleClass): Members => currentBinding("connect").peers(roleClass) as Members;
 
@@ -72,7 +64,8 @@ function createDriver(
     readonly #members = new Map(receivers.map(({ name, roleClass }) => [name, bind(roleClass)]));
 
     [requestMethodOf(external.roleClass)](): void {
-      const { to, handler, payload, onOutcome } = next();
+      if (relay === undefined) return;
+      const { to, handler, payload, onOutcome } = relay.next();
       const receiver = this.#members.get(to.role)?.at(to.id);
       if (receiver === undefined) return;
       try {
@@ -82,7 +75,7 @@ function createDriver(
         );
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        onProblem(error instanceof InputError ? reason : `the message cannot be sent: ${reason}`);
+        relay.onProblem(error instanceof InputError ? reason : `the message cannot be sent: ${reason}`);
       }
     }
   }

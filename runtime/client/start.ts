@@ -7,7 +7,7 @@ import { roleOf } from "../routing/roleHandlers.ts";
 import { defaultIds } from "../system/system.ts";
 import { MemoryTransport } from "../transport/memoryTransport.ts";
 import { deliveryOf, type Delivery, type Log } from "../transport/transport.ts";
-import { printLogical } from "../wire/address.ts";
+import { printLogical, type DeployedInstance } from "../wire/address.ts";
 import type { Outgoing } from "../wire/message.ts";
 import { ApplicationClient, type Client } from "./client.ts";
 
@@ -102,13 +102,14 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
       if (clients.has(key)) throw new Error(`${key} is already connected.`);
       const own = deployMembership(options, membership, [self]);
       const instances = own.roles.get(name)?.instances.get(self.id)?.flat() ?? [];
-      const client: Client<C> = new ApplicationClient<C>(own, self, (hooks) => {
+      const instance = instances[0] as DeployedInstance;
+      const client: Client<C> = new ApplicationClient<C>(own, instance, (hooks) => {
         const runtime = new NodeRuntime({
           deployment: hooks.deployment,
           instances,
-          log: () => undefined, // the caller receives each rejection as an error
+          log: () => undefined,
           transport: (receive) => {
-            const to = instances[0]?.number ?? 0;
+            const to = instance.number;
             clients.set(key, {
               receive: (message) => receive({ ...deliveryOf(message), to }),
               close: () => client.close(),

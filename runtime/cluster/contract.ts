@@ -8,7 +8,7 @@ import { serverInstances } from "./deployCluster.ts";
 import { replyHandler, resumptionOf } from "../wire/reservedHandlers.ts";
 
 /** Incremented when the format of frames or payloads changes. */
-export const WIRE_VERSION = 8;
+export const WIRE_VERSION = 9;
 
 /** What a process assumes about the processes that it exchanges messages with. It includes no placement. */
 export interface Contract {

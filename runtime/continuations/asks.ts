@@ -76,19 +76,19 @@ export function receiveReply(host: Continuations, message: string, { from, paylo
     pending?.ask?.message === message && pending.asked?.role === from.role && pending.asked.id === from.id;
   if (pending !== undefined && !isAsked) return;
   host.disarm({ handler: deadlineHandler(message), key: ask.id });
-  if (pending?.ask !== undefined) pending.settle?.(readReply(message, from, payload, pending.ask.findProblem));
+  if (pending?.ask !== undefined) pending.settle?.(readReply(pending.ask, from, payload, pending.ask.findProblem));
 }
 
 /** Decodes a reply. A role passes `findProblem`, which rejects an invalid one, because the compiler relies on the declared type. */
 export function readReply(
-  message: string,
+  { message, shapes }: DeployedAsk,
   from: LogicalAddress,
   payload: Uint8Array,
   findProblem?: DeployedAsk["findProblem"],
 ): Outcome {
   let problem: string | undefined;
   try {
-    const { value, error } = decodeMessage(payload, undefined, HEADROOM, findProblem !== undefined) as {
+    const { value, error } = decodeMessage(payload, shapes.reading, HEADROOM, findProblem !== undefined) as {
       readonly value?: unknown;
       readonly error?: unknown;
     };
@@ -110,7 +110,10 @@ export function readReply(
  * @throws Error when the value is not plain data, or is too large.
  */
 export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
-  const payload = encodePayload("error" in outcome ? { error: describeError(outcome.error) } : outcome);
+  const payload =
+    "error" in outcome
+      ? encodePayload({ error: describeError(outcome.error) })
+      : encodePayload(outcome, ask.shapes.writing);
   // The text omits the size, because a partition knows only that of its own fragment.
   if (payload.length > MAX_PAYLOAD_BYTES)
     throw new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);

@@ -4,15 +4,13 @@ import { beginRequest, replyTo, type Outcome, type Request } from "../continuati
 import type { Continuations } from "../continuations/continuations.ts";
 import type { HostedPromise } from "../continuations/hostedPromise.ts";
 import type { Participant } from "../coordination/participant.ts";
-import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
-import { discriminantOf } from "../routing/variants.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { StateActivity } from "../state/membraneTracker.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import type { Outbox, Target } from "../system/references.ts";
+import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
-import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
 import { decodeMessage, decodePayload, DecodingSite } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
@@ -39,13 +37,12 @@ export class HostOutbox implements Outbox {
   readonly #role: DeployedRole;
   readonly #component: number;
   readonly #continuations: Continuations;
+  readonly #router: Router;
   /** The messages of the running activation, or undefined between activations. */
   #messages: Outgoing[] | undefined;
   #deadLetters: DeadLetter[] = [];
   /** Describes the first message that the running activation could not encode. A `catch` in the handler would hide that. */
   #unencoded: string | undefined;
-  /** The next partition of each component to which messages rotate, by the number of its first instance. */
-  readonly #turns = new Map<number, number>();
   /** Defined while the instance runs compiled code without views. */
   #lastEncoding: LastEncoding | undefined;
   /** True while handlers receive the parts of a payload that they only send on as bytes. */
@@ -66,6 +63,7 @@ export class HostOutbox implements Outbox {
     this.#role = role;
     this.#component = component;
     this.#continuations = continuations;
+    this.#router = new Router(options.instance);
     this.sender = options.instance.node;
   }
 
@@ -125,7 +123,7 @@ export class HostOutbox implements Outbox {
   }
 
   describe(): Description {
-    return [...this.#turns].sort(([a], [b]) => a - b);
+    return this.#router.describe();
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
@@ -133,7 +131,7 @@ export class HostOutbox implements Outbox {
     const { ask } = handler;
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
-    if (ask === undefined || this.#role.isApplication === true) return undefined;
+    if (ask === undefined) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
     const [id, reply] = beginRequest(this.#continuations, ask, target);
     const address = { component: this.#component, partition: this.#instance.partition, id };
@@ -175,36 +173,26 @@ export class HostOutbox implements Outbox {
     const sending = this.#host.coordination?.sendingOf(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
-    const { name: role, external, isRelayed, isApplication } = this.#role;
+    const { name: role, external, isRelayed } = this.#role;
     const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
     if (problem !== undefined) {
       if (!external || isRelayed === true || isNarrowed) this.#reject(target, handler.message, problem);
-      else this.#send(target, handler, input?.narrow(decodePayload(encoded), isApplication === true), true);
+      else this.#send(target, handler, input?.narrow(decodePayload(encoded), false), true);
       return;
     }
-    if (handler.variant !== undefined && discriminantOf(payload, handler.variant) !== handler.variant.value) {
-      return this.#reject(target, handler.message, `payload.${handler.variant.path.join(".")} names no variant`);
-    }
-    if (encoded.length > MAX_PAYLOAD_BYTES) {
-      const reason = `it has ${String(encoded.length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}`;
+    const unknownVariant = findVariantProblem(handler, payload);
+    if (unknownVariant !== undefined) return this.#reject(target, handler.message, unknownVariant);
+    const reason = findSizeProblem(encoded);
+    if (reason !== undefined) {
       if (internal) throw new RangeError(`${name} is not forwarded, because ${reason}.`); // a forward must not be lost
       this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
       return;
     }
     const from = internal ? this.sender : this.#instance.node;
-    const partitions = target.instances[handler.component];
-    const partition =
-      partitions === undefined || partitions.length === 1
-        ? 0
-        : handler.key !== undefined
-          ? partitionOfMessage(handler.key, payload, from, partitions.length)
-          : handler.rotates && sending?.fragment === undefined // The fragments of a message must meet.
-            ? this.#rotate(partitions)
-            : 0;
-    const destination = partitions?.[partition];
+    const destination = this.#router.destinationOf(target, handler, payload, from, sending?.fragment !== undefined);
     if (destination === undefined) {
-      const reason = `there is no ${printLogical(target)}`;
-      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
+      const absence = `there is no ${printLogical(target)}`;
+      this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason: absence });
       return;
     }
     const { channels } = this.#host;
@@ -229,14 +217,6 @@ export class HostOutbox implements Outbox {
   #stopPassing(encoded: Uint8Array): unknown {
     this.#passesBytes = false;
     return decodePayload(encoded);
-  }
-
-  /** Takes the next of a component's partitions. Senders begin at different ones. */
-  #rotate(partitions: readonly DeployedInstance[]): number {
-    const component = partitions[0]?.number ?? 0;
-    const turn = (this.#turns.get(component) ?? this.#instance.number) % partitions.length;
-    this.#turns.set(component, turn + 1);
-    return turn;
   }
 
   /**

@@ -41,13 +41,14 @@ export class Relay {
     this.#limits = { ...RELAY_LIMITS, ...limits };
     this.deployment = deployProxies({
       deployment,
-      isRelayed: true,
-      next: () => {
-        if (this.#message === undefined) throw new Error("The relay has no client message to send.");
-        return this.#message;
-      },
-      onProblem: (problem) => {
-        this.#problem = problem;
+      relay: {
+        next: () => {
+          if (this.#message === undefined) throw new Error("The relay has no client message to send.");
+          return this.#message;
+        },
+        onProblem: (problem) => {
+          this.#problem = problem;
+        },
       },
       onMessage: (to, handler, payload, from) => {
         this.#connections.get(printLogical(to))?.send({ from, handler, payload: toTaggedJson(payload) });

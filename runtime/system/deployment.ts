@@ -58,6 +58,8 @@ export interface DeployedAsk {
   readonly deadline: number;
   /** Returns the reason why a value does not have the declared type of the reply. */
   readonly findProblem: (value: unknown) => string | undefined;
+  /** Caches the shapes of replies in this process. */
+  readonly shapes: MessageShapes;
 }
 
 /** A message handler, as senders see it. */
@@ -123,8 +125,6 @@ export interface DeployedRole {
   readonly isOpen: boolean;
   /** Set when a relay sends for this external role. No compiler has checked those messages. */
   readonly isRelayed?: boolean;
-  /** Set when an application speaks for this external role. Its client handles requests and replies itself. */
-  readonly isApplication?: boolean;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
@@ -478,7 +478,7 @@ function deployAsk(
       : "";
     return mismatch && printMismatch("reply", mismatch) + fix;
   };
-  return { message, reply: replyHandler(message), deadline: milliseconds, findProblem };
+  return { message, reply: replyHandler(message), deadline: milliseconds, findProblem, shapes: new MessageShapes() };
 }
 
 /** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */

@@ -261,10 +261,13 @@ export function payloadOf(parameters: readonly string[], values: readonly unknow
 }
 
 /** Sends a whole payload through a reference, whether or not the handler lists its parameters. */
-export function sendPayload(reference: object, message: string, payload: unknown): Promise<unknown> | undefined {
+export function sendPayload<Result = Promise<unknown> | undefined>(
+  reference: object,
+  message: string,
+  payload: unknown,
+): Result {
   const method = Reflect.get(reference, message) as Send;
-  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload) as
-    Promise<unknown> | undefined;
+  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload) as Result;
 }
 
 export function targetOf(role: DeployedRole, id: string): Target {

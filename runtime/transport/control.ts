@@ -4,7 +4,6 @@ import { objectOf } from "../cluster/clusterFile.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import { FrameError } from "../wire/codec/frame.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import type { ReplyAddress } from "../wire/message.ts";
 
 /** The state of one end of a link. It is also the heartbeat, and is the only frame that is not part of the stream. */
 export interface Status {
@@ -29,8 +28,6 @@ export type Control =
   | { readonly kind: "name"; readonly slot: number; readonly role: string; readonly id: string }
   /** The trace context of the next message. */
   | { readonly kind: "trace"; readonly trace: string }
-  /** The address of the next message, which is a request or a reply. */
-  | ({ readonly kind: "ask" } & ReplyAddress)
   /** The reason why a message of a client was not accepted. */
   | { readonly kind: "rejection"; readonly reason: string }
   /** The process is stopping, and this incarnation will not reconnect. */
@@ -52,7 +49,6 @@ const CONTROL = {
     }),
     objectOf({ kind: kind("name"), slot: NUMBER, role: STRING, id: STRING }),
     objectOf({ kind: kind("trace"), trace: STRING }),
-    objectOf({ kind: kind("ask"), component: NUMBER, partition: NUMBER, id: STRING }),
     objectOf({ kind: kind("rejection"), reason: STRING }),
     objectOf({ kind: kind("goodbye") }),
   ],

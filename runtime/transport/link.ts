@@ -46,7 +46,7 @@ export interface LinkOwner {
   readonly slowdown?: number | undefined;
   /** Tests whether the restart agreement permits messages on a link between siblings. */
   runsWith(sibling: string): boolean;
-  receive(delivery: Delivery): void;
+  receive(delivery: Delivery, peer: Peer): void;
   onAcknowledgement(acknowledgement: Acknowledgement): void;
   /** Called after a read that advanced the incoming stream. */
   onArrival(link: Link): void;
@@ -332,13 +332,12 @@ export class Link {
     if (frame.kind === "message") {
       if (this.peer.kind === "client" && streams.receivedMessages >= streams.granted)
         throw new FrameError("a message without credit");
-      this.#owner.receive(streams.decoder.message(frame));
+      this.#owner.receive(streams.decoder.message(frame), this.peer);
       streams.receivedMessages++;
     } else if (frame.kind === "acknowledgement") {
       this.#owner.onAcknowledgement(streams.decoder.acknowledgement(frame.acknowledgement));
     } else if (control?.kind === "name") streams.decoder.name(control.slot, control);
     else if (control?.kind === "trace") streams.decoder.trace(control.trace);
-    else if (control?.kind === "ask") streams.decoder.ask(control);
     else if (this.#owner.isClient) this.#owner.log(control?.reason ?? "");
     else throw new FrameError("a rejection, which only clients receive");
     streams.received += LENGTH_BYTES + end - start;

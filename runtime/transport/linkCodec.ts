@@ -13,7 +13,7 @@ import {
 import { fromWire, toWire } from "../wire/codec/jsonPayload.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
-import type { Outgoing, ReplyAddress } from "../wire/message.ts";
+import type { Outgoing } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Control } from "./control.ts";
 import type { Delivery } from "./transport.ts";
@@ -38,7 +38,6 @@ export interface Numbering {
 
 /** The number of external nodes that a link names at a time. */
 const SLOTS = 16_384;
-const LONGEST_REQUEST_ID = 64;
 const TRACE = /^[\da-f]{32}-[\da-f]{16}$/;
 
 export function numberingOf(deployment: Deployment, local: readonly DeployedInstance[]): Numbering {
@@ -76,7 +75,7 @@ export class LinkEncoder {
   }
 
   append(frames: FrameBuffer, message: Outgoing): void {
-    const { destination, from, stamp, fragment, trace, ask } = message;
+    const { destination, from, stamp, round, trace, ask } = message;
     const { handlers, nodes, instances } = this.#numbering;
     if (this.#used > SLOTS - 2) {
       this.#slots.clear();
@@ -89,10 +88,8 @@ export class LinkEncoder {
     const handler = handlers.get(message.handler) ?? 0;
     const payload = toWire(message.payload);
     if (trace !== undefined) appendControl(frames, { kind: "trace", trace });
-    if (ask !== undefined) appendControl(frames, { kind: "ask", ...ask });
-    if (stamp !== undefined) frames.appendForward(handler, to, sender, payload, stamp, message.round);
-    else if (fragment === undefined) frames.appendMessage(handler, to, sender, payload);
-    else frames.appendFragment(handler, to, sender, payload, { ...fragment, by: handlers.get(fragment.by) ?? 0 });
+    const fragment = message.fragment && { ...message.fragment, by: handlers.get(message.fragment.by) ?? 0 };
+    frames.appendMessage(handler, to, sender, payload, { ask, stamp, round, fragment });
   }
 
   #slotOf(frames: FrameBuffer, { role, id }: LogicalAddress): number {
@@ -119,7 +116,6 @@ export class LinkDecoder {
   readonly #peerClients: ReadonlyMap<string, DeployedInstance>;
   readonly #named = new Map<number, DeployedInstance>();
   #trace: string | undefined;
-  #ask: ReplyAddress | undefined;
 
   constructor(numbering: Numbering, peer: Peer) {
     this.#numbering = numbering;
@@ -140,15 +136,9 @@ export class LinkDecoder {
     this.#trace = context;
   }
 
-  ask({ component, partition, id }: ReplyAddress): void {
-    if (!Number.isSafeInteger(component) || !Number.isSafeInteger(partition) || id.length > LONGEST_REQUEST_ID)
-      throw new FrameError("a malformed reply address");
-    this.#ask = { component, partition, id };
-  }
-
   message(frame: MessageFrame): Delivery {
     const { deployment, nodes, instances, local } = this.#numbering;
-    const { payload, stamp, round } = frame;
+    const { payload, stamp, round, ask } = frame;
     const handler = deployment.handlers[frame.handler];
     const from = frame.from < nodes ? deployment.nodes[frame.from] : this.#named.get(frame.from - nodes)?.node;
     const to = frame.to < instances ? deployment.instances[frame.to] : this.#named.get(frame.to - instances);
@@ -162,8 +152,7 @@ export class LinkDecoder {
       throw new FrameError("a forward with a forged sender");
     const fragment = frame.fragment && this.#fragment(frame.fragment);
     const trace = this.#trace;
-    const ask = this.#ask;
-    this.#trace = this.#ask = undefined;
+    this.#trace = undefined;
     return { to: to.number, handler, from, payload: fromWire(payload), stamp, round, fragment, trace, ask };
   }
 

@@ -57,7 +57,8 @@ export interface Witness {
 export interface TcpTransportOptions extends Endpoint {
   readonly witness?: Witness | undefined;
   readonly incarnation: number;
-  readonly receive: (delivery: Delivery) => void;
+  /** `peer` is undefined for a message from this process. */
+  readonly receive: (delivery: Delivery, peer?: Peer) => void;
   /** Schedules a turn, at whose end {@link TcpTransport.flush} is called. */
   readonly wake: () => void;
   /** Required if the system has stateful channels. */
@@ -132,7 +133,7 @@ export class TcpTransport implements Transport {
       maxQueueBytes: options.maxQueueBytes ?? MAX_QUEUE_BYTES,
       slowdown: options.slowdown,
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
-      receive: (delivery) => this.#deliver(delivery),
+      receive: (delivery, peer) => this.#deliver(delivery, peer),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
       onAdmitted: (message) => options.onAdmitted?.(message),
       onArrival: ({ streams }) => {
@@ -299,9 +300,9 @@ export class TcpTransport implements Transport {
     return isServer ? this.#routes[number] : this.#clients.get(role)?.get(id);
   }
 
-  #deliver(delivery: Delivery): void {
+  #deliver(delivery: Delivery, peer?: Peer): void {
     this.#deliveries++;
-    this.#options.receive(delivery);
+    this.#options.receive(delivery, peer);
   }
 
   #updateAdmission(): void {

@@ -7,6 +7,8 @@
 import type { Acknowledgement, Stamp } from "../stamp.ts";
 import type { Fragment } from "../fragment.ts";
 import type { InternalChannel } from "../../routing/routingTable.ts";
+import type { ReplyAddress } from "../message.ts";
+import { asciiText } from "./asciiText.ts";
 
 export const LENGTH_BYTES = 4;
 /** The default frame size limit, which prevents one message from exhausting a process's memory. */
@@ -22,17 +24,23 @@ export class FrameError extends Error {
   override readonly name = "FrameError";
 }
 
-export interface MessageFrame {
+/** The optional parts of a message frame, which precede its handler. */
+export interface MessageHeader {
+  /** Present on a request and on its reply. */
+  readonly ask?: ReplyAddress | undefined;
+  readonly stamp?: Stamp | undefined;
+  /** Present only on forwards between a coordinator and a partition. */
+  readonly round?: number | undefined;
+  /** Never present on a forward. */
+  readonly fragment?: FrameFragment | undefined;
+}
+
+export interface MessageFrame extends MessageHeader {
   readonly kind: "message";
   readonly handler: number;
   readonly to: number;
   readonly from: number;
   readonly payload: Uint8Array;
-  readonly stamp: Stamp | undefined;
-  /** Present only on forwards between a coordinator and a partition. */
-  readonly round: number | undefined;
-  /** Never present on a forward. */
-  readonly fragment: FrameFragment | undefined;
 }
 
 /** A fragment whose sending handler is identified by number. */
@@ -52,8 +60,14 @@ const FORWARD = ACKNOWLEDGEMENT - CHANNELS.length;
 const COORDINATION = FORWARD - 1;
 const FRAGMENT = FORWARD - 2;
 const CONTROL = FORWARD - 3;
+const ASK = FORWARD - 4;
 /** Handler numbers must be below all markers. */
-export const MAX_HANDLERS = CONTROL;
+export const MAX_HANDLERS = ASK;
+
+/** The id of a request is ASCII text of at most this length. */
+const LONGEST_REQUEST_ID = 64;
+/** Exceeds the length prefix and all the numbers that can precede a payload, together with the id of a request. */
+const MAX_HEADER_BYTES = 256;
 
 /** Receives a frame's body, from `start` to `end`. The bytes are never overwritten, so the callback may retain them. */
 export type OnBody = (bytes: Uint8Array, start: number, end: number) => void;
@@ -124,57 +138,15 @@ export class FrameBuffer {
     return this.#length;
   }
 
-  appendMessage(handler: number, to: number, from: number, payload: Uint8Array): void {
-    this.#reserve(LENGTH_BYTES + 3 * MAX_VARINT_BYTES + payload.length);
+  appendMessage(handler: number, to: number, from: number, payload: Uint8Array, header: MessageHeader = {}): void {
+    this.#reserve(MAX_HEADER_BYTES + payload.length);
+    const { ask, stamp, round, fragment } = header;
     const start = this.#length;
     const bytes = this.#bytes;
     let position = start + LENGTH_BYTES;
-    position = writeVarint(bytes, position, handler);
-    position = writeVarint(bytes, position, to);
-    position = writeVarint(bytes, position, from);
-    this.#length = copy(bytes, position, payload);
-    writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
-  }
-
-  /** @param round Present on forwards between a coordinator and a partition. */
-  appendForward(
-    handler: number,
-    to: number,
-    from: number,
-    payload: Uint8Array,
-    stamp: Stamp,
-    round: number | undefined,
-  ): void {
-    this.#reserve(LENGTH_BYTES + 6 * MAX_VARINT_BYTES + 2 * MAX_SEQUENCE_BYTES + payload.length);
-    const start = this.#length;
-    const bytes = this.#bytes;
-    let position = start + LENGTH_BYTES;
-    if (round !== undefined) {
-      position = writeVarint(bytes, position, COORDINATION);
-      position = writeSequence(bytes, position, round);
-    }
-    position = writeVarint(bytes, position, FORWARD + CHANNELS.indexOf(stamp.channel));
-    position = writeSequence(bytes, position, stamp.sequence);
-    position = writeVarint(bytes, position, stamp.sender);
-    position = writeVarint(bytes, position, handler);
-    position = writeVarint(bytes, position, to);
-    position = writeVarint(bytes, position, from);
-    this.#length = copy(bytes, position, payload);
-    writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
-  }
-
-  appendFragment(handler: number, to: number, from: number, payload: Uint8Array, fragment: FrameFragment): void {
-    this.#reserve(LENGTH_BYTES + 7 * MAX_VARINT_BYTES + 3 * MAX_SEQUENCE_BYTES + payload.length);
-    const start = this.#length;
-    const bytes = this.#bytes;
-    let position = start + LENGTH_BYTES;
-    position = writeVarint(bytes, position, FRAGMENT);
-    position = writeVarint(bytes, position, fragment.epoch);
-    position = writeSequence(bytes, position, fragment.round);
-    position = writeSequence(bytes, position, fragment.ordinal);
-    position = writeVarint(bytes, position, fragment.partition);
-    position = writeVarint(bytes, position, fragment.partitions);
-    position = writeVarint(bytes, position, fragment.by);
+    if (ask !== undefined) position = writeAsk(bytes, position, ask);
+    if (stamp !== undefined) position = writeStamp(bytes, position, stamp, round);
+    else if (fragment !== undefined) position = writeFragment(bytes, position, fragment);
     position = writeVarint(bytes, position, handler);
     position = writeVarint(bytes, position, to);
     position = writeVarint(bytes, position, from);
@@ -224,6 +196,36 @@ export class FrameBuffer {
   }
 }
 
+function writeAsk(bytes: Uint8Array, start: number, { component, partition, id }: ReplyAddress): number {
+  let position = writeVarint(bytes, start, ASK);
+  position = writeVarint(bytes, position, component);
+  position = writeVarint(bytes, position, partition);
+  position = writeVarint(bytes, position, id.length);
+  for (let i = 0; i < id.length; i++) bytes[position++] = id.charCodeAt(i);
+  return position;
+}
+
+function writeStamp(bytes: Uint8Array, start: number, stamp: Stamp, round: number | undefined): number {
+  let position = start;
+  if (round !== undefined) {
+    position = writeVarint(bytes, position, COORDINATION);
+    position = writeSequence(bytes, position, round);
+  }
+  position = writeVarint(bytes, position, FORWARD + CHANNELS.indexOf(stamp.channel));
+  position = writeSequence(bytes, position, stamp.sequence);
+  return writeVarint(bytes, position, stamp.sender);
+}
+
+function writeFragment(bytes: Uint8Array, start: number, fragment: FrameFragment): number {
+  let position = writeVarint(bytes, start, FRAGMENT);
+  position = writeVarint(bytes, position, fragment.epoch);
+  position = writeSequence(bytes, position, fragment.round);
+  position = writeSequence(bytes, position, fragment.ordinal);
+  position = writeVarint(bytes, position, fragment.partition);
+  position = writeVarint(bytes, position, fragment.partitions);
+  return writeVarint(bytes, position, fragment.by);
+}
+
 /**
  * Parses the frame body from `start` to `end`.
  *
@@ -232,33 +234,51 @@ export class FrameBuffer {
 export function readFrame(bytes: Uint8Array, start: number, end: number): Frame {
   cursor = start;
   const first = readVarint(bytes, end);
-  if (first < CONTROL) return readMessage(bytes, end, first, undefined, undefined, undefined);
   if (first === CONTROL) return { kind: "control", content: bytes.subarray(cursor, end) };
   if (first === ACKNOWLEDGEMENT) return { kind: "acknowledgement", acknowledgement: readAcknowledgement(bytes, end) };
-  if (first === FRAGMENT) {
-    const fragment = readFragment(bytes, end);
-    return readMessage(bytes, end, readVarint(bytes, end), undefined, undefined, fragment);
-  }
-  const round = first === COORDINATION ? readSequence(bytes, end) : undefined;
-  const channel = channelOf((round === undefined ? first : readVarint(bytes, end)) - FORWARD);
-  const sequence = readSequence(bytes, end);
-  const sender = readVarint(bytes, end);
-  return readMessage(bytes, end, readVarint(bytes, end), { channel, sender, sequence }, round, undefined);
+  return readMessage(bytes, end, first);
 }
 
-function readMessage(
-  bytes: Uint8Array,
-  end: number,
-  handler: number,
-  stamp: Stamp | undefined,
-  round: number | undefined,
-  fragment: FrameFragment | undefined,
-): MessageFrame {
+/** Reads the parts of the header, each of which begins with its marker, and then the message. */
+function readMessage(bytes: Uint8Array, end: number, first: number): MessageFrame {
+  let next = first;
+  let ask: ReplyAddress | undefined;
+  let round: number | undefined;
+  let stamp: Stamp | undefined;
+  let fragment: FrameFragment | undefined;
+  if (next === ASK) {
+    ask = readAsk(bytes, end);
+    next = readVarint(bytes, end);
+  }
+  if (next === COORDINATION) {
+    round = readSequence(bytes, end);
+    next = readVarint(bytes, end);
+  }
+  if (next >= FORWARD || round !== undefined) {
+    const channel = channelOf(next - FORWARD);
+    const sequence = readSequence(bytes, end);
+    stamp = { channel, sender: readVarint(bytes, end), sequence };
+    next = readVarint(bytes, end);
+  } else if (next === FRAGMENT) {
+    fragment = readFragment(bytes, end);
+    next = readVarint(bytes, end);
+  }
   const to = readVarint(bytes, end);
   const from = readVarint(bytes, end);
   if (bytes !== chunk.bytes) chunk = { bytes, buffer: bytes.buffer, offset: bytes.byteOffset };
   const payload = new Uint8Array(chunk.buffer, chunk.offset + cursor, end - cursor);
-  return { kind: "message", handler, to, from, payload, stamp, round, fragment };
+  return { kind: "message", handler: next, to, from, payload, ask, stamp, round, fragment };
+}
+
+function readAsk(bytes: Uint8Array, end: number): ReplyAddress {
+  const component = readVarint(bytes, end);
+  const partition = readVarint(bytes, end);
+  const length = readVarint(bytes, end);
+  const fits = length <= LONGEST_REQUEST_ID && cursor + length <= end;
+  const id = fits ? asciiText(bytes, cursor, length) : undefined;
+  if (id === undefined) throw new FrameError("a malformed reply address");
+  cursor += length;
+  return { component, partition, id };
 }
 
 function readFragment(bytes: Uint8Array, end: number): FrameFragment {

@@ -18,8 +18,8 @@ const MAX_GENERATED_PER_ROOT = 512;
 const MAX_PROPERTIES = 23;
 /** The length of a name is such a head too. */
 const LONGEST_NAME = 23;
-/** Matches names that are safe to embed in code. `__proto__` is excluded because it sets the prototype in a literal. */
-const PLAIN_NAME = /^(?!__proto__$)[A-Za-z_$][A-Za-z0-9_$]*$/;
+/** Matches printable ASCII, which has one byte for each character. `__proto__` would set the prototype in a literal. */
+const PLAIN_NAME = /^(?!__proto__$)[ -~]+$/;
 
 interface Learned<Code> {
   readonly names: readonly string[];

@@ -4,6 +4,7 @@
  */
 import { asciiText } from "./asciiText.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
+import { lastPayload } from "./lastPayload.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
@@ -93,8 +94,10 @@ export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom =
   from.position = 0;
   from.weight = 0;
   lastRead.begin(bytes);
+  lastPayload.begin(bytes, headroom);
   const value = read(headroom, site);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
+  if (site !== undefined) lastPayload.end(value);
   return value;
 }
 
@@ -143,7 +146,7 @@ function makeRecordReader(
       const { source } = from;
       let position;
       ${reads.join("\n")}
-      return freeze({ ${properties.map(({ name, value }) => `${name}: ${value}`).join(", ")} });
+      return freeze({ ${properties.map(({ name, value }) => `${JSON.stringify(name)}: ${value}`).join(", ")} });
     }`,
   ) as RecordReader | undefined;
 }
@@ -167,6 +170,7 @@ function read(depth: number, site: DecodingSite | undefined): unknown {
       return readRecord(first, depth, site);
     case 6:
       from.weight += HEAVY;
+      lastPayload.exclude();
       return readTagged(readArgument(first), depth, site);
     default:
       return readSimple(first);
@@ -199,6 +203,7 @@ function readSimple(first: number): unknown {
       return null;
     case 0xf7:
       from.weight += HEAVY;
+      lastPayload.exclude();
       return undefined;
     case 0xfb:
       return readFloat();
@@ -351,11 +356,12 @@ function readMagnitude(): bigint {
 }
 
 function readBytes(length: number): Uint8Array {
-  if (length > SHORT_BYTES) return new Uint8Array(take(length));
   const { source, position } = from;
   const bytes = new Uint8Array(length);
-  for (let i = 0; i < length; i++) bytes[i] = source[position + i] ?? 0;
+  if (length > SHORT_BYTES) bytes.set(take(length));
+  else for (let i = 0; i < length; i++) bytes[i] = source[position + i] ?? 0;
   from.position = position + length;
+  lastPayload.addBytes(bytes, position);
   return bytes;
 }
 

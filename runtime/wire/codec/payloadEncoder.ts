@@ -4,6 +4,7 @@
  * A general library does not suffice, because payloads must round-trip exactly (-0, `__proto__`, bigint versus number,
  * absent versus undefined). This encoder also validates plain data in the same pass.
  */
+import { lastPayload } from "./lastPayload.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
@@ -157,8 +158,8 @@ export class EncodingSite extends LearnedShapes<RecordWriter> {
 function makeRecordWriter(names: readonly string[], allowance: Allowance): RecordWriter | undefined {
   const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
   const heads = names.map((name, index) => [...(index === 0 ? [0xa0 | names.length] : []), ...encodedName(name)]);
-  const isOther = names.map((name, index) => `names[${String(index)}] !== "${name}"`).join(" || ");
-  const values = properties.map(({ name, value }) => `${value} = record.${name}`).join(", ");
+  const isOther = names.map((name, index) => `names[${String(index)}] !== ${JSON.stringify(name)}`).join(" || ");
+  const values = properties.map(({ name, value }) => `${value} = record[${JSON.stringify(name)}]`).join(", ");
   const writes = properties.map(({ value, site }, index) => {
     const head = heads[index] ?? [];
     const bytes = head.map((byte, offset) => `slab[position + ${String(offset)}] = ${String(byte)};`).join(" ");
@@ -199,6 +200,8 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
   const received = lastRead.indexOf(value);
   // A record's depth cannot exceed its number of properties.
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
+  const relayed = lastPayload.bytesOf(value, depth);
+  if (relayed !== undefined) return writeEncoded(relayed);
   if (value instanceof Unread) return writeUnread(value, depth);
   switch (kindOf(value)) {
     case "record":

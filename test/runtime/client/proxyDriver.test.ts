@@ -28,11 +28,12 @@ it("relays for a driver that issues operations with issueOperation", () => {
     throw new Error("Unexpected call.");
   };
   const deployment = deployProxies({
-    isRelayed: true,
     deployment: deploy({ name: "relayed", roles: [instances(Server, 1)], clients: { driver: Client } }),
-    next: () => ({ to: { role: "Server", id: "server-1" }, handler: "ping", payload: undefined }),
+    relay: {
+      next: () => ({ to: { role: "Server", id: "server-1" }, handler: "ping", payload: undefined }),
+      onProblem: fail,
+    },
     onMessage: fail,
-    onProblem: fail,
   });
   const instance = deployment.instances.find(({ role }) => role === "Client") ?? fail();
   const emit = jest.fn();

@@ -177,7 +177,7 @@ describe("a partitioned, durable node", () => {
       await closed(socket);
       return answer;
     };
-    const greeting = { riven: 8, cluster: file.id };
+    const greeting = { riven: 9, cluster: file.id };
     const command = { ...greeting, command: { kind: "status", process: FIRST } };
     expect([await speak(undefined, command), await speak("forged", command)]).toEqual(["", ""]);
     expect(await speak("certs/Client/web", command)).toContain("only an operator may send commands");

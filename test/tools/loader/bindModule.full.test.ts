@@ -6,6 +6,7 @@ import { runInNewContext } from "node:vm";
 import { originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { buildSync, transformSync } from "esbuild";
 import { transpile } from "../../../tools/bundler/transpile.ts";
+import { withCheapNames } from "../../../tools/loader/binding/keepNames.ts";
 import { bindModule } from "../../../tools/loader/bindModule.ts";
 
 const [TEXT, FILE] = ["Date.now(); report(process.env.NODE_ENV);", resolve("application.ts")];
@@ -44,6 +45,11 @@ const PROGRAMS: Record<string, string | readonly [main: string, other: string]> 
     log(await f(1), await g({ x: 1 }), await g().catch((e) => e.name), await h(7));`,
   super: `class A { m() { return this.n; } } class B extends A { async m() { super.n = 3; return (async () => [super.m?.(), super.x?.()])(); } }
     log(await new B().m());`,
+  "classes and functions that are created several times": `const all = [], make = (n) => class { async m() { return n; } f = async () => n; };
+    for (const n of [1, 2]) { class K { async m() { return n; } } async function f() { return n; } all.push(new K(), { m: f }); }
+    let i = 0; class Outer { Inner = class K { static n = ++i; async m() { return K.n; } }; n = ++i; m = async () => this.n; }
+    all.push(new (make(3))(), new (make(4))(), { m: new (make(5))().f }, new (new Outer().Inner)(), new (new Outer().Inner)(), new Outer(), new Outer());
+    for (const one of all) log(await one.m());`,
   "code without semicolons": `const f = async () => {}
     [1].forEach((x) => log(x))
     class K { x = async () => {}
@@ -137,4 +143,25 @@ it.each([
   const main = `import * as all from "./other.mjs"; const timers = { setTimeout: () => "host" };
     $riven().scope = { ...timers, rivenModules: { timers } }; log(${callee}(() => {}));`;
   expect(run(main, other, (text) => bindModule(text, "/a.js")?.code ?? text)).toBe("host\n");
+});
+
+it("creates the generator function of a method once", () => {
+  const text = "class K { async m() { return Date; } } new K().m(); new K().m();";
+  const bodies = new Set<unknown>();
+  const record = (_self: unknown, _args: unknown, body: unknown): unknown => bodies.add(body);
+  const ambient = { scope: {}, wrap: Object, name: Object, markMethods: Object, __async: record };
+  const install = 'globalThis[Symbol.for("riven.ambient")] = ambient;';
+  runInNewContext(`${install} ${bindModule(text, "/module.js")?.code ?? ""}`, { ambient });
+  expect(bodies.size).toBe(1);
+});
+
+it("names a closure whose variable a bundler has renamed, without a call", () => {
+  const kept = transformSync("const resolve = () => 0; report(resolve.name);", { keepNames: true }).code;
+  const renamed = kept.replace("const resolve", "const resolve2").replace("resolve.name", "resolve2.name");
+  const cheap = withCheapNames(renamed);
+  const names: unknown[] = [];
+  runInNewContext(cheap, { report: (name: unknown) => names.push(name) });
+  expect(names).toEqual(["resolve"]);
+  expect(cheap).not.toContain("__name(()");
+  expect(cheap.split("\n").at(-3)?.indexOf("() => 0")).toBe(renamed.split("\n").at(-3)?.indexOf("() => 0"));
 });

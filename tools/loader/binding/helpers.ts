@@ -118,7 +118,7 @@ ambient.wrap = (value, name) => {
 };`;
 
 export const HELPERS = `
-var $rivenAmbient;
+var $rivenAmbient, $rivenBodies;
 function $riven() { return ($rivenAmbient ??= $rivenInstall()); }
 function $rivenInstall() {
   const { Function, Map, Object, Proxy, Reflect, String, Symbol, TypeError, WeakMap } = globalThis;

@@ -21,14 +21,16 @@ export function keepClassName(path: Path, edits: Edits): void {
 
 /**
  * Edits the output of esbuild's `keepNames`, without moving any code of the author. Naming a closure costs more than creating it,
- * so a function that gets the right name from its place is no longer named again. The helper is hoisted for cyclic imports.
+ * so a function that gets the right name from its place is no longer named again. If the bundler has renamed its variable, as in
+ * `const resolve2 = __name(() => {}, "resolve")`, it gets such a place: `({ resolve: () => {} }).resolve`. The helper is hoisted for
+ * cyclic imports.
  */
 export function withCheapNames(code: string): string {
   const helper = /^var (__name\d*) = \(target, value\) => __defProp.*;$/m.exec(code);
   if (helper === null) return code;
   const edits = new Edits(code);
-  const blank = (start: number, end: number): void =>
-    edits.replace(start, end, code.slice(start, end).replaceAll(/./g, " "));
+  const overwrite = (start: number, end: number, text = ""): void =>
+    edits.replace(start, end, text + code.slice(start + text.length, end).replaceAll(/./g, " "));
   edits.replace(
     helper.index,
     helper.index + helper[0].length,
@@ -39,12 +41,22 @@ export function withCheapNames(code: string): string {
     if (node.type !== "CallExpression" || keyName(node.callee) !== helper[1]) continue;
     const [target, name] = node.arguments;
     if (!target || !name || !isFunction(target)) continue;
-    if (("id" in target && target.id ? target.id.name : inferredName(path)) !== keyName(name)) continue;
+    const [own, wanted = ""] = ["id" in target ? target.id?.name : undefined, keyName(name)];
     const annotated = startOf(node) - PURE.length;
-    blank(code.startsWith(PURE, annotated) ? annotated : startOf(node), endOf(node.callee));
-    blank(edits.find(",", endOf(target)), endOf(name));
+    const start = code.startsWith(PURE, annotated) ? annotated : startOf(node);
+    const comma = edits.find(",", endOf(target));
+    const [opening, closing] = [`({${wanted}:`, `}).${wanted}`];
+    const hasRoom = start + opening.length <= startOf(target) && !code.slice(start, startOf(target)).includes("\n");
+    if ((own ?? inferredName(path)) === wanted) {
+      overwrite(start, endOf(node.callee));
+      overwrite(comma, endOf(name));
+    } else if (own === undefined && PROPERTY_NAME.test(wanted) && hasRoom && comma + 2 === startOf(name)) {
+      overwrite(start, startOf(target), opening);
+      overwrite(comma, endOf(node), closing);
+    }
   }
   return edits.apply();
 }
 
 const PURE = "/* @__PURE__ */ ";
+const PROPERTY_NAME = /^(?!__proto__$)[A-Za-z_$][\w$]*$/;

@@ -34,6 +34,7 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
     sharingThis(path).some((node) => node.type === "ArrowFunctionExpression" && isLowered(node));
   const taken = new Set(paths.map(({ node }) => node.type === "Identifier" && node.name));
   const fresh = (name: string): string => (taken.has(name) ? fresh(`${name}_`) : name);
+  let cached = 0;
 
   function lower(path: Path, node: FunctionNode): void {
     const used = uses.get(node) ?? new Set();
@@ -46,6 +47,9 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
     const isSimple = node.params.every(
       (one) => (one.type === "AssignmentPattern" ? one.left : one).type !== "ObjectPattern",
     );
+    // V8 creates a hidden class for the objects of each generator function, which costs more than a short call.
+    const isCached = !sharesDriver && !used.has("super") && hasFixedScope(path, isSimple);
+    const body = isCached ? `($rivenBodies ??= [])[${String(cached++)}] ??= ${open}` : open;
     const self = node.type !== "ArrowFunctionExpression" || used.has("this") || used.has("super") ? "this" : "null";
     // Vitest would take this function's parameters for those of an enclosing test, but for the parentheses.
     const receiver = isSimple ? `(${self})` : self;
@@ -69,7 +73,7 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
       );
       edits.insert(
         edits.find("(", own ? endOf(own) : keyword),
-        `(${counted}) { ${strict}return $riven().__async(${receiver}, arguments, ${open}`,
+        `(${counted}) { ${strict}return $riven().__async(${receiver}, arguments, ${body}`,
       );
       return;
     }
@@ -80,7 +84,7 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
     const arrow = edits.find("=>", last ? endOf(last) : keyword);
     const isBare = last !== undefined && edits.find(")", endOf(last), arrow) === arrow;
     const isBlock = node.body.type === "BlockStatement";
-    const call = `$riven().__async(${receiver}, [${passed.join(", ")}], ${open}${isBare ? "(" : ""}`;
+    const call = `$riven().__async(${receiver}, [${passed.join(", ")}], ${body}${isBare ? "(" : ""}`;
     edits.replace(keyword, keyword + "async".length, `(${declared.join(", ")}) => { ${kept}return ${call}`);
     edits.replace(arrow, arrow + "=>".length, (isBare ? ")" : "") + (isBlock ? "" : "{ return ("));
     if (!isBlock) edits.append(node, "); }");
@@ -122,6 +126,34 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
       else edits.insert(startOf(node) + 1, ` static { $riven().markMethods(${keys}, this, this.prototype); }`);
     }
   };
+}
+
+/**
+ * Tests whether every call of a function sees the same variables around it, so that one generator function serves all calls.
+ * That holds for the members of a class, and for a declared function, unless the code around them runs more than once.
+ */
+function hasFixedScope(path: Path, hasSimpleParameters: boolean): boolean {
+  const { node, parent, key } = path;
+  const isArrowField = node.type === "ArrowFunctionExpression" && key === "value" && isField(parent?.node);
+  if (isArrowField && parent !== undefined) return runsOnce(parent);
+  // A function that destructures its argument may be a test, whose fixtures Vitest finds only in the plain form.
+  const isDeclared = node.type === "FunctionDeclaration" && hasSimpleParameters;
+  return (isDeclared || node.type === "ClassMethod" || node.type === "ClassPrivateMethod") && runsOnce(path);
+}
+
+/** TypeScript wraps a class with standard decorators in an arrow function, which it calls at once. */
+function runsOnce(path: Path): boolean {
+  const isCalledAtOnce = ({ node, key }: Path): boolean => node.type === "ArrowFunctionExpression" && key === "callee";
+  const repeats = (one: Path): boolean =>
+    isFunction(one.node) ? !isCalledAtOnce(one) : isField(one.node) || LOOPS.has(one.node.type);
+  return closest(path, repeats) === undefined;
+}
+
+const LOOPS = new Set(["ForStatement", "ForInStatement", "ForOfStatement", "WhileStatement", "DoWhileStatement"]);
+const FIELDS = new Set(["ClassProperty", "ClassPrivateProperty", "ClassAccessorProperty"]);
+
+function isField(node: Node | undefined): boolean {
+  return node !== undefined && FIELDS.has(node.type);
 }
 
 /** Turns `for await` into a plain loop over at most one element, which an outer loop repeats. Jumps and labels keep their meaning. */

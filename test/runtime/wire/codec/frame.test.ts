@@ -26,6 +26,9 @@ const message = {
   to: number,
   from: number,
   payload: fc.uint8Array({ maxLength: 100 }),
+  ask: fc.option(fc.record({ component: number, partition: number, id: fc.string({ maxLength: 64, size: "max" }) }), {
+    nil: undefined,
+  }),
 };
 const fragment: fc.Arbitrary<FrameFragment> = fc
   .record({
@@ -50,11 +53,7 @@ function write(frames: readonly Frame[]): Buffer {
   for (const one of frames) {
     if (one.kind === "acknowledgement") buffer.appendAcknowledgement(one.acknowledgement);
     else if (one.kind === "control") buffer.appendControl(one.content);
-    else if (one.stamp !== undefined)
-      buffer.appendForward(one.handler, one.to, one.from, one.payload, one.stamp, one.round);
-    else if (one.fragment !== undefined)
-      buffer.appendFragment(one.handler, one.to, one.from, one.payload, one.fragment);
-    else buffer.appendMessage(one.handler, one.to, one.from, one.payload);
+    else buffer.appendMessage(one.handler, one.to, one.from, one.payload, one);
   }
   return buffer.contents();
 }
@@ -114,6 +113,10 @@ describe("frames", () => {
     ["the round 0", [0xfb, 0x7f, 0, 0xfc, 0x7f, 1, 0, 0, 0, 0]],
     ["a fragment from a nonexistent partition", [0xfa, 0x7f, 0, 1, 1, 2, 2, 0, 0, 0, 0]],
     ["a truncated fragment header", [0xfa, 0x7f, 0, 1, 1, 0, 2]],
+    ["a request id that is cut off", [0xf8, 0x7f, 0, 0, 5, 0x61]],
+    ["a request id that is not ASCII", [0xf8, 0x7f, 0, 0, 1, 0xe4, 0, 0, 0]],
+    ["a request id that is too long", [0xf8, 0x7f, 0, 0, 65, ...new Array<number>(65).fill(0x61), 0, 0, 0]],
+    ["a reply address without a message", [0xf8, 0x7f, 0, 0, 1, 0x61]],
     ["a truncated acknowledgement", [0xff, 0x7f, 0, 1, 0]],
     ["an acknowledgement on an unknown channel", [0xff, 0x7f, 9, 1, 0, 0]],
     ["a first varint above all markers", [0x80, 0x80, 0x01, 0, 0]],

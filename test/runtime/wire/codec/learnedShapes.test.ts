@@ -7,7 +7,21 @@ import { MAX_NESTING } from "../../../../runtime/wire/codec/plainData.ts";
 /** Enough repetitions to generate code at every depth. */
 const PLENTY = 80;
 
-const name = fc.constantFrom("id", "client", "value", "operation", "żółć", "__proto__", "constructor", "0", "a-b", "");
+const name = fc.constantFrom(
+  "id",
+  "client",
+  "value",
+  "operation",
+  "żółć",
+  "__proto__",
+  "constructor",
+  "0",
+  "a-b",
+  "",
+  '"];',
+  "\\",
+  "${a}",
+);
 const value = fc.oneof(
   fc.string({ unit: "binary" }).filter((text) => !/\p{Surrogate}/u.test(text)),
   fc.string(),
@@ -210,5 +224,38 @@ describe("the input of a client, which is decoded before it is validated,", () =
     trainedOn(wide(17, wide(17, wide(17, { a: 1 }))));
     const { reading, writing } = trainedOn({ a: 1 });
     expect([typeof reading.codeFor(1), typeof writing.codeFor(1)]).toEqual(["function", "function"]);
+  });
+});
+
+describe("a payload that is sent on whole", () => {
+  const work = { id: "t1", work: { "participant-1": Uint8Array.of(1, 2, 3) } };
+  const receive = <T>(payload: T, keepsUndefined = false): T =>
+    decodeMessage(encodePayload(payload, undefined, keepsUndefined), new DecodingSite()) as T;
+
+  it("is copied, with the heads that it arrived with", () => {
+    const longHead = Uint8Array.of(0xa1, 0x61, 0x61, 0x58, 0x01, 0x07); // { a: bytes }, whose length takes a byte of its own
+    const m = decodeMessage(longHead, new DecodingSite());
+    expect(encodePayload({ m })).toStrictEqual(Uint8Array.of(0xa1, 0x61, 0x6d, ...longHead));
+  });
+
+  it("has the handler's changes to its byte arrays", () => {
+    const m = receive(work);
+    m.work["participant-1"][2] = 9;
+    expect(decodePayload(encodePayload({ m }))).toEqual({
+      m: { ...work, work: { "participant-1": Uint8Array.of(1, 2, 9) } },
+    });
+    const typed = receive({ counts: Uint16Array.of(1) });
+    typed.counts[0] = 2;
+    expect(decodePayload(encodePayload(typed))).toEqual({ counts: Uint16Array.of(2) });
+  });
+
+  it("loses its undefined properties outside a forward", () => {
+    expect(Object.keys(decodePayload(encodePayload(receive({ a: undefined, b: 1 }, true))) as object)).toEqual(["b"]);
+  });
+
+  it("still counts towards the nesting limit", () => {
+    const nest = (inner: unknown, levels: number): unknown => (levels === 0 ? inner : [nest(inner, levels - 1)]);
+    const m = receive(nest(0, 100));
+    expect(() => encodePayload(nest(m, MAX_NESTING - 99))).toThrow(PayloadError);
   });
 });

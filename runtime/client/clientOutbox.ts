@@ -1,0 +1,59 @@
+/** Encodes, validates and routes the messages of an application. It needs no activation, because it has nothing to undo. */
+import { printRejection } from "../schema/inputRules.ts";
+import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
+import { References, sendPayload, type Outbox, type Target } from "../system/references.ts";
+import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
+import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+
+/** A message that is ready to leave. */
+export interface Routed {
+  readonly destination: DeployedInstance;
+  /** For a message with variants, the handler of the payload's variant. */
+  readonly handler: DeployedHandler;
+  readonly payload: Uint8Array;
+}
+
+export class ClientOutbox implements Outbox {
+  readonly #deployment: Deployment;
+  readonly #self: DeployedInstance;
+  readonly #references: References;
+  readonly #router: Router;
+
+  constructor(deployment: Deployment, self: DeployedInstance) {
+    this.#deployment = deployment;
+    this.#self = self;
+    this.#references = new References(deployment, self.node, this);
+    this.#router = new Router(self);
+  }
+
+  /** Returns the message, or the reason why it cannot be sent. */
+  route(to: LogicalAddress, message: string, payload: unknown): Routed | string {
+    const role = this.#deployment.roles.get(to.role);
+    if (role?.external !== false) return `the system has no role ${to.role} that clients can send to`;
+    const reference = this.#references.find(to);
+    if (reference === undefined) return `there is no such node; there are ${role.nodes.map(({ id }) => id).join(", ")}`;
+    if (!receives(role, message)) return `${to.role} has no such message handler`;
+    try {
+      // The reference chooses the variant, and returns the result of `send`.
+      return sendPayload<Routed | string>(reference, message, payload);
+    } catch (error) {
+      return `the message cannot be sent: ${error instanceof Error ? error.message : String(error)}`;
+    }
+  }
+
+  send(target: Target, handler: DeployedHandler, written: unknown, isNarrowed = false): Routed | string {
+    const { input, shapes } = handler;
+    const payload = encodePayload(written, shapes.writing);
+    const mismatch = input?.read(this.#self.role, payload).problem;
+    // TypeScript lets a caller pass an object with more properties than the handler declares.
+    if (mismatch !== undefined && !isNarrowed)
+      return this.send(target, handler, input?.narrow(decodePayload(payload), true), true);
+    const problem = mismatch ?? findVariantProblem(handler, written);
+    if (problem !== undefined) return printRejection(printLogical(this.#self), target.role, handler.message, problem);
+    if (findSizeProblem(payload) !== undefined) return "its payload is too large";
+    const destination = this.#router.destinationOf(target, handler, written, this.#self.node);
+    return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, payload };
+  }
+}

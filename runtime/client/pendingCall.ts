@@ -1,0 +1,66 @@
+import { SpanKind, SpanStatusCode, trace, type Span } from "@opentelemetry/api";
+import type { Outcome } from "../continuations/asks.ts";
+import { traceOf } from "../host/fragmentSpans.ts";
+import type { DeployedHandler } from "../system/deployment.ts";
+import type { DeployedInstance, DeployedNode } from "../wire/address.ts";
+import type { Outgoing, ReplyAddress } from "../wire/message.ts";
+import type { Routed } from "./clientOutbox.ts";
+
+/** The event that resolves a call: the credit for its message, the reply of an `@Ask` handler, or another message. */
+export type Completion = "credit" | "reply" | "answer";
+
+/**
+ * A call or a send that has not settled. It is also the message that the transport carries, so the client needs no table to
+ * find the call when the message receives credit.
+ */
+export class PendingCall implements Outgoing {
+  readonly destination: DeployedInstance;
+  readonly handler: string;
+  readonly payload: Uint8Array;
+  readonly internal = false;
+  readonly ask: ReplyAddress | undefined;
+  readonly trace: string | undefined;
+
+  readonly route: DeployedHandler;
+  /** True while the transport holds the message back. */
+  awaitsCredit = false;
+  /** True once any copy of the message has received credit. */
+  hasLeft = false;
+  readonly #span: Span;
+  /** Most calls have no signal, no repetition and no awaited answer, and so nothing to release. */
+  #releases: (() => void)[] | undefined;
+
+  /** @param deadline In milliseconds. */
+  constructor(
+    readonly id: string,
+    readonly from: DeployedNode,
+    { destination, handler, payload }: Routed,
+    readonly completion: Completion,
+    readonly deadline: number,
+    private readonly resolve: (value: unknown) => void,
+    private readonly reject: (error: unknown) => void,
+  ) {
+    this.destination = destination;
+    this.handler = handler.name;
+    this.payload = payload;
+    this.route = handler;
+    this.ask = completion === "reply" ? { component: 0, partition: 0, id } : undefined;
+    this.#span = trace.getTracer("riven").startSpan(`${destination.role}.${handler.message}`, CLIENT_SPAN);
+    this.trace = traceOf(this.#span);
+  }
+
+  onSettled(release: () => void): void {
+    (this.#releases ??= []).push(release);
+  }
+
+  settle(outcome: Outcome): void {
+    if (this.#releases !== undefined) for (const release of this.#releases) release();
+    if ("error" in outcome) {
+      this.#span.setStatus({ code: SpanStatusCode.ERROR });
+      this.reject(outcome.error);
+    } else this.resolve(outcome.value);
+    this.#span.end();
+  }
+}
+
+const CLIENT_SPAN = { kind: SpanKind.CLIENT };

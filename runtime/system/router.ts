@@ -1,0 +1,58 @@
+/** Chooses the instance that receives a message. Hosts and applications share these rules. */
+import { partitionOfMessage } from "../routing/partitionOf.ts";
+import { discriminantOf } from "../routing/variants.ts";
+import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
+import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
+import type { Description } from "../wire/description.ts";
+import type { DeployedHandler } from "./deployment.ts";
+import type { Target } from "./references.ts";
+
+export class Router {
+  readonly #sender: DeployedInstance;
+  /** The next partition of each component to which messages rotate, by the number of its first instance. */
+  readonly #turns = new Map<number, number>();
+
+  constructor(sender: DeployedInstance) {
+    this.#sender = sender;
+  }
+
+  /**
+   * Returns undefined if the target does not exist.
+   *
+   * @param isFragment The fragments of a message must meet, so they do not rotate.
+   */
+  destinationOf(
+    target: Target,
+    { component, key, rotates }: DeployedHandler,
+    payload: unknown,
+    from: LogicalAddress,
+    isFragment = false,
+  ): DeployedInstance | undefined {
+    const partitions = target.instances[component];
+    if (partitions === undefined || partitions.length === 1) return partitions?.[0];
+    if (key !== undefined) return partitions[partitionOfMessage(key, payload, from, partitions.length)];
+    return partitions[rotates && !isFragment ? this.#rotate(partitions) : 0];
+  }
+
+  describe(): Description {
+    return [...this.#turns].sort(([a], [b]) => a - b);
+  }
+
+  /** Takes the next of a component's partitions. Senders begin at different ones. */
+  #rotate(partitions: readonly DeployedInstance[]): number {
+    const component = partitions[0]?.number ?? 0;
+    const turn = (this.#turns.get(component) ?? this.#sender.number) % partitions.length;
+    this.#turns.set(component, turn + 1);
+    return turn;
+  }
+}
+
+export function findVariantProblem({ variant }: DeployedHandler, payload: unknown): string | undefined {
+  if (variant === undefined || discriminantOf(payload, variant) === variant.value) return undefined;
+  return `payload.${variant.path.join(".")} names no variant`;
+}
+
+export function findSizeProblem({ length }: Uint8Array): string | undefined {
+  if (length <= MAX_PAYLOAD_BYTES) return undefined;
+  return `it has ${String(length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}`;
+}

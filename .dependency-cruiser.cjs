@@ -99,6 +99,7 @@ const layers = {
     "cluster",
     "maintenance",
     "deploy",
+    "measure",
     "bench",
     "optimizer",
     "verify",

@@ -150,8 +150,11 @@ export {
 export type { AccessOptions } from "./transport/clusterAccess.ts";
 export { MemoryTransport } from "./transport/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./transport/security.ts";
-export type { Endpoint } from "./transport/tcpTransport.ts";
-export type { Log } from "./transport/transport.ts";
+export { listen } from "./transport/connection.ts";
+export { readGreeting } from "./transport/handshake.ts";
+export type { Peer } from "./transport/linkCodec.ts";
+export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./transport/tcpTransport.ts";
+export type { Backlog, ChannelEvents, Delivery, Log } from "./transport/transport.ts";
 export {
   type DeployedInstance,
   type DeployedNode,

@@ -1,5 +1,6 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
 import { describeError } from "../continuations/asks.ts";
+import type { InputSource } from "../continuations/inputs.ts";
 import { LANGUAGE_ERRORS } from "../continuations/thrownErrors.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
@@ -36,6 +37,8 @@ export interface NodeRuntimeOptions {
   readonly onStorageFailure?: ((error: Error) => void) | undefined;
   /** Receives the duration of each sync of a log, in milliseconds. */
   readonly onSync?: ((milliseconds: number) => void) | undefined;
+  /** Present when a recorded run is repeated. Timers then fire only through {@link NodeRuntime.tick} and {@link NodeRuntime.expire}. */
+  readonly replayed?: { readonly inputs: InputSource } | undefined;
 }
 
 export class NodeRuntime implements Backlog {
@@ -115,18 +118,23 @@ export class NodeRuntime implements Backlog {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
       this.#unstarted.add(host);
       if (host.coordination?.isStopped !== true) this.#resume(host);
-      for (const { handler, milliseconds } of host.timers) {
-        const fire = (): void => {
-          if (host.channels?.isFull !== true && host.coordination?.isStopped !== true && !this.#lacksVoter(host)) {
-            this.#countsOf(handler).activations++;
-            host.fire(handler);
-          }
-        };
-        this.#timers.push(setLongInterval(fire, milliseconds));
-      }
+      for (const { handler, milliseconds } of this.#options.replayed === undefined ? host.timers : [])
+        this.#timers.push(setLongInterval(() => this.tick(host, handler), milliseconds));
     }
     this.#channels.start();
     this.#mailbox.open();
+  }
+
+  /** Fires a periodic timer, unless its instance cannot run now. */
+  tick(host: ComponentHost, handler: string): void {
+    if (host.channels?.isFull === true || host.coordination?.isStopped === true || this.#lacksVoter(host)) return;
+    this.#countsOf(handler).activations++;
+    host.fire(handler);
+  }
+
+  /** Lets a one-shot timer expire now. */
+  expire(host: ComponentHost, handler: string, key: string | undefined): void {
+    this.#clocks.get(host)?.expireNow(handler, key);
   }
 
   /**
@@ -194,7 +202,8 @@ export class NodeRuntime implements Backlog {
   }
 
   #createHost(instance: DeployedInstance): ComponentHost {
-    const clock = new ProcessClock((handler, key) => {
+    const { replayed } = this.#options;
+    const expire = (handler: string, key: string | undefined): boolean => {
       if (host.coordination?.isStopped === true) return false;
       if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
       else {
@@ -203,7 +212,8 @@ export class NodeRuntime implements Backlog {
         if (result !== undefined) this.#options.onResult?.(host, result);
       }
       return true;
-    });
+    };
+    const clock: ProcessClock = new ProcessClock(expire, replayed !== undefined);
     const incarnation = (): number => this.#incarnation;
     const host: ComponentHost = new ComponentHost({
       deployment: this.#options.deployment,
@@ -226,6 +236,7 @@ export class NodeRuntime implements Backlog {
       onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),
       clock,
+      inputs: replayed?.inputs,
       channels: {
         onDue: () => this.#mailbox.wake(),
         onDrop: (line) => this.#logProblem(line),

@@ -50,13 +50,18 @@ export function setLongInterval(fire: () => void, milliseconds: number): NodeJS.
  */
 export class ProcessClock implements TimerClock {
   readonly #expire: (handler: string, key: Key) => boolean;
+  readonly #isManual: boolean;
   readonly #pending = new Map<string, Pending>();
   /** The keys of expired timers that were deferred, by handler, in expiry order. */
   readonly #late = new Map<string, Set<Key>>();
 
-  /** @param expire Fires a timer, or returns false to defer it until {@link catchUp}. */
-  constructor(expire: (handler: string, key: string | undefined) => boolean) {
+  /**
+   * @param expire Fires a timer, or returns false to defer it until {@link catchUp}.
+   * @param isManual No timer expires, except through {@link expireNow}.
+   */
+  constructor(expire: (handler: string, key: string | undefined) => boolean, isManual = false) {
     this.#expire = expire;
+    this.#isManual = isManual;
   }
 
   set(handler: string, key: string | undefined, milliseconds: number): void {
@@ -80,6 +85,7 @@ export class ProcessClock implements TimerClock {
   }
 
   #setAlarm(handler: string, pending: Pending, lane: Lane, milliseconds: number): void {
+    if (this.#isManual) return;
     lane.alarm = setTimeout(
       () => {
         this.#ring(handler, pending, lane);
@@ -108,10 +114,13 @@ export class ProcessClock implements TimerClock {
     const late = [...this.#late].flatMap(([handler, keys]) => [...keys].map((key) => ({ handler, key })));
     for (const { handler, key } of late) {
       // An earlier handler may have cleared this timer.
-      if (this.#late.get(handler)?.has(key) !== true) continue;
-      this.clear(handler, key);
-      if (!this.#expire(handler, key)) this.#defer(handler, key);
+      if (this.#late.get(handler)?.has(key) === true) this.expireNow(handler, key);
     }
+  }
+
+  expireNow(handler: string, key: Key): void {
+    this.clear(handler, key);
+    if (!this.#expire(handler, key)) this.#defer(handler, key);
   }
 
   #defer(handler: string, key: Key): void {

@@ -10,7 +10,7 @@ import type { Deployment } from "../../runtime/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../runtime/wire/address.ts";
 import type { Incoming, Outgoing } from "../../runtime/wire/message.ts";
 import { isBound } from "../../decorators/binding.ts";
-import { seededInputs } from "../../tools/optimizer/measure/seededInputs.ts";
+import { seededInputs } from "../../tools/measure/seededInputs.ts";
 import { Random } from "../fuzz/generate/random.ts";
 import type { FaultPoints } from "./faultPoints.ts";
 

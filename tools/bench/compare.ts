@@ -1,23 +1,31 @@
-/** Compares systems under load. Trials alternate between the systems, so that machine noise affects all of them. */
+/**
+ * Compares systems by two methods: their capacity with a core for each process, and their throughput as a whole under equal CPU
+ * limits. Trials alternate between the systems, so that machine noise affects all of them.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { deploy } from "../../runtime/index.ts";
 import { countComponents } from "../cluster/runResult.ts";
+import { measureCapacity } from "./capacity.ts";
 import type { Contender } from "./contenders.ts";
 import { CpuGroups } from "./cpuGroups.ts";
 import { HeldSignals } from "../cluster/heldSignals.ts";
 import { describeMachine } from "./machine.ts";
 import { MeasuredSystem } from "./measuredSystem.ts";
 import { printProgress } from "./progress.ts";
-import type { Comparison, ContenderSummary, Profile, Settings, Trial, Window } from "./result.ts";
+import type { Capacity, Comparison, ContenderSummary, Profile, Settings, Trial, Window } from "./result.ts";
 import { schedule, type Step } from "./schedule.ts";
 import { medianWindow } from "./summary.ts";
+
+export type Method = "capacity" | "whole-system";
 
 export interface CompareOptions {
   readonly name: string;
   /** The first contender is the baseline. */
   readonly contenders: readonly Contender[];
   readonly settings: Settings;
+  /** Omits the other method. */
+  readonly only?: Method | undefined;
   /** Limits the CPU of each process if cgroups are available. */
   readonly limited: boolean;
   /**
@@ -42,29 +50,46 @@ export interface CompareOptions {
  * Signals are deferred until the result is saved.
  */
 export async function compare(options: CompareOptions): Promise<Comparison> {
-  const { contenders, settings, save } = options;
-  const { groups, refusal } = options.limited
-    ? openGroups()
-    : { groups: undefined, refusal: "CPU limits are disabled" };
+  const { contenders, settings, only, data, progress, save } = options;
+  const { groups, refusal } =
+    options.limited && only !== "capacity" ? openGroups() : { groups: undefined, refusal: "CPU limits are disabled" };
   const contest = new Contest(options, groups);
+  let capacity: Capacity | null = null;
   const soFar = (stoppedBecause: string | null): Comparison => ({
-    format: 1,
+    format: 2,
     name: options.name,
     machine,
     settings,
+    capacity,
     unlimitedBecause: refusal,
     stoppedBecause,
     contenders: contenders.map(summariseContender),
     trials: contest.trials,
   });
   const machine = describeMachine(options.command);
-  const signals = new HeldSignals();
+  const interruption = new AbortController();
+  const signals = new HeldSignals(() => interruption.abort());
+  const saveProgress = (): void => save(soFar("the measurement was still in progress"));
   let problem: string | null = null;
   try {
-    for (const planned of contest.planned) {
+    if (only !== "whole-system") {
+      const onResult = (measured: Capacity): void => {
+        capacity = measured;
+        saveProgress();
+      };
+      await measureCapacity({
+        contenders,
+        settings,
+        data,
+        progress,
+        signal: interruption.signal,
+        save: onResult,
+      }).finally(() => signals.throwIfAny());
+    }
+    for (const planned of only === "capacity" ? [] : contest.planned) {
       signals.throwIfAny();
       await contest.perform(planned);
-      save(soFar("the measurement was still in progress"));
+      saveProgress();
     }
   } catch (error) {
     if (!(error instanceof Error) || error.constructor !== Error) throw error;
@@ -90,7 +115,7 @@ class Contest {
   /** Durations of the completed steps, in seconds. */
   readonly #durations: number[] = [];
   /** Windows of the current step. */
-  #windows = new Map<Contender, Window[]>();
+  #windows: Window[] = [];
   #begun = 0;
 
   constructor(options: CompareOptions, groups: CpuGroups | undefined) {
@@ -99,30 +124,26 @@ class Contest {
     this.planned = schedule(options.contenders, options.settings);
   }
 
-  async perform({ contenders, phase, pair }: Step<Contender>): Promise<void> {
-    this.#windows = new Map(contenders.map((contender) => [contender, []]));
+  async perform({ contender, phase, pair }: Step<Contender>): Promise<void> {
+    this.#windows = [];
     this.#begun = performance.now();
     this.#show("starting");
-    const systems = new Map<Contender, MeasuredSystem>();
-    for (const one of contenders) systems.set(one, this.#systems.get(one) ?? (await this.#start(one)));
-    const profiles = new Map<Contender, Profile | undefined>();
+    const system = this.#systems.get(contender) ?? (await this.#start(contender));
+    let profile: Profile | undefined;
     switch (phase) {
       case "preparation":
-        for (const system of systems.values()) await system.prepare();
+        await system.prepare();
         break;
       case "round":
-        await MeasuredSystem.measureRound([...systems.values()]);
+        await system.measureRound();
         break;
       case "conclusion":
-        for (const [contender, system] of systems) profiles.set(contender, await this.#conclude(contender, system));
+        profile = await this.#conclude(contender, system);
         break;
     }
     const seconds = this.#seconds;
     this.#durations.push(seconds);
-    for (const [contender, windows] of this.#windows) {
-      const profile = profiles.get(contender);
-      this.trials.push({ contender: contender.name, pair, seconds, windows, ...(profile && { profile }) });
-    }
+    this.trials.push({ contender: contender.name, pair, seconds, windows: this.#windows, ...(profile && { profile }) });
   }
 
   /** Stops all processes and removes their cgroups and data directories. */
@@ -142,7 +163,7 @@ class Contest {
       data: directory,
       log,
       onWindow: (window) => {
-        this.#windows.get(contender)?.push(window);
+        this.#windows.push(window);
         this.#show(`${window.purpose}, ${String(Math.round(window.commandsPerSecond))} commands per second`);
       },
     });
@@ -153,7 +174,7 @@ class Contest {
   async #conclude(contender: Contender, system: MeasuredSystem): Promise<Profile | undefined> {
     const own = this.trials.filter((trial) => trial.contender === contender.name);
     const [peak, cost] = [medianWindow(own, "peak"), medianWindow(own, "cost")];
-    if (peak !== undefined) await system.measureLatency(peak.commandsPerSecond);
+    await system.measureLatency(peak?.commandsPerSecond);
     return cost && system.profile(cost.busiest.name);
   }
 

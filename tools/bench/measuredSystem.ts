@@ -30,13 +30,7 @@ const GIVE_UP_SECONDS = 5;
 const SEARCH = { from: 128, max: 65_536 };
 /** The target latency during warm-up, in seconds. The load is raised to reach it, so that the code becomes hot. */
 const WARM_LATENCY = 0.25;
-const MAX_WARM_INFLIGHT = 2048;
 const MAX_WARM_UP_STEPS = 40;
-/**
- * The latency bound of the cost search, in seconds. Without limits the machine is saturated and sometimes half as fast,
- * so a slower load would trigger retransmissions.
- */
-const LONGEST_COST_LATENCY = 0.45;
 /** Scales the window length for search windows and for the settling time after a load change. */
 const SHORT = 0.5;
 /** Scales the window length for peak windows. One garbage collection takes a throttled process most of a second. */
@@ -52,21 +46,14 @@ const BATCHES = 8;
 const REPETITIONS = 3;
 /** The multiple of its limit that a process gets during the transition to that limit. */
 const LARGER = 4;
-const UNLOADED_FRACTION = 0.02;
-
-interface Run {
-  readonly system: MeasuredSystem;
-  readonly load: ClientLoad;
-  /** The expected latency in seconds. */
-  readonly latency: number;
-}
 
 /** Methods throw if a child process exits or a signal arrives. The caller must still call `stop`. */
 export class MeasuredSystem {
   readonly #running: RunningSystem;
   readonly #options: MeasureOptions;
-  /** The best windows of the unlimited and the limited search. Rounds repeat their loads. */
-  #cheapest: Window | undefined;
+  /** The number of commands in flight without limits. */
+  #inflight = SEARCH.from;
+  /** The best window of the search under limits. Rounds repeat its load. */
   #fastest: Window | undefined;
   #last: Window | undefined;
   #limited = false;
@@ -94,23 +81,18 @@ export class MeasuredSystem {
   }
 
   /**
-   * Warms the system up, then finds the loads with the lowest CPU cost and the highest throughput. The search windows
-   * are not reported as results, because the best of several noisy windows overestimates the system.
+   * Warms the system up, then finds the load with the highest throughput under limits. The search windows are not reported as
+   * results, because the best of several noisy windows overestimates the system.
    */
   async prepare(): Promise<void> {
     const { warmUpSeconds, seconds, cpuShare } = this.#options.settings;
     await this.#running.elapse(warmUpSeconds);
-    const warm = await this.#warmUp();
-    const cheapest = await saturate(
-      (inflight) => this.#rampWindow(inflight, seconds * SHORT),
-      (window: Window) => (latencyOf(window) > LONGEST_COST_LATENCY ? 0 : 1 / window.busiest.microsecondsPerCommand),
-      { ...SEARCH, from: warm },
-    );
-    this.#cheapest = cheapest?.point;
+    this.#inflight = await this.#warmUp();
+    const warm = await this.#rampWindow(this.#inflight, seconds * SHORT);
     await this.#drain();
     if (this.#options.groups === undefined) return;
     this.#limit();
-    const expected = (cpuShare * 1e6) / (this.#cheapest?.busiest.microsecondsPerCommand ?? Infinity);
+    const expected = warm.commandsPerSecond === 0 ? 0 : (cpuShare * 1e6) / warm.busiest.microsecondsPerCommand;
     const fastest = await saturate(
       (inflight) => this.#rampWindow(inflight, seconds),
       ({ commandsPerSecond }) => commandsPerSecond,
@@ -121,43 +103,33 @@ export class MeasuredSystem {
     await this.#drain();
   }
 
-  /**
-   * Measures one round of the systems concurrently, in windows of equal length. Cost is measured first, because a
-   * process that was idle must touch its memory again, which is slow under a limit.
-   */
-  static async measureRound(systems: readonly MeasuredSystem[]): Promise<void> {
-    const runsLike = (best: (system: MeasuredSystem) => Window | undefined): readonly Run[] =>
-      systems.flatMap((system) => {
-        const window = best(system);
-        return window === undefined ? [] : { system, load: window.load, latency: latencyOf(window) };
-      });
-    const costs = runsLike((system) => system.#cheapest);
-    const peaks = runsLike((system) => system.#fastest);
-    await allOf(costs, ({ system }) => system.#wake());
-    await MeasuredSystem.#measureValidWindows("cost", costs);
-    await allOf(systems, (system) => system.#drain()); // throttled processes could not drain the backlog of an unlimited run
-    await allOf(peaks, ({ system, load }) => system.#slowDown(load));
-    for (const { system } of peaks) system.#limit();
-    await MeasuredSystem.#measureValidWindows("peak", peaks);
-    await allOf(peaks, ({ system }) => system.#drain());
+  /** Measures without limits first, because a process that was idle must touch its memory again, which is slow under a limit. */
+  async measureRound(): Promise<void> {
+    await this.#wake();
+    await this.#measureValidWindow("cost", closed(this.#inflight), WARM_LATENCY);
+    await this.#drain(); // throttled processes could not drain the backlog of an unlimited run
+    if (this.#fastest === undefined) return;
+    await this.#slowDown(this.#fastest.load);
+    this.#limit();
+    await this.#measureValidWindow("peak", this.#fastest.load, latencyOf(this.#fastest));
+    await this.#drain();
   }
 
-  /** Measures latency at half of `peak` (commands per second) and at a negligible load. */
-  async measureLatency(peak: number): Promise<void> {
-    await this.#slowDown(open(peak / 2));
-    for (const [purpose, fraction] of [
-      ["half", 1 / 2],
-      ["unloaded", UNLOADED_FRACTION],
-    ] as const) {
+  /** Measures the latency of one command at a time, and that at half of `peak` (commands per second) under limits. */
+  async measureLatency(peak: number | undefined): Promise<void> {
+    await this.#wake();
+    await this.#measureValidWindow("unloaded", closed(1), 0);
+    if (peak !== undefined) {
+      await this.#slowDown(open(peak / 2));
       this.#limit();
-      await MeasuredSystem.#measureValidWindows(purpose, [{ system: this, load: open(peak * fraction), latency: 0 }]);
-      await this.#drain();
+      await this.#measureValidWindow("half", open(peak / 2), 0);
     }
+    await this.#drain();
   }
 
   /** Profiles a process. Call this last, because profiling perturbs the process. */
   async profile(process: string): Promise<Profile> {
-    this.#running.load(this.#cheapest?.load ?? closed(SEARCH.from));
+    this.#running.load(closed(this.#inflight));
     const entries = await this.#running.profile(process, 2 * this.#options.settings.seconds);
     await this.#drain();
     return { process, entries };
@@ -182,7 +154,8 @@ export class MeasuredSystem {
       await running.elapse(this.#options.settings.seconds);
       const used = [...cpu().values()].reduce((sum, share) => sum + share, 0);
       const { commandsPerSecond } = await running.endWindow();
-      inflight = Math.min(Math.max(inflight, 2 * powerOfTwo(commandsPerSecond * WARM_LATENCY)), MAX_WARM_INFLIGHT);
+      const wanted = Math.max(inflight, 2 * powerOfTwo(commandsPerSecond * WARM_LATENCY));
+      inflight = Math.min(wanted, this.#options.settings.inFlight);
       running.load(closed(inflight));
       return commandsPerSecond === 0 ? undefined : used / commandsPerSecond;
     }, MAX_WARM_UP_STEPS);
@@ -237,19 +210,13 @@ export class MeasuredSystem {
     return this.#window("ramp", closed(inflight), seconds / 4 + 2 * latency, Math.max(seconds, BATCHES * latency));
   }
 
-  /**
-   * Measures concurrent windows, and repeats them while any is discarded. They last as long as sequential windows would
-   * in total.
-   */
-  static async #measureValidWindows(purpose: Purpose, runs: readonly Run[]): Promise<void> {
-    const latency = Math.max(...runs.map((run) => run.latency));
+  /** Repeats a window while it is discarded. `latency` is the expected one, in seconds. */
+  async #measureValidWindow(purpose: Purpose, load: ClientLoad, latency: number): Promise<void> {
+    const { seconds } = this.#options.settings;
+    const length = Math.max(purpose === "peak" ? LONG * seconds : seconds, BATCHES * latency);
     for (let repetition = 0; repetition < REPETITIONS; repetition++) {
-      const windows = await allOf(runs, ({ system, load }) => {
-        const { seconds } = system.#options.settings;
-        const length = runs.length * Math.max(purpose === "peak" ? LONG * seconds : seconds, BATCHES * latency);
-        return system.#window(purpose, load, seconds * SHORT + latency, length);
-      });
-      if (windows.every(({ discarded }) => discarded === null)) return;
+      const { discarded } = await this.#window(purpose, load, seconds * SHORT + latency, length);
+      if (discarded === null) return;
     }
   }
 
@@ -274,12 +241,6 @@ export class MeasuredSystem {
     const protocol = new Set(this.#running.processes);
     return new Map([...this.#running.pids].filter(([name]) => protocol.has(name)));
   }
-}
-
-/** Awaits all tasks even if one fails, so that no system is stopped during a measurement. */
-function allOf<T, R>(all: readonly T[], work: (one: T) => Promise<R>): Promise<readonly R[]> {
-  const works = all.map(work);
-  return Promise.all(works).finally(() => Promise.allSettled(works));
 }
 
 type Throttlings = ReadonlyMap<string, Throttling>;

@@ -1,7 +1,7 @@
 import type { TopLevelSpec } from "vega-lite";
 import { importOptionalPeers } from "../optionalPeers.ts";
 import type { Comparison } from "./result.ts";
-import { medianWindow, summarise } from "./summary.ts";
+import { summarise } from "./summary.ts";
 
 const WIDTH = 480;
 const HEIGHT = 280;
@@ -101,29 +101,20 @@ function latencyPlot({ name, trials, contenders }: Comparison): Plot {
   return [spec, points];
 }
 
-/** Stacks the processes from the busiest down, which shows the bottleneck and its margin over the next process. */
-function cpuPlot({ name, trials, contenders }: Comparison): Plot {
-  const values = contenders.flatMap(({ name: contender }) => {
-    const own = trials.filter((trial) => trial.contender === contender);
-    const window = medianWindow(own, "cost");
-    return [...(window?.processes ?? [])]
-      .sort((a, b) => b.microsecondsPerCommand - a.microsecondsPerCommand)
-      .map((process, rank) => ({
-        contender,
-        component: componentOf(process.name),
-        microseconds: process.microsecondsPerCommand,
-        rank,
-      }));
-  });
+/** Stacks the components from the slowest down, which shows the bottleneck and its margin over the next one. */
+function cpuPlot({ name, capacity, contenders }: Comparison): Plot {
+  const values = (capacity?.replays ?? [])
+    .filter(({ round }) => round === 0)
+    .map(({ contender, process, microseconds }) => ({ contender, component: componentOf(process), microseconds }));
   const spec: TopLevelSpec = {
     ...COMMON,
-    title: `${name}: CPU time per command, by process, busiest first`,
+    title: `${name}: CPU time per command, of one saturated process of each component`,
     mark: { type: "bar", stroke: "white", strokeWidth: 0.5 },
     encoding: {
       y: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
       x: { field: "microseconds", type: "quantitative", title: "µs of CPU" },
       color: { field: "component", type: "nominal", title: null, legend: { labelLimit: 0 } },
-      order: { field: "rank", type: "quantitative" },
+      order: { field: "microseconds", type: "quantitative", sort: "descending" },
     },
   };
   return [spec, values];

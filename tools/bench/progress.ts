@@ -2,7 +2,7 @@ import type { Settings } from "./result.ts";
 import type { Phase, Step } from "./schedule.ts";
 
 /** The approximate duration of each phase, in windows. */
-const WINDOWS: Readonly<Record<Phase, number>> = { preparation: 25, round: 5, conclusion: 6 };
+const WINDOWS: Readonly<Record<Phase, number>> = { preparation: 20, round: 5, conclusion: 6 };
 
 /**
  * Formats the current step and the estimated remaining time.
@@ -25,9 +25,9 @@ export function printProgress(
     return alike.reduce((sum, seconds) => sum + seconds, 0) / alike.length;
   };
   const remaining = left.reduce((sum, { phase }) => sum + expectedSeconds(phase), 0);
-  const { contenders, phase, pair } = current;
+  const { contender, phase, pair } = current;
   const doing = phase === "round" ? `round ${String(pair)} of ${String(settings.pairs)}` : phase;
-  return `${contenders.map(({ name }) => name).join(" and ")}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(phase)))} left`;
+  return `whole system, ${contender.name}, ${doing}, ${printDuration(remaining - Math.min(elapsed, expectedSeconds(phase)))} left`;
 }
 
 export function printDuration(seconds: number): string {

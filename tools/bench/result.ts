@@ -1,6 +1,5 @@
 /**
  * The format of `result.json`, which is written after every trial and from which all tables and plots are rendered.
- * Keys may be added, but never renamed or removed.
  */
 import type { LatencySummary } from "../cluster/clients/loadMeter.ts";
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
@@ -9,17 +8,19 @@ import type { ProfileEntry } from "../cluster/supervisor/profile.ts";
 import type { Machine } from "./machine.ts";
 
 export interface Comparison {
-  readonly format: 1;
+  readonly format: 2;
   readonly name: string;
   readonly machine: Machine;
   readonly settings: Settings;
-  /** The reason that processes ran without CPU limits, or null if they were limited. */
+  /** The first method: a core for each process. Null if it was not requested, or has not begun. */
+  readonly capacity: Capacity | null;
+  /** The reason that the whole system ran without CPU limits, or null if they applied. */
   readonly unlimitedBecause: string | null;
   /** The reason for an early stop, or null if all trials completed. */
   readonly stoppedBecause: string | null;
   /** The first contender is the baseline. */
   readonly contenders: readonly ContenderSummary[];
-  /** In chronological order. */
+  /** The second method: the whole system on this machine. In chronological order. */
   readonly trials: readonly Trial[];
 }
 
@@ -27,18 +28,16 @@ export interface Settings {
   /** The share of a core that each protocol process gets. */
   readonly cpuShare: number;
   readonly pairs: number;
-  /** True if all contenders run concurrently in a round instead of alternating. */
-  readonly together?: boolean;
+  /** The commands in flight during a recording, and at most that many in a run without limits. */
+  readonly inFlight: number;
   /** True if the processes talk over plain TCP instead of TLS. */
-  readonly plainTcp?: boolean;
+  readonly plainTcp: boolean;
   /** The minimum length of a reported window. Peak windows are twice as long. */
   readonly seconds: number;
   readonly warmUpSeconds: number;
   /** The number of logical clients, which are distributed over `clientProcesses`. */
   readonly clients: number;
   readonly clientProcesses: number;
-  /** Empty, because clients are deterministic. */
-  readonly seeds: readonly number[];
 }
 
 export interface ContenderSummary {
@@ -48,6 +47,36 @@ export interface ContenderSummary {
   /** The number of protocol processes. Each models one machine. */
   readonly processes: number;
   readonly topology: readonly ComponentCount[];
+}
+
+export interface Capacity {
+  /** The reason that a measured process had no core of its own, or null if it had. */
+  readonly unpinnedBecause: string | null;
+  /** One or more sentences, or null if the method worked. */
+  readonly failedBecause: string | null;
+  readonly recordings: readonly RecordingSummary[];
+  readonly replays: readonly ProcessReplay[];
+}
+
+export interface RecordingSummary {
+  readonly contender: string;
+  readonly commands: number;
+  readonly inFlight: number;
+  /** The first failed activation or undeliverable message, if there was one. */
+  readonly problem: string | null;
+}
+
+/** One process, saturated with its recorded traffic. */
+export interface ProcessReplay {
+  readonly contender: string;
+  readonly process: string;
+  /** Starts at 1. The survey of all components is round 0. */
+  readonly round: number;
+  /** The CPU time for each command of the whole system. */
+  readonly microseconds: number;
+  /** The share of the time in which the process ran, from 0 to 1. */
+  readonly utilisation: number;
+  readonly messagesPerWrite: number;
 }
 
 /** The measurements of one contender in one step of the schedule. */
@@ -67,12 +96,12 @@ export interface Profile {
 }
 
 export type Purpose =
-  /** CPU time per command without limits, at the load that minimizes it for the busiest process. */
+  /** CPU time per command without limits. That of the original checks the replays against real peers. */
   | "cost"
   /** A step of a load search. */
   | "ramp"
   | "peak"
-  /** Latency at half the peak throughput; "unloaded" is latency at a negligible load. */
+  /** Latency at half the peak throughput; "unloaded" is that of one command at a time, without limits. */
   | "half"
   | "unloaded";
 

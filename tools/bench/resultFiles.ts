@@ -35,7 +35,7 @@ function shorten(_: string, value: unknown): unknown {
 /** @throws Error if the file is missing or has an unknown format. */
 export function readResult(directory: string): Comparison {
   const read = JSON.parse(readFileSync(join(directory, RESULT), "utf8")) as { readonly format: unknown };
-  if (read.format !== 1) throw new Error(`${join(directory, RESULT)} has an unknown format.`);
+  if (read.format !== 2) throw new Error(`${join(directory, RESULT)} has an unknown format.`);
   return read as Comparison;
 }
 
@@ -62,7 +62,7 @@ export async function renderResult(directory: string): Promise<RenderedResult> {
     "",
     renderMarkdown(comparison),
     "",
-    ...(profiles.length === 0 ? [] : ["CPU profile of the busiest process:", "", ...profiles, ""]),
+    ...(profiles.length === 0 ? [] : ["## CPU profile of the busiest process", "", ...profiles, ""]),
     ...[...files.keys()].map((file) => `![${file.replace(".svg", "")}](${file})`),
     "",
     `${machine.date.slice(0, 10)}, ${machine.processor}, ${String(machine.cores)} cores, ${machine.kernel}, Node ${machine.node}, ` +

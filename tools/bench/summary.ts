@@ -1,6 +1,6 @@
 /** Summarises a comparison. Speedups are computed against the baseline of the same round, then aggregated. */
-import type { Comparison, ProcessWindow, Purpose, Trial, Window } from "./result.ts";
-import { median } from "./statistics.ts";
+import type { Comparison, ProcessReplay, ProcessWindow, Purpose, Trial, Window } from "./result.ts";
+import { median } from "../measure/statistics.ts";
 
 /** The median and range of a value over several rounds. */
 export interface Estimate {
@@ -19,58 +19,77 @@ export interface Row {
   readonly contender: string;
   readonly partitions: number;
   readonly processes: number;
+  readonly capacity: CapacityRow | undefined;
   /** Commands per second under equal CPU limits; undefined if limits were unavailable. */
   readonly peak: Estimate | undefined;
   /** The peak divided by the baseline's peak. */
   readonly peakSpeedup: Estimate | undefined;
-  /** CPU microseconds per command in the busiest process, without limits. */
-  readonly cost: Estimate | undefined;
-  /** The baseline's cost divided by this cost: the predicted speedup with one machine per process. */
-  readonly costSpeedup: Estimate | undefined;
-  /** The busiest process in the round with the median cost. */
+  /** The busiest process of the whole system in the median round, without and with limits. */
   readonly busiest: ProcessWindow | undefined;
-  /** The busiest process in the round with the median peak. */
   readonly busiestAtPeak: ProcessWindow | undefined;
   readonly unloaded: Latency | undefined;
   readonly half: Latency | undefined;
-  /** True if the two speedups differ by more than the tolerance. */
-  readonly disagrees: boolean;
   /** The number of discarded windows. */
   readonly discarded: number;
   readonly windows: number;
 }
 
-/** The tolerated relative difference between the two speedups. */
-const TOLERANCE = 0.2;
+export interface CapacityRow {
+  /** Commands per second, if the slowest process has a core to itself. */
+  readonly perSecond: Estimate;
+  /** The replay of the slowest process in the median round. */
+  readonly slowest: ProcessReplay;
+  readonly speedup: Estimate | undefined;
+}
 
-export function summarise({ contenders, trials }: Comparison): readonly Row[] {
+export function summarise({ contenders, trials, capacity }: Comparison): readonly Row[] {
   const [first] = contenders;
   const baseline = trials.filter(({ contender }) => contender === first?.name);
+  const replays = capacity?.failedBecause === null ? capacity.replays : [];
   return contenders.map(({ name, partitions, processes }): Row => {
     const own = trials.filter(({ contender }) => contender === name);
-    const peakSpeedup = compareRounds(own, baseline, (trial) => peakOf(trial));
-    const costSpeedup = compareRounds(own, baseline, (trial) => inverse(costOf(trial)));
     const windows = own.flatMap((trial) => trial.windows);
     return {
       contender: name,
       partitions,
       processes,
+      capacity: summariseCapacity(replays, name, first?.name),
       peak: estimate(own.map(peakOf)),
-      peakSpeedup,
-      cost: estimate(own.map(costOf)),
-      costSpeedup,
+      peakSpeedup: compareRounds(own, baseline, peakOf),
       busiest: medianWindow(own, "cost")?.busiest,
       busiestAtPeak: medianWindow(own, "peak")?.busiest,
       unloaded: medianWindow(own, "unloaded")?.latency,
       half: medianWindow(own, "half")?.latency,
-      disagrees:
-        peakSpeedup !== undefined &&
-        costSpeedup !== undefined &&
-        Math.abs(Math.log(peakSpeedup.median / costSpeedup.median)) > Math.log(1 + TOLERANCE),
       discarded: windows.filter(({ discarded }) => discarded !== null).length,
       windows: windows.length,
     };
   });
+}
+
+function summariseCapacity(
+  replays: readonly ProcessReplay[],
+  contender: string,
+  baseline: string | undefined,
+): CapacityRow | undefined {
+  // The survey chose the slowest processes, so it overestimates their cost.
+  const rounds = [...new Set(replays.map(({ round }) => round))].filter((round) => round > 0);
+  const slowestOf = (name: string | undefined, round: number): ProcessReplay | undefined =>
+    replays
+      .filter((one) => one.contender === name && one.round === round)
+      .sort(byCost)
+      .at(-1);
+  const speedups = rounds.map((round) => {
+    const [before, after] = [slowestOf(baseline, round), slowestOf(contender, round)];
+    return before && after && before.microseconds / after.microseconds;
+  });
+  const own = rounds.flatMap((round) => slowestOf(contender, round) ?? []).sort(byCost);
+  const slowest = own[Math.floor((own.length - 1) / 2)];
+  const perSecond = estimate(own.map(({ microseconds }) => 1e6 / microseconds));
+  return slowest && perSecond && { perSecond, slowest, speedup: estimate(speedups) };
+}
+
+function byCost(a: ProcessReplay, b: ProcessReplay): number {
+  return a.microseconds - b.microseconds;
 }
 
 /** Returns the last valid window with the given purpose. */
@@ -80,14 +99,6 @@ function windowOf({ windows }: Trial, purpose: Purpose): Window | undefined {
 
 function peakOf(trial: Trial): number | undefined {
   return windowOf(trial, "peak")?.commandsPerSecond;
-}
-
-function costOf(trial: Trial): number | undefined {
-  return windowOf(trial, "cost")?.busiest.microsecondsPerCommand;
-}
-
-function inverse(value: number | undefined): number | undefined {
-  return value === undefined ? undefined : 1 / value;
 }
 
 const METRICS: Readonly<Record<Exclude<Purpose, "ramp">, (window: Window) => number>> = {

@@ -1,19 +1,19 @@
 /**
- * The sixth pass: builds a plan, records its components under the workload, and replays each alone in a fresh process. The
- * replay runs compiled code, as a deployment does, and replaces the priced work of the hosts. The transport and its flushes remain priced.
+ * The sixth pass: builds a plan, records its traffic under the workload, and measures each busy component as `riven bench` measures
+ * a capacity, but more briefly. The result replaces the priced work.
  */
-import { join } from "node:path";
 import type { CompileResult, OpenProject } from "../../plugin/internal.ts";
-import { median } from "../bench/statistics.ts";
+import { chooseCores } from "../measure/cores.ts";
+import type { Profile } from "../measure/measurements.ts";
+import { withMeasuringProgram, type ProgramOptions } from "../measure/measuringProgram.ts";
+import { recordSystem, replayInTurns } from "../measure/recordedSystem.ts";
+import { median } from "../measure/statistics.ts";
 import type { Allocation, Conditions, Process } from "./allocate.ts";
-import type { Profile } from "./measure/measurements.ts";
-import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringProgram.ts";
-import { busiestPartition, inLog, inTransport, total, type ComponentLoad } from "./price.ts";
+import { busiestPartition, total, type ComponentLoad } from "./price.ts";
 import { builtFiles } from "./profile.ts";
 
-/** The CPU time for which a whole system is recorded. A shorter replay would mostly measure the JIT compiler. */
-const RECORDING_MICROSECONDS = 5e6;
-const COMMANDS = { least: 1200, most: 120_000 };
+/** The CPU time of a recording and of a replay. A shorter replay would mostly measure the JIT compiler. */
+const LENGTH = { recordingSeconds: 5, warmUpSeconds: 1.5, replaySeconds: 0.5 };
 /** A component with less than this share of the highest priced load cannot be the bottleneck, and is not replayed. */
 const REPLAYED_LOAD = 0.4;
 
@@ -25,7 +25,6 @@ export interface Measured extends Allocation {
 
 export interface Confirmation extends Omit<ProgramOptions, "rewritten"> {
   readonly open: OpenProject;
-  readonly profile: Profile;
   readonly inFlight: number;
   readonly progress: (component: string) => void;
 }
@@ -49,10 +48,8 @@ export function confirming(
     );
     const replayed = missing.length === 0 ? [] : await replayAll(missing, build(), options);
     for (const [i, process] of missing.entries()) {
-      known.set(
-        process.load,
-        (known.get(process.load) ?? new Map<string, Windows>()).set(idOf(process), replayed[i] ?? []),
-      );
+      const ofLoad = known.get(process.load) ?? new Map<string, Windows>();
+      known.set(process.load, ofLoad.set(idOf(process), replayed[i] ?? []));
     }
     return withWindows(allocation, windowsOf);
   };
@@ -63,28 +60,22 @@ function replayAll(
   compiled: CompileResult,
   options: Confirmation,
 ): Promise<readonly Windows[]> {
-  const { workload, profile, inFlight, progress } = options;
   const rewritten = builtFiles(options.open, compiled);
-  const rewrittenModule = rewritten.module;
-  const affordable = Math.round(RECORDING_MICROSECONDS / profile.totalMicroseconds);
-  const load = { commands: Math.max(COMMANDS.least, Math.min(COMMANDS.most, affordable)), inFlight };
-  return withMeasuringProgram({ ...options, rewritten }, async ({ directory, run }) => {
-    const components = processes.map(({ load: { role }, name }, i) => ({
-      role,
-      node: profile.roles[role]?.node ?? "",
-      component: name,
-      file: join(directory, String(i)),
-    }));
-    progress("recording");
-    await run({ kind: "record", workload, load, rewrittenModule, components });
-    const all: Windows[] = [];
-    for (const { role, component, file } of components) {
-      progress(`replaying ${role}.${component}`);
-      const { windows, messages, bytes, records } = await run({ kind: "replay", workload, rewrittenModule, file });
-      const outside = inTransport(messages, bytes, profile.calibration) + inLog(records, profile.calibration);
-      all.push(windows.map((microseconds) => microseconds + outside));
-    }
-    return all;
+  return withMeasuringProgram({ ...options, rewritten }, async (program) => {
+    const settings = { ...options, ...LENGTH, rewrittenModule: rewritten.module, cores: chooseCores() };
+    const recorded = await recordSystem(program, settings);
+    const subjects = processes.map(({ load, name }) =>
+      recorded.processes.find(({ role, component }) => role === load.role && component === name),
+    );
+    const found = subjects.filter((one) => one !== undefined);
+    options.progress(`replaying ${found.map(({ role, component }) => `${role}.${component}`).join(", ")}`);
+    const replays = await replayInTurns(found);
+    return processes.map(({ microseconds, flush }, i) => {
+      const replay = replays[found.findIndex((one) => one === subjects[i])];
+      // Code that the runtime does not control, such as a library with its own state, can make a replay diverge.
+      const windows = replay !== undefined && "windows" in replay ? replay.windows : [microseconds];
+      return windows.map((measured) => measured * (1 - flush / microseconds));
+    });
   });
 }
 

@@ -33,8 +33,8 @@ import {
 } from "./allocate.ts";
 import { confirming, corrected, unconfirmed, type Measured } from "./confirm.ts";
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
-import type { Profile } from "./measure/measurements.ts";
-import type { ProgramOptions } from "./measure/measuringProgram.ts";
+import type { Profile } from "../measure/measurements.ts";
+import type { ProgramOptions } from "../measure/measuringProgram.ts";
 import { busiestPartition, FITTED_MACHINES, total } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
 import { busiestOf, suggest, type Fixer } from "./suggest.ts";
@@ -106,7 +106,6 @@ export async function optimize(request: Request): Promise<Optimized> {
   const replay = confirming({
     ...program,
     open,
-    profile,
     inFlight,
     progress: (step) => progress(`${subject}: ${step} ...`),
   });

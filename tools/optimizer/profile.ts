@@ -24,8 +24,8 @@ import {
 } from "../../plugin/internal.ts";
 import type { Protocol, Role } from "../../plugin/model/index.ts";
 import { deadlineHandler, replyHandler, timerHandler } from "../../runtime/index.ts";
-import type { HandlerProfile, Profile, RoleProfile } from "./measure/measurements.ts";
-import { withMeasuringProgram, type ProgramOptions } from "./measure/measuringProgram.ts";
+import type { HandlerProfile, Profile, RoleProfile } from "../measure/measurements.ts";
+import { withMeasuringProgram, type ProgramOptions } from "../measure/measuringProgram.ts";
 
 /** Code or state is hot above this number of uses per command. Only then can it be worth moving. */
 export const HOT = 0.05;
@@ -41,9 +41,10 @@ export interface ProfileOptions extends ProgramOptions {
 /** Selects the workload: `bench.ts`, otherwise `run.ts`, otherwise generated clients. */
 export function programOf(open: OpenProject, protocol: Protocol, clients: number): ProgramOptions {
   const { root, folder } = open;
+  const spec = deriveWorkload(folder, protocol, deriveSchema(open, protocol));
   const workload = {
-    spec: deriveWorkload(folder, protocol, deriveSchema(open, protocol)),
-    roleModules: roleModules(root, protocol),
+    schema: spec.schema,
+    generated: { spec, modules: roleModules(root, protocol) },
     systemModule: findModule(folder, "bench.ts") ?? findModule(folder, "run.ts"),
     clients,
     variants: protocol.roles.flatMap(({ name: role, handlers }) =>
@@ -71,7 +72,7 @@ function resumptionsOf({ name, variant, body }: Role["handlers"][number]): reado
 export async function profile(options: ProfileOptions): Promise<Profile> {
   const { open, workload, version, usesCache } = options;
   const { folder } = open;
-  const modules = [...workload.roleModules, ...(workload.systemModule === undefined ? [] : [workload.systemModule])];
+  const modules = [...(workload.generated?.modules ?? []), workload.systemModule].filter((path) => path !== undefined);
   const key = [
     version,
     process.version,

@@ -2,7 +2,7 @@
 import { calledByClients, type Candidates, enumeratePlans, findCandidates, type Trial } from "../../plugin/internal.ts";
 import type { Protocol, Role } from "../../plugin/model/index.ts";
 import type { RoleOption } from "./allocate.ts";
-import type { Calibration, RoleProfile } from "./measure/measurements.ts";
+import type { Calibration, RoleProfile } from "../measure/measurements.ts";
 import { busiestPartition, loadsOf } from "./price.ts";
 import { handlerProfile, heatOf, skewOf } from "./profile.ts";
 

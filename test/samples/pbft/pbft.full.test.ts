@@ -8,7 +8,7 @@ import { digestOf, voteText, type Proposal } from "../../../samples/pbft/message
 import rewritten from "../../../samples/pbft/rewritten/index.ts";
 import { pbft, SECRET } from "../../../samples/pbft/run.ts";
 import { sign } from "../../../samples/pbft/signatures.ts";
-import { Station } from "../../../tools/optimizer/measure/station.ts";
+import { Station } from "../../../tools/measure/station.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { itLong } from "../../support/tier.ts";
 
@@ -56,9 +56,9 @@ function network(rewrite: typeof rewritten | undefined) {
               .join(" ")
               .trim(),
           );
-        station.apply({ kind: "message", message });
+        station.apply({ kind: "message", sender: 0, message });
         for (const acknowledgement of station.endTurn())
-          stations[acknowledgement.sender]?.apply({ kind: "acknowledgement", acknowledgement });
+          stations[acknowledgement.sender]?.apply({ kind: "acknowledgement", sender: 0, acknowledgement });
       }
       return replies.splice(0).sort();
     },

@@ -1,6 +1,6 @@
 import { printProgress } from "../../../tools/bench/progress.ts";
 import { renderProfiles, renderSummary } from "../../../tools/bench/renderSummary.ts";
-import type { Comparison, ProcessWindow, Purpose, Trial, Window } from "../../../tools/bench/result.ts";
+import type { Capacity, Comparison, ProcessWindow, Purpose, Trial, Window } from "../../../tools/bench/result.ts";
 import { schedule } from "../../../tools/bench/schedule.ts";
 import { summarise } from "../../../tools/bench/summary.ts";
 
@@ -32,12 +32,21 @@ function trial(contender: string, pair: number, peak: number, cost: number): Tri
   return { contender, pair, seconds: 10, windows: [windowFor("cost", 1, cost), windowFor("peak", peak, 1)] };
 }
 
-const settings = { cpuShare: 0.1, pairs: 3, seconds: 1, warmUpSeconds: 2, clients: 1, clientProcesses: 1, seeds: [] };
+const settings = {
+  cpuShare: 0.1,
+  pairs: 3,
+  seconds: 1,
+  warmUpSeconds: 2,
+  clients: 1,
+  clientProcesses: 1,
+  inFlight: 64,
+  plainTcp: true,
+};
 const names = ["as written", "3 partitions"];
 
 function comparison(trials: readonly Trial[], changes: Partial<Comparison> = {}): Comparison {
   return {
-    format: 1,
+    format: 2,
     name: "voting",
     machine: {
       processor: "p",
@@ -50,6 +59,7 @@ function comparison(trials: readonly Trial[], changes: Partial<Comparison> = {})
       command: "riven bench",
     },
     settings,
+    capacity: null,
     unlimitedBecause: null,
     stoppedBecause: null,
     contenders: names.map((name, index) => ({ name, partitions: 3 * index, processes: 4, topology: [] })),
@@ -74,24 +84,7 @@ describe("summarise", () => {
     expect(rewritten).toMatchObject({
       peak: { median: 3500 },
       peakSpeedup: { median: 3.5, min: 3, max: 4, rounds: 3 },
-      costSpeedup: { median: 4 },
-      disagrees: false,
     });
-  });
-
-  it("flags a disagreement between the two methods", () => {
-    const [, rewritten] = summarise(comparison([trial("as written", 1, 1000, 40), trial("3 partitions", 1, 3000, 30)]));
-    expect(rewritten?.disagrees).toBe(true);
-  });
-
-  it("explains a disagreement by utilization and cost under the limit", () => {
-    const limited = (contender: string, cost: number, atPeak: number): Trial => ({
-      ...trial(contender, 1, 0, 0),
-      windows: [windowFor("cost", 1, cost), windowFor("peak", 1e5 / atPeak, atPeak)],
-    });
-    expect(renderSummary(comparison([limited("as written", 40, 80), limited("3 partitions", 10, 11)]))).toContain(
-      "used 100 % of its limit, and a command cost 1.10 times as much as without limits (as written: 100 % and 2.00 times).",
-    );
   });
 
   it("ignores the windows of the load search", () => {
@@ -122,9 +115,57 @@ describe("summarise", () => {
   });
 
   it("reports missing CPU limits and an early stop", () => {
-    const text = renderSummary(comparison([], { unlimitedBecause: "there are no groups", stoppedBecause: "Ctrl-C." }));
-    expect(text).toContain("Peak throughput was not measured, because there are no groups.");
+    const text = renderSummary(
+      comparison(trials, { unlimitedBecause: "there are no groups", stoppedBecause: "Ctrl-C." }),
+    );
+    expect(text).toContain("Throughput was not measured, because there are no groups.");
     expect(text).toContain("Stopped early: Ctrl-C.");
+  });
+});
+
+describe("the capacity", () => {
+  const replay = (contender: string, process: string, round: number, microseconds: number, utilisation = 1) => ({
+    ...{ contender, process, round, microseconds, utilisation, messagesPerWrite: 50 },
+  });
+  const capacity: Capacity = {
+    unpinnedBecause: null,
+    failedBecause: null,
+    recordings: [],
+    replays: [
+      replay("3 partitions", "collector", 0, 1000),
+      replay("as written", "leader", 1, 40),
+      replay("3 partitions", "leader", 1, 10),
+      replay("3 partitions", "collector", 1, 8),
+      // The machine is half as fast in this round.
+      replay("as written", "leader", 2, 80),
+      replay("3 partitions", "leader", 2, 16),
+      replay("3 partitions", "collector", 2, 25),
+      replay("as written", "leader", 3, 50, 0.5),
+      replay("3 partitions", "leader", 3, 10),
+    ],
+  };
+
+  it("is that of the slowest process of each round, without the survey", () => {
+    expect(summarise(comparison([], { capacity }))[1]?.capacity).toMatchObject({
+      perSecond: { median: 100_000, min: 40_000, rounds: 3 },
+      speedup: { median: 4, min: 3.2, max: 5 },
+      slowest: { process: "leader" },
+    });
+  });
+
+  it("is reported with its transport, its check against real peers, and what weakens it", () => {
+    const unpinned = { ...capacity, unpinnedBecause: "this machine has only one core" };
+    const text = renderSummary(comparison([trial("as written", 1, 1000, 47)], { capacity: unpinned }));
+    expect(text).toContain("It had no core of its own, because this machine has only one core.");
+    expect(text).toContain("as written: leader ran only 50 % of the time.");
+    expect(text).toContain("as written: with real peers, Leader/leader#main.0 took 47.0 µs");
+    expect(text).toContain("The transport was plain TCP on loopback.");
+  });
+
+  it("has no figure after a failure", () => {
+    const failed = comparison([], { capacity: { ...capacity, failedBecause: "It diverged." } });
+    expect(summarise(failed)[1]?.capacity).toBeUndefined();
+    expect(renderSummary(failed)).toContain("Not measured. It diverged.");
   });
 });
 
@@ -134,17 +175,8 @@ describe("schedule", () => {
     { pairs: 2 },
   );
 
-  it("runs contenders together only in rounds", () => {
-    const steps = schedule(["a", "b"], { pairs: 2, together: true });
-    expect(steps.map(({ contenders }) => contenders.join(""))).toEqual(["a", "b", "ab", "ab", "a", "b"]);
-  });
-
   it("prepares all contenders and then alternates between them", () => {
-    expect(
-      planned.map(
-        ({ contenders, phase, pair }) => `${contenders.map(({ name }) => name).join()}: ${phase} ${String(pair)}`,
-      ),
-    ).toEqual([
+    expect(planned.map(({ contender, phase, pair }) => `${contender.name}: ${phase} ${String(pair)}`)).toEqual([
       "as written: preparation 0",
       "3 partitions: preparation 0",
       "as written: round 1",
@@ -157,10 +189,14 @@ describe("schedule", () => {
   });
 
   it("estimates the remaining time from earlier steps of the same phase", () => {
-    expect(printProgress(planned, [], settings, 0)).toBe("as written, preparation, about 82 s left");
+    expect(printProgress(planned, [], settings, 0)).toBe("whole system, as written, preparation, about 72 s left");
     const done = [300, 300, 20];
-    expect(printProgress(planned, done.slice(0, 1), settings, 60)).toBe("3 partitions, preparation, about 5 min left");
-    expect(printProgress(planned, done, settings, 5)).toBe("3 partitions, round 1 of 3, about 67 s left");
-    expect(printProgress(planned, done, settings, 500)).toBe("3 partitions, round 1 of 3, about 52 s left");
+    expect(printProgress(planned, done.slice(0, 1), settings, 60)).toBe(
+      "whole system, 3 partitions, preparation, about 5 min left",
+    );
+    expect(printProgress(planned, done, settings, 5)).toBe("whole system, 3 partitions, round 1 of 3, about 67 s left");
+    expect(printProgress(planned, done, settings, 500)).toBe(
+      "whole system, 3 partitions, round 1 of 3, about 52 s left",
+    );
   });
 });

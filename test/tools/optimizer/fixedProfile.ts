@@ -1,8 +1,8 @@
 /** Runs the optimizer in this process, with real counts and fixed times, so that its results are deterministic. */
 import { compileProject, type OpenProject, openProject } from "../../../plugin/internal.ts";
 import { deploy, type SystemDefinition } from "../../../runtime/index.ts";
-import type { Prices, Profile, Variant } from "../../../tools/optimizer/measure/measurements.ts";
-import { takeProfile } from "../../../tools/optimizer/measure/takeProfile.ts";
+import type { Prices, Profile, Variant, Workload } from "../../../tools/measure/measurements.ts";
+import { takeProfile } from "../../../tools/measure/takeProfile.ts";
 import { optimize, type Optimized, type Request } from "../../../tools/optimizer/optimize.ts";
 import { programOf } from "../../../tools/optimizer/profile.ts";
 import { generateSystem } from "../../../tools/workload/generateSystem.ts";
@@ -18,7 +18,6 @@ export const FIXED_PRICES: Prices = {
   transportedHundredBytes: 0.25,
   writtenRecord: 0.5,
   flush: 1,
-  overhead: 0,
 };
 
 export const CALIBRATION = { message: 1, flush: 20, prices: FIXED_PRICES };
@@ -73,8 +72,9 @@ export function plannerFor(
   const compiled = compileProject(open, { emit: false });
   const { protocol } = compiled;
   const program = programOf(open, protocol, 16);
+  const { spec } = program.workload.generated as NonNullable<Workload["generated"]>;
   const profile = fixedProfile(
-    "module" in system ? generateSystem(program.workload.spec, [system.module], "load") : system,
+    "module" in system ? generateSystem(spec, [system.module], "load") : system,
     extra,
     program.workload.variants,
   );

@@ -1,11 +1,8 @@
-import { join } from "node:path";
 import { On, peer, Role, type Ref } from "riven";
-import { deploy, instances, system, temporaryDirectory } from "../../../runtime/index.ts";
+import { deploy, instances, system } from "../../../runtime/index.ts";
 import paxos from "../../../samples/paxos/bench.ts";
-import rewrittenPaxos from "../../../samples/paxos/rewritten/index.ts";
 import voting from "../../../samples/voting/run.ts";
-import { record, replay } from "../../../tools/optimizer/measure/recordAndReplay.ts";
-import { takeProfile } from "../../../tools/optimizer/measure/takeProfile.ts";
+import { takeProfile } from "../../../tools/measure/takeProfile.ts";
 import { fixedProfile, untimed } from "./fixedProfile.ts";
 
 it("counts the activations, messages and hops of a command, and the same ones every time", () => {
@@ -23,30 +20,13 @@ it("counts the activations, messages and hops of a command, and the same ones ev
 });
 
 it("fires timers by a clock that advances with the commands", () => {
-  const { p2b, votesOverdue, beat } = fixedProfile(paxos).roles["Proposer"]?.handlers ?? {};
-  expect(votesOverdue?.activations).toBeCloseTo(1, 0);
+  const { p2b, votesOverdue, upkeep, beat } = fixedProfile(paxos).roles["Proposer"]?.handlers ?? {};
+  expect(votesOverdue).toBeUndefined();
+  expect(upkeep?.activations).toBeGreaterThan(0);
   expect(beat?.activations).toBeLessThan(0.03);
   expect(p2b?.activations).toBeLessThan(3.4);
   // A slot is frequent only while it is in flight, but the ballot never changes.
   expect([p2b?.columns["slot"], p2b?.columns["ballot"]?.[0]?.[1]]).toEqual([[], 1]);
-});
-
-it("replays a partition behind a coordinator without the rest of the system", () => {
-  const deployment = deploy(paxos, { rewritten: rewrittenPaxos, clients: 8 });
-  const directory = temporaryDirectory("riven-test-");
-  const file = join(directory.path, "recording");
-  try {
-    record(deployment, { commands: 1200, inFlight: 64 }, [
-      { role: "Acceptor", node: "acceptor-1", component: "main", file },
-    ]);
-    const { windows, messages, records, isFaithful } = replay(deployment, file);
-    expect([windows.length, isFaithful]).toEqual([3, true]);
-    expect(messages).toBeGreaterThan(2 / 3);
-    expect(messages).toBeLessThan(1.1);
-    expect(records).toBeGreaterThan(0.3);
-  } finally {
-    directory.release();
-  }
 });
 
 @Role({ external: true })

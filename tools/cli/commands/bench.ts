@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { compare } from "../../bench/compare.ts";
+import { compare, type Method } from "../../bench/compare.ts";
 import { renderSummary } from "../../bench/renderSummary.ts";
 import { readResult, renderResult, writeResult } from "../../bench/resultFiles.ts";
 import type { Comparison } from "../../bench/result.ts";
@@ -18,7 +18,9 @@ interface BenchOptions {
   /** The CPU limit of each process, as a fraction of one core. */
   readonly cpu: number | "none";
   readonly pairs: number;
-  readonly together?: true;
+  readonly only?: Method;
+  readonly plainTcp?: true;
+  readonly inFlight: number;
   readonly seconds: number;
   readonly warmUp: number;
   readonly clients: number;
@@ -31,21 +33,23 @@ interface BenchOptions {
 export function declare(command: Command, run: Run): void {
   withSharedOptions(command)
     .description(
-      "Runs the original and the rewritten protocol alternately over TCP, with one process per instance and the " +
-        "same CPU limit for every process, and raises the load until throughput levels off. Also measures the CPU " +
-        "time per command of the busiest process. Writes a result file, a table and plots, even if interrupted.",
+      "Compares the original and the rewritten protocol in two ways. The capacity with a core for each process comes from " +
+        "saturating each process alone with its recorded traffic. The whole system then runs on this machine, with the same " +
+        "CPU limit for every process. Writes a result file, tables and plots, even if interrupted. See docs/guides/measure.md.",
     )
     .argument("[folder]", "the protocol's folder", ".")
     .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
+    .addOption(new Option("--only <method>", "use one method").choices(["capacity", "whole-system"]))
     .addOption(
       new Option("--cpu <percent>", "CPU limit per process, as a percentage of one core, or none")
         .argParser(cpuShare)
         .default(0.1, "10%"),
     )
-    .option("--pairs <n>", "number of times to measure each system", wholeNumber(1, 1000), 5)
-    .option("--together", "run all systems concurrently; steadier on a shared machine with enough cores")
-    .option("--seconds <s>", "length of a measurement window", seconds, 3)
-    .option("--warm-up <s>", "time to run before measuring, for JIT compilation", seconds, 5)
+    .option("--pairs <n>", "number of times to measure each system", wholeNumber(1, 1000), 3)
+    .option("--plain-tcp", "omit TLS")
+    .option("--in-flight <n>", "commands in flight while the capacity is measured", wholeNumber(1, 65_536), 2048)
+    .option("--seconds <s>", "length of a measurement window; recordings and replays scale with it", seconds, 2)
+    .option("--warm-up <s>", "time to run before measuring, for JIT compilation", seconds, 3)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
     .option("--client-processes <n>", "number of processes that host the clients", wholeNumber(1, 64), 1)
     .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
@@ -54,7 +58,7 @@ export function declare(command: Command, run: Run): void {
     .addHelpText(
       "after",
       "\nExamples:\n  riven bench voting\n  riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
-        "  riven bench voting --cpu none --pairs 1\n  riven bench --render riven-bench/voting",
+        "  riven bench voting --only capacity --pairs 1\n  riven bench --render riven-bench/voting",
     )
     .action((folder: string, options: BenchOptions) =>
       run(command, (context) =>
@@ -70,7 +74,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   compileHotPath?.();
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data = options.data === undefined ? undefined : existingFolder(options.data, io.cwd);
-  const { pairs, warmUp, clients, clientProcesses, cpu } = options;
+  const { pairs, warmUp, clients, clientProcesses, cpu, inFlight, only } = options;
   const comparison = await withUsageErrors(() =>
     compare({
       name: system.name,
@@ -82,13 +86,14 @@ async function measure(folder: string, options: BenchOptions, context: Context):
       settings: {
         cpuShare: cpu === "none" ? 1 : cpu,
         pairs,
-        together: options.together === true,
+        inFlight,
+        plainTcp: options.plainTcp === true,
         seconds: options.seconds,
         warmUpSeconds: warmUp,
         clients,
         clientProcesses,
-        seeds: [],
       },
+      only,
       limited: cpu !== "none",
       data,
       command: describeCommand(relative(io.cwd, path), options),
@@ -125,14 +130,26 @@ async function report(comparison: Comparison, directory: string, { io }: Context
     root: io.cwd,
     text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}${hint}`,
     result: { ...comparison, written },
-    failed: comparison.stoppedBecause !== null,
+    failed: comparison.stoppedBecause !== null || (comparison.capacity?.failedBecause ?? null) !== null,
   };
 }
 
-function describeCommand(folder: string, { partitions, cpu, pairs, together, data }: BenchOptions): string {
+function describeCommand(folder: string, options: BenchOptions): string {
+  const { partitions, only, cpu, pairs, seconds: length, inFlight, plainTcp, data } = options;
   const share = cpu === "none" ? cpu : `${String(Math.round(cpu * 1000) / 10)}%`;
-  const where = data === undefined ? "" : ` --data ${data}`;
-  return `riven bench ${folder}${partitions === undefined ? "" : ` --partitions ${partitions.join(",")}`} --cpu ${share} --pairs ${String(pairs)}${together === true ? " --together" : ""}${where}`;
+  const values = {
+    partitions: partitions?.join(","),
+    only,
+    cpu: share,
+    pairs,
+    seconds: length,
+    "in-flight": inFlight,
+    data,
+  };
+  const given = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : `--${name} ${String(value)}`,
+  );
+  return ["riven bench", folder, ...given, ...(plainTcp === true ? ["--plain-tcp"] : [])].join(" ");
 }
 
 function partitionCounts(text: string): readonly number[] {

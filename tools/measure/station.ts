@@ -7,14 +7,18 @@ import {
   type Incoming,
   type Outgoing,
   type StateObserver,
-} from "../../../runtime/index.ts";
+} from "../../runtime/index.ts";
 import { seededInputs } from "./seededInputs.ts";
 
 /** Everything that an instance can be given. The inputs of an instance determine its behaviour. */
 export type Input =
-  | { readonly kind: "message"; readonly message: Incoming }
-  | { readonly kind: "acknowledgement"; readonly acknowledgement: Acknowledgement }
+  /** `sender` is the number of an instance. */
+  | { readonly kind: "message"; readonly sender: number; readonly message: Outgoing }
+  | { readonly kind: "acknowledgement"; readonly sender: number; readonly acknowledgement: Acknowledgement }
   | { readonly kind: "start" }
+  | Timer;
+
+export type Timer =
   | { readonly kind: "tick"; readonly handler: string }
   | { readonly kind: "expiry"; readonly handler: string; readonly key: string | undefined };
 
@@ -45,7 +49,7 @@ export class Station {
   readonly #lanes = new Map<string, Lane>();
   readonly #ticks: { readonly handler: string; readonly period: number; due: number }[];
   #syncs: (() => void)[] = [];
-  /** Timers and start handlers that wait for the end of a barrier. */
+  /** One-shot timers and start handlers that wait for the end of a barrier. */
   readonly #deferred: Input[] = [];
 
   constructor(deployment: Deployment, instance: DeployedInstance, surroundings: Surroundings) {
@@ -95,7 +99,7 @@ export class Station {
       else for (const message of host.channels.accept(input.message)) this.#deliver(message);
     } else {
       if (input.kind === "expiry") this.#lanes.get(input.handler)?.due.delete(input.key);
-      if (host.coordination?.isStopped === true) this.#deferred.push(input);
+      if (host.coordination?.isStopped === true) this.#defer(input);
       else if (input.kind === "start") host.start();
       else if (input.kind === "tick") host.fire(input.handler);
       else this.#report(host.expire(input.handler, input.key));
@@ -118,7 +122,7 @@ export class Station {
   }
 
   /** Yields the timers that are due. The caller applies each before it takes the next, because one may clear another. */
-  *dueTimers(): Generator<Input> {
+  *dueTimers(): Generator<Timer> {
     const now = this.#surroundings.now();
     for (const tick of this.#ticks) {
       if (tick.due > now) continue;
@@ -145,6 +149,11 @@ export class Station {
       }
     }
     return next;
+  }
+
+  /** A periodic timer skips its turn during a barrier, as in a real process. */
+  #defer(input: Input): void {
+    if (input.kind !== "tick") this.#deferred.push(input);
   }
 
   #deliver(message: Incoming): void {

@@ -4,7 +4,7 @@
  * of the machine, and timers fire about as often as they would in production. The simulator's schedulers would fire them
  * arbitrarily.
  */
-import type { DeployedInstance, Deployment, Outgoing, StateObserver } from "../../../runtime/index.ts";
+import type { DeployedInstance, Deployment, Outgoing, StateObserver } from "../../runtime/index.ts";
 import { Station, type Input } from "./station.ts";
 
 /** A run consists of this many windows, with equal numbers of commands and one virtual second each. */
@@ -69,6 +69,10 @@ interface Client {
   readonly pending: Map<string, { readonly time: number; readonly round: number }>;
 }
 
+export function inFlightOf({ commands, inFlight }: Load): number {
+  return Math.max(1, Math.min(inFlight, Math.floor(commands / GENERATIONS)));
+}
+
 /** @throws Stalled when no command completes for a long virtual time. */
 export function steadyRun(deployment: Deployment, load: Load, probe: Probe): RunSummary {
   return new SteadyRun(deployment, load, probe).run();
@@ -106,7 +110,7 @@ class SteadyRun {
       this.#runRound();
       this.#wait(barren);
     }
-    const target = Math.max(1, Math.min(this.#load.inFlight, Math.floor(commands / GENERATIONS)));
+    const target = inFlightOf(this.#load);
     const first = this.#round;
     let progress = { round: this.#round, time: this.#now };
     for (let window = 0, before = 0; window < WINDOWS;) {
@@ -137,7 +141,8 @@ class SteadyRun {
       observer: probe?.observer,
       onProblem: (line) => (this.#problem ??= line),
       emit: (messages) => {
-        for (const message of messages) this.#inboxes[message.destination.number]?.push({ kind: "message", message });
+        for (const message of messages)
+          this.#inboxes[message.destination.number]?.push({ kind: "message", sender: instance.number, message });
         this.#queued += messages.length;
         probe?.sent?.(station, messages);
       },
@@ -186,7 +191,9 @@ class SteadyRun {
         }
       }
       for (const acknowledgement of station.endTurn()) {
-        this.#inboxes[acknowledgement.sender]?.push({ kind: "acknowledgement", acknowledgement });
+        // A real process, too, applies acknowledgements before the messages that it has read with them.
+        const input = { kind: "acknowledgement", sender: acknowledgement.receiver, acknowledgement } as const;
+        this.#inboxes[acknowledgement.sender]?.unshift(input);
         this.#queued++;
       }
       probe?.endTurn?.(station);

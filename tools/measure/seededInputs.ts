@@ -1,4 +1,4 @@
-import type { InputSource } from "../../../runtime/index.ts";
+import type { InputSource } from "../../runtime/index.ts";
 
 /** The date at which every run begins. */
 const EPOCH = Date.UTC(2030, 0);

@@ -1,12 +1,11 @@
 /** The plain data that a measuring process receives and returns. Counts and times are per completed command. */
-import type { WorkloadSpec } from "../../../decorators/schema.ts";
-import type { Load } from "./steadyRun.ts";
+import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
 
 /** The protocol and its clients. */
 export interface Workload {
-  readonly spec: WorkloadSpec;
-  /** The absolute paths of the modules that declare roles. */
-  readonly roleModules: readonly string[];
+  readonly schema: ProtocolSchema | undefined;
+  /** Supplies clients if the system has none. `modules` has the absolute paths of the modules that declare roles. */
+  readonly generated: { readonly spec: WorkloadSpec; readonly modules: readonly string[] } | undefined;
   /** The absolute path of `bench.ts` or `run.ts`, if there is one. */
   readonly systemModule: string | undefined;
   readonly clients: number;
@@ -25,34 +24,74 @@ export interface Variant {
   readonly value?: unknown;
 }
 
+/** Selects the form in which a protocol runs. */
+export interface Configuration {
+  /** The absolute path of the module that exports the rewritten system; undefined for the original. */
+  readonly rewrittenModule: string | undefined;
+  /** Overrides the partition count of every partitioned component. */
+  readonly partitions?: number | undefined;
+}
+
 export type Job = { readonly workload: Workload } & (
   | { readonly kind: "profile" }
-  | {
-      readonly kind: "record";
-      readonly load: Load;
-      /** Undefined for the original protocol. */
-      readonly rewrittenModule: string | undefined;
-      /** The components to record, each with the node that is busiest and the file to write. */
-      readonly components: readonly RecordedComponent[];
-    }
-  | { readonly kind: "replay"; readonly rewrittenModule: string | undefined; readonly file: string }
+  | ({ readonly kind: "record" } & Configuration & RecordOptions)
+  | ({ readonly kind: "replay" } & Configuration & ReplayOptions)
 );
 
-export interface RecordedComponent {
-  readonly role: string;
-  readonly node: string;
-  readonly component: string;
+export interface RecordOptions {
+  /** An upper limit. A short recording has fewer commands in flight. */
+  readonly inFlight: number;
+  /** The CPU time that the recording may take. */
+  readonly seconds: number;
+  readonly directory: string;
+}
+
+export interface ReplayOptions {
+  /** See {@link RecordedProcess.file}. */
   readonly file: string;
+  /** The least CPU time before the measurement, in which V8 optimises the code, and the least to measure. */
+  readonly warmUpSeconds: number;
+  readonly seconds: number;
+  /** The directory of the TLS files, or undefined for plain TCP. */
+  readonly tls: string | undefined;
+  /** The parent of the directory for the log. */
+  readonly data: string;
+  readonly standInCore: number | undefined;
 }
 
 export interface Results {
   readonly profile: Profile;
-  readonly record: null;
+  readonly record: Recordings;
   readonly replay: Replay;
 }
 
-export type Answer =
-  { readonly result: Results[Job["kind"]] } | { readonly error: string; readonly isStalled: boolean };
+/** A message from a measuring process. */
+export type Report =
+  | { readonly progress: string }
+  /** A replay waits for a message from its parent. */
+  | { readonly wantsTurn: true }
+  | { readonly result: Results[Job["kind"]] }
+  | { readonly error: string; readonly isStalled: boolean };
+
+export interface Recordings {
+  readonly commands: number;
+  readonly inFlight: number;
+  /** The busiest instance of each component that has work. The one whose handlers took longest comes first. */
+  readonly processes: readonly RecordedProcess[];
+  /** The nodes of the system, as a certificate names them. */
+  readonly identities: readonly string[];
+  /** The first failed activation or undeliverable message, if there was one. */
+  readonly problem?: string | undefined;
+}
+
+export interface RecordedProcess {
+  /** `Role/id#component.partition` */
+  readonly name: string;
+  readonly role: string;
+  readonly component: string;
+  /** The path of its recording, without an extension. */
+  readonly file: string;
+}
 
 export interface Profile {
   /** The busiest node of each role. */
@@ -79,7 +118,7 @@ export interface Calibration {
   readonly prices?: Prices;
 }
 
-/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush, and `overhead`. */
+/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush. */
 export interface Prices {
   readonly message: number;
   readonly hundredBytes: number;
@@ -91,11 +130,6 @@ export interface Prices {
   readonly transportedHundredBytes: number;
   readonly writtenRecord: number;
   readonly flush: number;
-  /**
-   * The cost per command, in flushes, that a busy process pays, up to one flush for two messages. It is empirical: in the
-   * stored results it does not fall with the load. Those come from processes that share two cores and their caches.
-   */
-  readonly overhead: number;
 }
 
 export interface RoleProfile {
@@ -142,14 +176,14 @@ export type Copy = readonly [received: string, sent: string];
 /** A value that stays frequent throughout the run, with its share of the messages from 0 to 1. */
 export type HotValue = readonly [value: string | number | boolean, share: number];
 
-/** The cost of one instance, run alone. */
-export interface Replay {
-  /** The CPU time in each measured window, in microseconds. */
+/** The cost of one saturated process, or the way in which it behaved differently than in the recording. */
+export type Replay = ReplayedCost | { readonly divergence: string };
+
+export interface ReplayedCost {
+  /** The CPU time for each command of the whole system: the mean, and that of each measured window. */
+  readonly microseconds: number;
   readonly windows: readonly number[];
-  /** False if the instance behaved differently than in the recording. The windows are then those of the recording. */
-  readonly isFaithful: boolean;
-  readonly records: number;
-  /** The messages sent and received, and their payloads. */
-  readonly messages: number;
-  readonly bytes: number;
+  /** The share of the time in which the process ran, from 0 to 1. */
+  readonly utilisation: number;
+  readonly messagesPerWrite: number;
 }

@@ -5,8 +5,8 @@ import {
   type DeployedInstance,
   type Outgoing,
   resumptionOf,
-} from "../../../runtime/index.ts";
-import { median } from "../../bench/statistics.ts";
+} from "../../runtime/index.ts";
+import { median } from "./statistics.ts";
 import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
 import { FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";

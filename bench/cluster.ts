@@ -1,30 +1,23 @@
 /**
- * `npm run bench -- cluster [tls] [idle] [overload] [failover]` measures what running on a cluster costs, and writes
- * bench/results/cluster-<name>.json. `tls` needs the repository's history.
+ * `npm run bench -- cluster [idle] [overload] [failover]` measures what running on a cluster costs, and writes
+ * bench/results/cluster-<name>.json.
  */
-import { execFile, execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { promisify } from "node:util";
-import { connect, initCluster, nodeOfProcess, temporaryDirectory } from "../runtime/index.ts";
+import { connect, temporaryDirectory } from "../runtime/index.ts";
 import { Client, Directory } from "../samples/lock-server/protocol.ts";
 import lockRewrite from "../samples/lock-server/rewritten/index.ts";
 import lockServer from "../samples/lock-server/run.ts";
 import paxosRewrite from "../samples/paxos/rewritten/index.ts";
 import { describeMachine } from "../tools/bench/machine.ts";
-import { median } from "../tools/bench/statistics.ts";
+import { median } from "../tools/measure/statistics.ts";
 import { launch, RunningSystem } from "../tools/cluster/testing.ts";
-import { createBundle } from "../tools/deploy/bundle.ts";
-import { issueCertificates } from "../tools/deploy/issueCertificates.ts";
-import { planCluster } from "../tools/deploy/planCluster.ts";
+import paxos from "./cluster/paxos.run.ts";
 import twopc from "./cluster/twopc.run.ts";
-import paxos from "./leaderChange/paxos.run.ts";
+import { startLocalCluster, stopAll } from "./localCluster.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 3);
-/** The last commit with plain TCP and without link resumption that the cost is compared with. */
-const BASELINE = "f00520c";
 
 type Row = { readonly [column: string]: string | number };
 
@@ -32,78 +25,17 @@ function residentMegabytes(pid: number | undefined): number {
   return Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${String(pid)}/status`, "utf8"))?.[1]) / 1024;
 }
 
-/** Runs both versions at the same time, so that the machine's changing speed affects them equally. */
-async function tls(): Promise<readonly Row[]> {
-  const baseline = temporaryDirectory("riven-baseline-");
-  execFileSync("sh", ["-ec", `git archive ${BASELINE} | tar -x -C '${baseline.path}'`]);
-  symlinkSync(resolve("node_modules"), join(baseline.path, "node_modules"));
-  const measure = async (
-    cwd: string,
-    supervisor: string,
-    inflight: number,
-  ): Promise<{ leader: number; all: number }> => {
-    const options = {
-      modulePath: join(cwd, "samples/voting/run.ts"),
-      clients: 4,
-      inflight,
-      warmUpSeconds: 10,
-      seconds: 6,
-    };
-    const script = `const { launch } = await import("./${supervisor}/launch.ts");
-      const { busiest, processes } = await launch((await import("./samples/voting/run.ts")).default, ${JSON.stringify(options)});
-      const all = processes.reduce((sum, one) => sum + one.cpuMicrosecondsPerCommand, 0);
-      console.log(JSON.stringify({ leader: busiest.cpuMicrosecondsPerCommand, all }));`;
-    const args = ["--import", "tsx", "--input-type=module", "--eval", script];
-    return JSON.parse((await promisify(execFile)(process.execPath, args, { cwd })).stdout) as {
-      leader: number;
-      all: number;
-    };
-  };
-  const rows: Row[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    for (const inflight of [16, 512]) {
-      const [before, now] = await Promise.all([
-        measure(baseline.path, "runtime/supervisor", inflight),
-        measure(resolve(), "tools/cluster/supervisor", inflight),
-      ]);
-      rows.push({
-        inFlight: String(4 * inflight),
-        baselineMicroseconds: before.all,
-        microseconds: now.all,
-        ratio: now.all / before.all,
-        leaderRatio: now.leader / before.leader,
-      });
-    }
-  }
-  baseline.release();
-  return rows;
-}
-
 /** Calls a process of an idle cluster. A call that waited for any timer would take at least as long as the shortest one. */
 async function idle(): Promise<readonly Row[]> {
   const directory = temporaryDirectory("riven-idle-");
-  const cwd = directory.path;
   const system = { ...lockServer, schema: lockRewrite.schema };
-  const cluster = planCluster({ system }, { target: "local", port: 17_400 });
-  const sources = {
-    modulePath: resolve("samples/lock-server/run.ts"),
-    rewrittenPath: resolve("samples/lock-server/rewritten/index.ts"),
-  };
-  const { text } = await createBundle({ ...sources, schema: system.schema, tsconfig: resolve("tsconfig.json") });
-  writeFileSync(join(cwd, "bundle.mjs"), text);
-  writeFileSync(join(cwd, "riven.cluster.json"), JSON.stringify(cluster));
-  await issueCertificates(cluster, { directory: cwd, clients: ["Client/bench"] });
-  const children = cluster.processes.map((one) =>
-    spawn(
-      process.execPath,
-      ["bundle.mjs", "start", one.name, "--data", `data/${one.name}`, "--tls", nodeOfProcess(one)],
-      { cwd, stdio: "ignore" },
-    ),
-  );
+  const { access, servers, bundleBytes } = await startLocalCluster({
+    ...{ folder: "samples/lock-server", module: "run.ts", program: { system }, schema: lockRewrite.schema },
+    ...{ cwd: directory.path, firstPort: 17_400, client: "Client/bench" },
+  });
   try {
-    while (!(await initCluster({ cluster, tls: join(cwd, "operator") }).then(Boolean, () => false))) await elapse(200);
-    const client = await connect(Client, { system, cluster, tls: join(cwd, "Client/bench") });
-    const resident = median(children.map(({ pid }) => residentMegabytes(pid)));
+    const client = await connect(Client, { system, ...access });
+    const resident = median(servers.map(({ pid }) => residentMegabytes(pid)));
     const [calls, timers]: [number[], number[]] = [[], []];
     for (let n = 0; n < 3000; n++) {
       const begun = performance.now();
@@ -118,12 +50,12 @@ async function idle(): Promise<readonly Row[]> {
       {
         callMilliseconds: median(calls),
         shortestTimerMilliseconds: median(timers),
-        bundleKilobytes: Buffer.byteLength(text) / 1000,
+        bundleKilobytes: bundleBytes / 1000,
         residentMegabytes: resident,
       },
     ];
   } finally {
-    await Promise.all(children.map((child) => (child.kill(), once(child, "exit"))));
+    await stopAll(servers);
     directory.release();
   }
 }
@@ -179,7 +111,7 @@ async function failover(): Promise<readonly Row[]> {
       const { longestPauseSeconds } = await launch(paxos, {
         ...(form === "rewritten" && rewrite),
         ...{ clients: 1, inflight: 4, warmUpSeconds: 1, seconds: 0, giveUpSeconds: 0.1, log: () => undefined },
-        modulePath: resolve("bench/leaderChange/paxos.run.ts"),
+        modulePath: resolve("bench/cluster/paxos.run.ts"),
         injectFaults: async (running) => {
           await running.elapse(0.5);
           const { processes } = await running.endWindow();
@@ -199,7 +131,7 @@ async function failover(): Promise<readonly Row[]> {
 }
 
 const selected = process.argv.slice(2);
-for (const [name, measure] of Object.entries({ tls, idle, overload, failover })) {
+for (const [name, measure] of Object.entries({ idle, overload, failover })) {
   if (selected.length > 0 && !selected.includes(name)) continue;
   const round = (_: string, value: unknown): unknown =>
     typeof value === "number" ? Number(value.toPrecision(3)) : value;

@@ -6,7 +6,7 @@ import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describeMachine } from "../tools/bench/machine.ts";
-import { median } from "../tools/bench/statistics.ts";
+import { median } from "../tools/measure/statistics.ts";
 import { createProject, type ProtocolName } from "./latency/project.ts";
 
 interface Case {

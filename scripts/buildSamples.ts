@@ -1,16 +1,18 @@
 /** `npm run generate -- samples`: rebuilds the committed output and the picture of each sample, without verification. */
 import { copyFileSync, existsSync, readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { compile, relativePath, writeEmitted } from "../plugin/internal.ts";
+import { basename, dirname, join } from "node:path";
+import { compile, PLAN_FILE, relativePath, writeEmitted } from "../plugin/internal.ts";
 import { builtPage } from "../tools/viz/builtPage.ts";
 import { computeLayout } from "../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../tools/viz/picture/describePicture.ts";
 
-const names = readdirSync("samples", { recursive: true, encoding: "utf8" }).flatMap(
-  (path) => /^(.*)\/rewritten$/.exec(path.replaceAll("\\", "/"))?.[1] ?? [],
+const folders = ["samples", "bench"].flatMap((parent) =>
+  readdirSync(parent, { recursive: true, encoding: "utf8" })
+    .filter((path) => basename(path) === PLAN_FILE && existsSync(join(parent, dirname(path), "rewritten")))
+    .map((path) => `${parent}/${dirname(path).replaceAll("\\", "/")}`),
 );
-for (const name of names) {
-  const folder = `samples/${name}`;
+for (const folder of folders) {
+  const name = folder.slice(folder.indexOf("/") + 1);
   const pictureFile = join(folder, "picture.svg");
   const result = compile(folder, { explore: existsSync(pictureFile) });
   if (result.files.length === 0) throw new Error(`${folder} does not build. Run riven check ${folder}.`);

@@ -11,7 +11,7 @@ import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 import { measureCpu } from "../../tools/bench/cpuTime.ts";
 import { describeMachine } from "../../tools/bench/machine.ts";
-import { median } from "../../tools/bench/statistics.ts";
+import { median } from "../../tools/measure/statistics.ts";
 import { startEtcd, versionOfEtcd } from "./members.ts";
 import { startPaxos } from "./paxos.ts";
 import { KEYS, type Store } from "./store.ts";

@@ -4,7 +4,8 @@ import { once } from "node:events";
 import { connect, type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { stopAll, VALUE, type Store } from "./store.ts";
+import { stopAll } from "../localCluster.ts";
+import { VALUE, type Store } from "./store.ts";
 
 const FIRST_PORT = Number(process.env["BENCH_PORT"] ?? 23790);
 const MEMBERS = ["one", "two", "three"];

@@ -1,3 +1,0 @@
-import { createSystem } from "./register.ts";
-
-export default createSystem(0);

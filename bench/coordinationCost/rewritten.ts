@@ -1,3 +1,0 @@
-import { rewrittenRegister } from "./register.ts";
-
-export default rewrittenRegister;

@@ -52,10 +52,9 @@ async function demonstrate(session, seconds) {
   console.log("\nIf the deeds of all parcels shared one sequence of numbers, the same plan would be wrong:");
   await session.show("check global-numbers", { exitCode: 1 });
 
-  console.log("\nBoth versions get the same load. Clients reuse signed deeds, and the notary verifies every copy.");
-  const run = `run notary --transport tcp --clients 4 --inflight 64 --warm-up 1.5 --seconds ${seconds}`;
-  const original = await session.measure(`${run} --base`);
-  const rewritten = await session.measure(run);
+  console.log("\nBoth versions now run as real processes over TLS, and take turns under the same load.");
+  console.log("Clients reuse signed deeds, and the notary verifies every copy.");
+  const [original, rewritten] = await session.measure("notary", seconds);
   console.log(`\n${renderComparison(original, rewritten, availableParallelism())}`);
   console.log(`Open ${FOLDER}/notary.html, which riven viz wrote, to explore the rewrite.`);
 }

@@ -1,4 +1,4 @@
-/** Compares two results of `riven run --json`, and says whether they show a gain. */
+/** Compares the two results of measure.mjs, and says whether they show a gain. */
 
 /** A smaller ratio is within the variation between runs. */
 const LEAST_GAIN = 1.1;
@@ -8,7 +8,7 @@ const LEAST_CORES = { original: 0.85, rewritten: 1.6 };
 
 /** @param cores The number of cores on which this process may run. */
 export function renderComparison(original, rewritten, cores) {
-  const ratio = rewritten.commandsPerSecond / original.commandsPerSecond;
+  const ratio = rateOf(rewritten) / rateOf(original);
   return [
     row("", "notary processes", "cores used", "commands", "seconds", "commands per second"),
     runRow("original", original),
@@ -35,13 +35,17 @@ function findCaveat(original, rewritten, ratio, cores) {
 }
 
 /** Includes the clients, which compete for the same cores. */
-function coresUsed({ processes }) {
-  return processes.reduce((sum, { cpuMicroseconds, seconds }) => sum + cpuMicroseconds / 1e6 / seconds, 0);
+function coresUsed({ cpuSeconds, seconds }) {
+  return cpuSeconds / seconds;
+}
+
+function rateOf({ commands, seconds }) {
+  return commands / seconds;
 }
 
 function runRow(name, run) {
-  const { protocolProcesses, commands, seconds, commandsPerSecond } = run;
-  const figures = [coresUsed(run).toFixed(1), commands, seconds.toFixed(1), Math.round(commandsPerSecond)];
+  const { protocolProcesses, commands, seconds } = run;
+  const figures = [coresUsed(run).toFixed(1), commands, seconds.toFixed(1), Math.round(rateOf(run))];
   return row(name, protocolProcesses, ...figures);
 }
 

@@ -2,11 +2,12 @@
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, parse } from "node:path";
 import { styleText } from "node:util";
 import { root } from "../lib/commands.mjs";
 
 const RIVEN = join(root, "dist/tools/cli/riven.js");
+const MEASURE = join(root, "scripts/demo/measure.mjs");
 
 export class StepFailed extends Error {}
 
@@ -24,18 +25,17 @@ export class Session {
   /** Prints a command and its output. */
   async show(command, { exitCode = 0 } = {}) {
     announce(command);
-    await this.#run(command, ["inherit", "inherit"], exitCode);
+    await this.#run(RIVEN, command, ["inherit", "inherit"], exitCode);
   }
 
-  /** Prints a command, and returns its result. */
-  async measure(command) {
-    announce(command);
-    return JSON.parse(await this.#run(`${command} --json`, ["pipe", "inherit"])).result;
+  /** Returns the results of the original and of the rewritten protocol. */
+  async measure(folder, seconds) {
+    return JSON.parse(await this.#run(MEASURE, `${folder} ${seconds}`, ["pipe", "inherit"]));
   }
 
   /** Runs a command without printing anything. */
   async runSilently(command) {
-    await this.#run(command, ["pipe", "pipe"]);
+    await this.#run(RIVEN, command, ["pipe", "pipe"]);
   }
 
   /** Ends the running commands, and waits for them. */
@@ -45,9 +45,9 @@ export class Session {
     rmSync(this.#temporary, { recursive: true, force: true, maxRetries: 3 });
   }
 
-  async #run(command, outputs, expectedCode = 0) {
+  async #run(program, command, outputs, expectedCode = 0) {
     this.#stopping.signal.throwIfAborted();
-    const child = spawn(process.execPath, [RIVEN, ...command.split(" ")], {
+    const child = spawn(process.execPath, [program, ...command.split(" ")], {
       cwd: this.#cwd,
       env: { ...process.env, TMPDIR: this.#temporary, TEMP: this.#temporary },
       stdio: ["ignore", ...outputs],
@@ -60,7 +60,8 @@ export class Session {
     const closing = new Promise((resolve) => child.on("close", (code, signal) => resolve(code ?? signal)));
     this.#closings.push(closing);
     const ending = await closing;
-    if (ending !== expectedCode) throw new StepFailed(`${output}\nriven ${command} ended with ${ending}.`);
+    if (ending !== expectedCode)
+      throw new StepFailed(`${output}\n${parse(program).name} ${command} ended with ${ending}.`);
     return output;
   }
 }

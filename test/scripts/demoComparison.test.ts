@@ -6,14 +6,8 @@ const script = pathToFileURL("scripts/demo/comparison.mjs").href;
 
 /** Returns the result of a run of two seconds, whose processes each used the given share of a core. */
 function result(commandsPerSecond: number, ...shares: readonly number[]): object {
-  const processes = shares.map((share) => ({ seconds: 2, cpuMicroseconds: share * 2e6 }));
-  return {
-    protocolProcesses: shares.length - 1,
-    seconds: 2,
-    commands: commandsPerSecond * 2,
-    commandsPerSecond,
-    processes,
-  };
+  const cpuSeconds = shares.reduce((sum, share) => sum + 2 * share, 0);
+  return { protocolProcesses: shares.length - 1, seconds: 2, commands: commandsPerSecond * 2, cpuSeconds };
 }
 
 function render(original: object, rewritten: object, cores: number): string {

@@ -31,8 +31,8 @@ export function openCompilationCache(folder: string, compiler = identifyBundle()
   const stored = readCached(folder, KIND, key) as Entry | undefined;
   let entry = stored !== undefined && stillHold(stored.observations) ? stored : EMPTY;
   return <T>(name: string, compute: () => T, isFinal = (): boolean => true): T => {
-    const known = entry.values[name];
-    if (known !== undefined) return deserialize(Buffer.from(known, "base64")) as T;
+    const known = restore(entry.values[name]);
+    if (known !== undefined) return known.value as T;
     const { value, observations } = observeDisk(compute);
     const values = isFinal() ? { ...entry.values, [name]: serialize(value).toString("base64") } : entry.values;
     entry = { observations: withoutRepeats([...entry.observations, ...observations]), values };
@@ -40,6 +40,15 @@ export function openCompilationCache(folder: string, compiler = identifyBundle()
     if (stillHold(entry.observations)) writeCached(folder, KIND, key, entry);
     return value;
   };
+}
+
+/** Treats a damaged value like a missing one. */
+function restore(stored: string | undefined): { readonly value: unknown } | undefined {
+  try {
+    return stored === undefined ? undefined : { value: deserialize(Buffer.from(stored, "base64")) };
+  } catch {
+    return undefined;
+  }
 }
 
 function withoutRepeats(observations: readonly Observation[]): readonly Observation[] {

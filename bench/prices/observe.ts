@@ -11,7 +11,7 @@ import { profiledRoles } from "../../tools/optimizer/optimize.ts";
 import { builtFiles, profile, programOf } from "../../tools/optimizer/profile.ts";
 
 const CLIENTS = 64;
-const SETTINGS = { inFlight: 2048, recordingSeconds: 12, warmUpSeconds: 1.5, replaySeconds: 0.5, data: "/dev/shm" };
+const SETTINGS = { inFlight: 2048, recordingSeconds: 30, warmUpSeconds: 2.5, replaySeconds: 0.5, data: "/dev/shm" };
 
 export interface ObservedSystem {
   readonly compiled: CompileResult;

@@ -1,7 +1,7 @@
 /** Encodes, validates and routes the messages of an application. It needs no activation, because it has nothing to undo. */
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
-import { References, sendPayload, type Outbox, type Target } from "../system/references.ts";
+import { References, sendToOutbox, type Outbox, type Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
@@ -37,7 +37,7 @@ export class ClientOutbox implements Outbox {
     if (!receives(role, message)) return `${to.role} has no such message handler`;
     try {
       // The reference chooses the variant, and returns the result of `send`.
-      return sendPayload<Routed | string>(reference, message, payload);
+      return sendToOutbox(reference, message, payload) as Routed | string;
     } catch (error) {
       return `the message cannot be sent: ${error instanceof Error ? error.message : String(error)}`;
     }

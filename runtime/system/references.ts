@@ -261,13 +261,14 @@ export function payloadOf(parameters: readonly string[], values: readonly unknow
 }
 
 /** Sends a whole payload through a reference, whether or not the handler lists its parameters. */
-export function sendPayload<Result = Promise<unknown> | undefined>(
-  reference: object,
-  message: string,
-  payload: unknown,
-): Result {
+export function sendPayload(reference: object, message: string, payload: unknown): Promise<unknown> | undefined {
+  return sendToOutbox(reference, message, payload) as Promise<unknown> | undefined;
+}
+
+/** Does the same for a reference whose outbox is not that of a host, and returns the result of {@link Outbox.send}. */
+export function sendToOutbox(reference: object, message: string, payload: unknown): unknown {
   const method = Reflect.get(reference, message) as Send;
-  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload) as Result;
+  return (payloadSenders.get(method) ?? method).call(reference as NodeReference, payload);
 }
 
 export function targetOf(role: DeployedRole, id: string): Target {

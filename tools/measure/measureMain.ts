@@ -22,6 +22,10 @@ function report(message: Report): void {
   process.send?.(message);
 }
 
+function reportError(error: unknown): void {
+  report({ error: error instanceof Error ? error.message : String(error), isStalled: error instanceof Stalled });
+}
+
 export async function runMeasurement(importModule: ImportModule): Promise<void> {
   // A handler that logs would do so thousands of times.
   for (const method of ["log", "info", "debug", "warn", "error", "trace"] as const) console[method] = () => undefined;
@@ -37,7 +41,7 @@ export async function runMeasurement(importModule: ImportModule): Promise<void> 
     if (job.kind === "standIn") standIn(deployment, job);
     else report({ result: await perform(job, deployment) });
   } catch (error) {
-    report({ error: error instanceof Error ? error.message : String(error), isStalled: error instanceof Stalled });
+    reportError(error);
   }
 }
 
@@ -83,7 +87,7 @@ function standIn(deployment: Deployment, { file, tls }: StandInJob): void {
   process.on("message", (port: number) => {
     standIns?.close();
     standIns = new StandIns(deployment, traffic, port, tls);
-    void standIns.connected().then(() => report({ progress: "connected" }));
+    standIns.connected().then(() => report({ progress: "connected" }), reportError);
   });
   report({ progress: "loaded" });
 }

@@ -8,8 +8,11 @@ import { inFlightOf, steadyRun, WINDOWS } from "./steadyRun.ts";
 import { sum, timeHandlers } from "./takeProfile.ts";
 
 const LEAST_COMMANDS = 1200;
-/** Trial runs grow by this factor, until one takes this share of the time for the recording. */
-const TRIAL = { growth: 4, share: 0.04 };
+/**
+ * Trial runs grow by this factor, until one takes this many seconds, or this share of the time for the recording. Cold code is
+ * several times as slow, so a shorter trial would leave most of that time unused.
+ */
+const TRIAL = { growth: 4, seconds: 2, share: 0.25 };
 /** An instance with less than this share of the busiest one's time cannot be the slowest, even with its sockets. */
 const NEGLIGIBLE = 0.05;
 
@@ -63,7 +66,7 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
 function tryOut(deployment: Deployment, seconds: number): Trial {
   for (let commands = LEAST_COMMANDS / 2; ; commands *= TRIAL.growth) {
     const { totalMicroseconds: total, of } = timeHandlers(deployment, commands);
-    if (commands * total < TRIAL.share * seconds * 1e6) continue;
+    if (commands * total < Math.min(TRIAL.seconds, TRIAL.share * seconds) * 1e6) continue;
     const times = deployment.instances.map((instance) => sum(of(instance).values()));
     return { total, timeOf: ({ number }) => times[number] ?? 0 };
   }

@@ -9,6 +9,7 @@ import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
 
 /** A process that rarely sends would otherwise receive the whole recording at once. */
 const MOST_UNHANDLED_BYTES = 1024 * 1024;
+const CONNECT_MILLISECONDS = 60_000;
 const IDLE = { depth: 0, held: 0 };
 
 export class StandIns {
@@ -21,7 +22,6 @@ export class StandIns {
   #received = 0;
   #next = 0;
   #isScheduled = false;
-  #isClosed = false;
 
   /** Begins to connect to the measured process. */
   constructor(deployment: Deployment, traffic: Traffic, port: number, tls: string | undefined) {
@@ -48,17 +48,22 @@ export class StandIns {
     });
   }
 
+  /** @throws Error when a connection is still missing after a minute. */
   async connected(): Promise<void> {
-    while (!this.#isClosed && this.#links.some(({ status }) => status === undefined)) await elapse(5);
+    const deadline = performance.now() + CONNECT_MILLISECONDS;
+    for (;;) {
+      const missing = this.#transports
+        .flatMap(({ neighbours }) => neighbours)
+        .find(({ link }) => link.status === undefined);
+      if (missing === undefined) return;
+      if (performance.now() > deadline)
+        throw new Error(`A stand-in cannot connect: ${missing.problem?.message ?? "no answer"}.`);
+      await elapse(5);
+    }
   }
 
   close(): void {
-    this.#isClosed = true;
     for (const transport of this.#transports) transport.abort();
-  }
-
-  get #links() {
-    return this.#transports.flatMap(({ links }) => [...links]);
   }
 
   #wake(): void {
@@ -72,7 +77,7 @@ export class StandIns {
   }
 
   #sendDueTurns(): void {
-    const links = this.#links;
+    const links = this.#transports.flatMap((transport) => [...transport.links]);
     const unhandled = (): number => links.reduce((bytes, link) => bytes + link.queuedBytes, 0);
     for (let turn = this.#traffic.turns[this.#next]; turn !== undefined; turn = this.#traffic.turns[++this.#next]) {
       if (turn.after > this.#received || unhandled() > MOST_UNHANDLED_BYTES) return;

@@ -7,7 +7,7 @@
  */
 import type { Trial } from "../../plugin/internal.ts";
 import type { Calibration } from "../measure/measurements.ts";
-import { barrierCost, busiestPartition, flushCost, total, type ComponentLoad } from "./price.ts";
+import { barrierCost, busiestPartition, flushCost, PRICES, total, type ComponentLoad } from "./price.ts";
 
 /** Plans whose busiest processes differ by less than this factor count as equally fast. */
 export const TOLERANCE = 1.03;
@@ -50,6 +50,8 @@ export interface Process {
   /** The CPU time per command, of which `flush` does not fall with the partition's share of the work. */
   readonly microseconds: number;
   readonly flush: number;
+  /** The part of `flush` that is overhead. The rest is spent on writes to sockets. */
+  readonly overhead: number;
 }
 
 export interface Allocation {
@@ -68,10 +70,12 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
     option.loads.map((load, i) => ({ load, partitions: partitions[i] ?? 1 })),
   );
   const hops = original + total(placed, ({ load }) => load.upstream.length);
-  // Each link takes one write per iteration of the event loop.
-  const fixedCost = (links: number, messages: number): Pick<Process, "flush"> => ({
-    flush: flushCost(links / Math.max(1, inFlight / hops), messages, calibration),
-  });
+  const fixedCost = (links: number, messages: number): Pick<Process, "flush" | "overhead"> => {
+    // Each link takes one write per iteration of the event loop.
+    const writes = links / Math.max(1, inFlight / hops);
+    const flush = flushCost(writes + (calibration.prices ?? PRICES).overhead, messages, calibration);
+    return { flush, overhead: flush - flushCost(writes, messages, calibration) };
+  };
   const processes = placed.flatMap(({ load, partitions }): readonly Process[] => {
     const toClients = [...load.sends.keys(), ...[...load.receives.values()].flatMap(Object.keys)].some(
       (name) => !placed.some((other) => other.load.role === name.split(".")[0]),

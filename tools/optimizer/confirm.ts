@@ -13,7 +13,7 @@ import { busiestPartition, total, type ComponentLoad } from "./price.ts";
 import { builtFiles } from "./profile.ts";
 
 /** The CPU time of a recording and of a replay. A shorter replay would mostly measure the JIT compiler. */
-const LENGTH = { recordingSeconds: 5, warmUpSeconds: 1.5, replaySeconds: 0.5 };
+const LENGTH = { recordingSeconds: 8, warmUpSeconds: 1.5, replaySeconds: 0.5 };
 /** A component with less than this share of the highest priced load cannot be the bottleneck, and is not replayed. */
 const REPLAYED_LOAD = 0.4;
 
@@ -70,11 +70,14 @@ function replayAll(
     const found = subjects.filter((one) => one !== undefined);
     options.progress(`replaying ${found.map(({ role, component }) => `${role}.${component}`).join(", ")}`);
     const replays = await replayInTurns(found);
-    return processes.map(({ microseconds, flush }, i) => {
+    return processes.map(({ microseconds, flush, overhead }, i) => {
       const replay = replays[found.findIndex((one) => one === subjects[i])];
       // Code that the runtime does not control, such as a library with its own state, can make a replay diverge.
-      const windows = replay !== undefined && "windows" in replay ? replay.windows : [microseconds];
-      return windows.map((measured) => measured * (1 - flush / microseconds));
+      const work = microseconds - flush;
+      if (replay === undefined || "divergence" in replay) return [work];
+      // A short recording has fewer commands in flight, and so more writes for each.
+      const recordedFlush = overhead + ((flush - overhead) * options.inFlight) / recorded.inFlight;
+      return replay.windows.map((measured) => (measured * work) / (work + recordedFlush));
     });
   });
 }

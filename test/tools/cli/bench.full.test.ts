@@ -1,5 +1,9 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { Command } from "commander";
+import { temporaryDirectory } from "../../../runtime/index.ts";
 import { declare } from "../../../tools/cli/commands/bench.ts";
+import { riven } from "./riven.ts";
 
 /** Returns the parsed value of `riven bench --cpu`. */
 function cpuOf(...args: readonly string[]): unknown {
@@ -17,4 +21,18 @@ test("parses --cpu as a fraction of a core, or no limit", () => {
   expect(cpuOf()).toBe(0.1);
   expect(cpuOf("--cpu", "5%")).toBe(0.05);
   expect(cpuOf("--cpu", "none")).toBe("none");
+});
+
+test("measures the capacity of a protocol over TLS", async () => {
+  const results = temporaryDirectory("riven-test-");
+  try {
+    const settings = ["--only", "capacity", "--pairs", "1", "--seconds", "0.02", "--clients", "4", "--partitions", "2"];
+    const { exitCode, out, err } = await riven(["bench", "samples/notary", ...settings, "--out", results.path]);
+    expect({ exitCode, err }).toMatchObject({ exitCode: 0 });
+    expect(out).toMatch(/^as written +1 +[1-9]\d* +1\.00 +Notary\/.*\n2 partitions +2 +[1-9]\d* +\d+\.\d\d +Notary\//m);
+    expect(out).toContain("The transport was TLS on loopback.");
+    expect(readFileSync(join(results.path, "README.md"), "utf8")).toContain("## Capacity with a core for each process");
+  } finally {
+    results.release();
+  }
 });

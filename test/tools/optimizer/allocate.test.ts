@@ -97,6 +97,19 @@ it("stops adding partitions when the neighbour's flushes outweigh the gain", () 
   expect(machinesWith(25)).toBeLessThan(14);
 });
 
+it("charges every busy process the overhead, and extends the range to the speedup without it", () => {
+  const calibration = { ...CALIBRATION, flush: 20, prices: { ...CALIBRATION.prices, overhead: 0.1 } };
+  const store = option(1, load("Store", "main", 16, true));
+  const measure = (partitions: number) =>
+    withWindows(evaluate([{ option: store, partitions: [partitions] }], { ...conditions, calibration }), (process) => [
+      process.microseconds - process.flush,
+    ]);
+  const { speedup, range } = describeAllocation(measure(4), measure(1));
+  expect([speedup, ...range]).toEqual([(16 + 2) / (4 + 2), 3, 4]);
+  // With few messages, a partition pays at most one write for each.
+  expect(measure(32).peak).toBeCloseTo((16 + 20) / 32);
+});
+
 describe("two partitioned components that exchange messages", () => {
   const flushing = { calibration: { ...CALIBRATION, flush: 25 }, inFlight: 100, hops: 2 };
   const optionsWith = (routedBy: string) => [

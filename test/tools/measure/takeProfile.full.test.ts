@@ -3,7 +3,7 @@ import { deploy, instances, system } from "../../../runtime/index.ts";
 import paxos from "../../../samples/paxos/bench.ts";
 import voting from "../../../samples/voting/run.ts";
 import { takeProfile } from "../../../tools/measure/takeProfile.ts";
-import { fixedProfile, untimed } from "./fixedProfile.ts";
+import { fixedProfile, untimed } from "../optimizer/fixedProfile.ts";
 
 it("counts the activations, messages and hops of a command, and the same ones every time", () => {
   const profile = fixedProfile(voting);

@@ -53,10 +53,7 @@ const guide = [
   {
     text: "Internals",
     collapsed: true,
-    items: [
-      ...["ARCHITECTURE", "CONTRIBUTING", "CHANGELOG", "bench/results/README"].map(page),
-      ...pagesOf("docs/internals"),
-    ],
+    items: [...["ARCHITECTURE", "CONTRIBUTING", "CHANGELOG"].map(page), ...pagesOf("docs/internals")],
   },
 ];
 

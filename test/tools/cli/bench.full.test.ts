@@ -1,9 +1,12 @@
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { temporaryDirectory } from "../../../runtime/index.ts";
 import { declare } from "../../../tools/cli/commands/bench.ts";
-import { riven } from "./riven.ts";
+
+/** The command gets a process of its own, because Jest cannot load the plotting library. */
+const RIVEN = ["--import", "tsx", "--import", "./tools/loader/register.ts", "tools/cli/riven.ts"];
 
 /** Returns the parsed value of `riven bench --cpu`. */
 function cpuOf(...args: readonly string[]): unknown {
@@ -23,12 +26,13 @@ test("parses --cpu as a fraction of a core, or no limit", () => {
   expect(cpuOf("--cpu", "none")).toBe("none");
 });
 
-test("measures the capacity of a protocol over TLS", async () => {
+test("measures the capacity of a protocol over TLS", () => {
   const results = temporaryDirectory("riven-test-");
   try {
     const settings = ["--only", "capacity", "--pairs", "1", "--seconds", "0.02", "--clients", "4", "--partitions", "2"];
-    const { exitCode, out, err } = await riven(["bench", "samples/notary", ...settings, "--out", results.path]);
-    expect({ exitCode, err }).toMatchObject({ exitCode: 0 });
+    const argv = [...RIVEN, "bench", "samples/notary", ...settings, "--out", results.path];
+    const { status, stdout: out, stderr } = spawnSync(process.execPath, argv, { encoding: "utf8" });
+    expect(status === 0 ? "" : out + stderr).toBe("");
     expect(out).toMatch(/^as written +1 +[1-9]\d* +1\.00 +Notary\/.*\n2 partitions +2 +[1-9]\d* +\d+\.\d\d +Notary\//m);
     expect(out).toContain("The transport was TLS on loopback.");
     expect(readFileSync(join(results.path, "README.md"), "utf8")).toContain("## Capacity with a core for each process");

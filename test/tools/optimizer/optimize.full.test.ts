@@ -125,7 +125,9 @@ describe("Multi-Paxos", () => {
     expect(best.components[best.bottleneck]?.role).toBe("Replica");
     expect(best.machines).toBeLessThan(29);
     expect(withMoreMachines).toBeNull();
-    expect(caveats).toEqual(["These handlers never ran, and count as free: Proposer.preempted, Replica.install."]);
+    expect(caveats).toEqual([
+      "These handlers never ran, and count as free: Proposer.votesOverdue, Proposer.preempted, Replica.install.",
+    ]);
   });
 });
 

@@ -38,7 +38,7 @@ export interface TrafficTurn {
   readonly packed: Uint8Array;
 }
 
-/** What a peer sends. */
+/** A message or an acknowledgement from a peer. */
 export type Transmission = { readonly sender: number } & (
   { readonly message: Outgoing } | { readonly acknowledgement: Acknowledgement }
 );

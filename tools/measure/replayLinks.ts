@@ -1,4 +1,4 @@
-/** What the measured process and its stand-ins agree on. */
+/** The names and link settings that the measured process and its stand-ins share. */
 import { contractOf, Credentials, type Deployment, type Endpoint } from "../../runtime/index.ts";
 import { RUN_CLUSTER } from "../cluster/supervisor/ipc.ts";
 

@@ -29,7 +29,7 @@ export class ScriptPlayer {
   /** The player pauses after this many turns. */
   limit = 0;
   readonly #script: Script;
-  /** What has arrived ahead of its place in the script, by the number of the sending instance. */
+  /** The arrivals that wait for their place in the script, by the number of the sending instance. */
   readonly #queues: Arrival[][];
   /** One link carries the messages of all clients, so their queues are found by node. */
   readonly #clientQueues: ReadonlyMap<object, Arrival[] | undefined>;

@@ -118,7 +118,7 @@ export interface Calibration {
   readonly prices?: Prices;
 }
 
-/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush, and `overhead`. */
+/** Costs as ratios to one message in a host, except for `flush`, which is a ratio to the calibrated flush. */
 export interface Prices {
   readonly message: number;
   readonly hundredBytes: number;
@@ -130,11 +130,6 @@ export interface Prices {
   readonly transportedHundredBytes: number;
   readonly writtenRecord: number;
   readonly flush: number;
-  /**
-   * The cost per command, in flushes, that a busy process pays, up to one flush for two messages. It is empirical: in whole
-   * systems, whose processes share two cores and their caches, it does not fall with the load.
-   */
-  readonly overhead: number;
 }
 
 export interface RoleProfile {

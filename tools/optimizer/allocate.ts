@@ -7,7 +7,7 @@
  */
 import type { Trial } from "../../plugin/internal.ts";
 import type { Calibration } from "../measure/measurements.ts";
-import { barrierCost, busiestPartition, flushCost, PRICES, total, type ComponentLoad } from "./price.ts";
+import { barrierCost, busiestPartition, flushCost, total, type ComponentLoad } from "./price.ts";
 
 /** Plans whose busiest processes differ by less than this factor count as equally fast. */
 export const TOLERANCE = 1.03;
@@ -50,8 +50,6 @@ export interface Process {
   /** The CPU time per command, of which `flush` does not fall with the partition's share of the work. */
   readonly microseconds: number;
   readonly flush: number;
-  /** The part of `flush` that is overhead. The rest is spent on writes to sockets. */
-  readonly overhead: number;
 }
 
 export interface Allocation {
@@ -70,12 +68,9 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
     option.loads.map((load, i) => ({ load, partitions: partitions[i] ?? 1 })),
   );
   const hops = original + total(placed, ({ load }) => load.upstream.length);
-  const fixedCost = (links: number, messages: number): Pick<Process, "flush" | "overhead"> => {
-    // Each link takes one write per iteration of the event loop.
-    const writes = links / Math.max(1, inFlight / hops);
-    const flush = flushCost(writes + (calibration.prices ?? PRICES).overhead, messages, calibration);
-    return { flush, overhead: flush - flushCost(writes, messages, calibration) };
-  };
+  // Each link takes one write per iteration of the event loop.
+  const flushOf = (links: number, messages: number): number =>
+    flushCost(links / Math.max(1, inFlight / hops), messages, calibration);
   const processes = placed.flatMap(({ load, partitions }): readonly Process[] => {
     const toClients = [...load.sends.keys(), ...[...load.receives.values()].flatMap(Object.keys)].some(
       (name) => !placed.some((other) => other.load.role === name.split(".")[0]),
@@ -87,25 +82,25 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
         // A partition is the key's hash modulo the count, so a common divisor limits the pairs that ever meet.
         return (nodes * other.partitions) / (sharesKey ? greatestCommonDivisor(partitions, other.partitions) : 1);
       });
-    const fixed = fixedCost(links, busiestPartition(load, partitions, calibration).messages);
+    const flush = flushOf(links, busiestPartition(load, partitions, calibration).messages);
     const own = {
       load,
       name: load.name,
       partitions,
-      microseconds: workOf(load, partitions, conditions) + fixed.flush,
-      ...fixed,
+      microseconds: workOf(load, partitions, conditions) + flush,
+      flush,
     };
     if (load.coordinator === undefined || !hasCoordinator(load, partitions)) return [own];
     const barrier = barrierCost(load.coordinator.rounds, partitions, calibration);
-    const rounds = fixedCost(partitions, barrier.messages);
+    const rounds = flushOf(partitions, barrier.messages);
     return [
       own,
       {
         load,
         name: load.coordinator.name,
         partitions: 1,
-        microseconds: barrier.microseconds + rounds.flush,
-        ...rounds,
+        microseconds: barrier.microseconds + rounds,
+        flush: rounds,
       },
     ];
   });

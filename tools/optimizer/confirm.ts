@@ -70,13 +70,13 @@ function replayAll(
     const found = subjects.filter((one) => one !== undefined);
     options.progress(`replaying ${found.map(({ role, component }) => `${role}.${component}`).join(", ")}`);
     const replays = await replayInTurns(found);
-    return processes.map(({ microseconds, flush, overhead }, i) => {
+    return processes.map(({ microseconds, flush }, i) => {
       const replay = replays[found.findIndex((one) => one === subjects[i])];
       // Code that the runtime does not control, such as a library with its own state, can make a replay diverge.
       const work = microseconds - flush;
       if (replay === undefined || "divergence" in replay) return [work];
       // A short recording has fewer commands in flight, and so more writes for each.
-      const recordedFlush = overhead + ((flush - overhead) * options.inFlight) / recorded.inFlight;
+      const recordedFlush = (flush * options.inFlight) / recorded.inFlight;
       return replay.windows.map((measured) => (measured * work) / (work + recordedFlush));
     });
   });

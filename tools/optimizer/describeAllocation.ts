@@ -41,19 +41,13 @@ export function describeAllocation(measured: Measured, original: Measured): Pred
       hotKey: hot === undefined ? null : { value: String(hot[0]), share: hot[1] },
     };
   });
-  const highest = Math.max(original.range[1] / range[0], peakWithoutOverhead(original) / peakWithoutOverhead(measured));
   return {
     machines,
     speedup: original.peak / peak,
-    range: measured === original ? [1, 1] : [original.range[0] / range[1], highest],
+    range: measured === original ? [1, 1] : [original.range[0] / range[1], original.range[1] / range[0]],
     components,
     bottleneck: components.findIndex(({ microseconds }) => microseconds === peak),
   };
-}
-
-/** The overhead was fitted on shared cores, so a process with a core of its own may pay none of it. */
-function peakWithoutOverhead({ processes }: Allocation): number {
-  return Math.max(...processes.map(({ microseconds, overhead }) => microseconds - overhead));
 }
 
 /** Prints the routing key of a component's busiest handler, followed by the different keys of its other handlers. */

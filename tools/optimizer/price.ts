@@ -1,7 +1,7 @@
 /**
  * The fourth pass: predicts the CPU time per command of a component's busiest partition.
  *
- *     share(n) × work + flush × min(links ÷ commands per event-loop iteration + overhead, messages ÷ 2)
+ *     share(n) × work + flush × min(links ÷ commands per event-loop iteration, messages ÷ 2)
  *
  * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the handler,
  * the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
@@ -12,18 +12,17 @@ import { partitionOf } from "../../runtime/index.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, RoleProfile } from "../measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 
-/** Fitted to the profiles of the samples and to their whole systems. `npm run bench -- prices` compares them with capacities. */
+/** `npm run bench -- prices` fits these to the profiles of the samples and to the capacities of their processes. */
 export const PRICES: Prices = {
-  message: 0.95,
-  hundredBytes: 0.38,
-  stateOperation: 0.47,
-  timer: 0.24,
-  record: 3.6,
-  transportedMessage: 0.53,
-  transportedHundredBytes: 0.21,
-  writtenRecord: 1.5,
-  flush: 1.5,
-  overhead: 0.15,
+  message: 0.83,
+  hundredBytes: 0.23,
+  stateOperation: 0.19,
+  timer: 0.19,
+  record: 2.9,
+  transportedMessage: 0.38,
+  transportedHundredBytes: 0.15,
+  writtenRecord: 2.2,
+  flush: 3.4,
 };
 
 /** The number of processes of the largest system to which the prices were fitted. */
@@ -263,7 +262,7 @@ function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], ca
 
 /** Returns the microseconds that the given amounts of the priced items take. */
 export function cost(
-  amounts: Partial<Omit<Prices, "flush" | "overhead">>,
+  amounts: Partial<Omit<Prices, "flush">>,
   { message, prices = PRICES }: Calibration,
 ): number {
   return message * total(Object.entries(amounts), ([item, amount]) => amount * prices[item as keyof Prices]);

@@ -10,7 +10,6 @@ import {
   type RoleOption,
 } from "../../../tools/optimizer/allocate.ts";
 import { corrected, withWindows } from "../../../tools/optimizer/confirm.ts";
-import { describeAllocation } from "../../../tools/optimizer/describeAllocation.ts";
 import { busiestPartition, type ComponentLoad } from "../../../tools/optimizer/price.ts";
 import { CALIBRATION } from "./fixedProfile.ts";
 
@@ -95,19 +94,6 @@ it("stops adding partitions when the neighbour's flushes outweigh the gain", () 
     allocate(options, 64, { calibration: { ...CALIBRATION, flush }, inFlight: 100, hops: 2 })[0]?.machines;
   expect(machinesWith(0)).toBe(21);
   expect(machinesWith(25)).toBeLessThan(14);
-});
-
-it("charges every busy process the overhead, and extends the range to the speedup without it", () => {
-  const calibration = { ...CALIBRATION, flush: 20, prices: { ...CALIBRATION.prices, overhead: 0.1 } };
-  const store = option(1, load("Store", "main", 16, true));
-  const measure = (partitions: number) =>
-    withWindows(evaluate([{ option: store, partitions: [partitions] }], { ...conditions, calibration }), (process) => [
-      process.microseconds - process.flush,
-    ]);
-  const { speedup, range } = describeAllocation(measure(4), measure(1));
-  expect([speedup, ...range]).toEqual([(16 + 2) / (4 + 2), 3, 4]);
-  // With few messages, a partition pays at most one write for each.
-  expect(measure(32).peak).toBeCloseTo((16 + 20) / 32);
 });
 
 describe("two partitioned components that exchange messages", () => {

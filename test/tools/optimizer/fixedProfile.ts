@@ -18,7 +18,6 @@ export const FIXED_PRICES: Prices = {
   transportedHundredBytes: 0.25,
   writtenRecord: 0.5,
   flush: 1,
-  overhead: 0,
 };
 
 export const CALIBRATION = { message: 1, flush: 20, prices: FIXED_PRICES };

@@ -70,10 +70,5 @@ export const COMMANDS: readonly ListedCommand[] = [
     summary: "convert durable state after its fields or types change",
     load: () => import("./commands/migrate.ts"),
   },
-  {
-    name: "linearizable",
-    summary: "check a history of client operations for linearizability",
-    load: () => import("./commands/linearizable.ts"),
-  },
   { name: "lsp", summary: "start the language server", load: () => import("./commands/lsp.ts") },
 ];

@@ -73,7 +73,7 @@ export function explainViolation<Input, Output>(
   const { contradiction, open } = witness;
   return [
     "These operations have no valid order:",
-    renderHistory(contradiction, { describe }),
+    renderHistory(contradiction, describe),
     ...(open.length === 0
       ? []
       : [

@@ -28,7 +28,6 @@ test.each([
   "bundle",
   "start",
   "deploy",
-  "linearizable",
 ])("riven %s --help shows examples", async (command) => {
   const { exitCode, out } = await riven([...command.split(" "), "--help"]);
   expect(exitCode).toBe(0);
@@ -86,7 +85,6 @@ test("the reference names every command and option", async () => {
     "bundle",
     "start",
     "deploy",
-    "linearizable",
   ]) {
     const { out } = await riven([...command.split(" "), "--help"]);
     const options = [...out.matchAll(/^ +(?:-\w, )?(--[\w-]+)/gm)].map(([, option = ""]) => option);

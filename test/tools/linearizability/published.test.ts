@@ -3,12 +3,11 @@ import {
   checkLinearizability,
   keyValueMap,
   logAtMostOnce,
-  operationsOf,
   queue,
-  readHistory,
   register,
-  builtInModels,
   type Operation,
+  type RegisterInput,
+  type RegisterOutput,
 } from "../../../tools/linearizability/index.ts";
 
 function op<Input, Output>(
@@ -23,17 +22,6 @@ function op<Input, Output>(
 
 const read = { f: "read" } as const;
 const write = (value: number) => ({ f: "write", value }) as const;
-
-/** Checks a history in Jepsen's log format. */
-function log(...lines: readonly string[]): string {
-  return lines.map((line) => `INFO  jepsen.util - ${line.replaceAll(" | ", "\t")}\n`).join("");
-}
-
-function verdictOfLog(text: string): string {
-  const builtIn = builtInModels["register"]?.({ failedCasAnswers: true });
-  if (builtIn === undefined) throw new Error("There is no register.");
-  return checkLinearizability(operationsOf(readHistory(text), builtIn.dialect), builtIn.model).verdict;
-}
 
 describe("a register", () => {
   test("lets two reads during a write disagree only in linearization order", () => {
@@ -78,29 +66,23 @@ describe("a register", () => {
 });
 
 describe("a store without quorum reads", () => {
-  const stale = [
-    "0 | :invoke | :write | 1",
-    "0 | :ok | :write | 1",
-    "1 | :invoke | :write | 2",
-    "1 | :ok | :write | 2",
-    "2 | :invoke | :read | nil",
-    "2 | :ok | :read | 1",
-  ];
+  const writes = [op(0, write(1), undefined, 1, 2), op(1, write(2), undefined, 3, 4)];
+  const staleRead = op(2, read, 1, 5, 6);
+  const verdictWith = (...others: readonly Operation<RegisterInput<number>, RegisterOutput<number>>[]): string =>
+    checkLinearizability([...writes, ...others], register<number>()).verdict;
 
   test("detects a stale read", () => {
-    expect(verdictOfLog(log(...stale))).toBe("violated");
+    expect(verdictWith(staleRead)).toBe("violated");
   });
 
   test("accepts the read if an open write has the same value", () => {
-    expect(verdictOfLog(log("9 | :invoke | :write | 1", "9 | :info | :write | :timed-out", ...stale))).toBe(
-      "linearizable",
-    );
+    expect(verdictWith(op(9, write(1), undefined, 0), staleRead)).toBe("linearizable");
   });
 
   test("treats a failed compare-and-set as observing another value", () => {
-    const end = ["3 | :invoke | :cas | [2 4]", "3 | :fail | :cas | [2 4]"];
-    expect(verdictOfLog(log(...stale.slice(0, 4), ...end))).toBe("violated");
-    expect(verdictOfLog(log(...stale.slice(0, 4), end[0] ?? "", "3 | :info | :cas | :timed-out"))).toBe("linearizable");
+    const cas = { f: "cas", from: 2, to: 4 } as const;
+    expect(verdictWith(op(3, cas, false, 5, 6))).toBe("violated");
+    expect(verdictWith(op(3, cas, undefined, 5))).toBe("linearizable");
   });
 });
 

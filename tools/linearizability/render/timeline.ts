@@ -4,34 +4,24 @@
  */
 import { isOpen, type Operation } from "../history.ts";
 
-export interface OperationBar<Input, Output> {
-  readonly operation: Operation<Input, Output>;
+export interface OperationBar {
   readonly label: string;
   readonly row: number;
   /** The first column, in characters. An open operation extends to the last column of the timeline. */
   readonly from: number;
   readonly to: number;
   readonly isOpen: boolean;
-  /** The column and one-based rank of the linearization point, if known. */
-  readonly effect: { readonly column: number; readonly place: number } | undefined;
-  readonly isMarked: boolean;
 }
 
-export interface Timeline<Input, Output> {
+export interface Timeline {
   /** The process of each row. A process with concurrent operations has several rows. */
   readonly rows: readonly string[];
   readonly columns: number;
-  readonly drawn: readonly OperationBar<Input, Output>[];
+  readonly drawn: readonly OperationBar[];
 }
 
-/** Options for rendering a history. `describe` supplies the label of each operation. */
-export interface RenderOptions<Input, Output> {
-  readonly describe: (input: Input, output: Output | undefined) => string;
-  /** A linearization. The SVG renderer draws a point for each of its operations. */
-  readonly order?: readonly Operation<Input, Output>[] | undefined;
-  /** The operations to highlight, usually those of a contradiction. */
-  readonly marked?: readonly Operation<Input, Output>[] | undefined;
-}
+/** Returns the label of an operation. */
+export type Describe<Input, Output> = (input: Input, output: Output | undefined) => string;
 
 interface Edge {
   readonly index: number;
@@ -41,8 +31,8 @@ interface Edge {
 
 export function layOut<Input, Output>(
   operations: readonly Operation<Input, Output>[],
-  { describe, order = [], marked = [] }: RenderOptions<Input, Output>,
-): Timeline<Input, Output> {
+  describe: Describe<Input, Output>,
+): Timeline {
   const labels = operations.map(({ input, output }) => printable(describe(input, output)));
   const edges = edgesOf(operations);
   const { rows, rowOf } = rowsOf(operations, edges);
@@ -64,20 +54,15 @@ export function layOut<Input, Output>(
   }
   const open = [...from].filter(([index]) => !to.has(index));
   const end = Math.max(column + 2, ...open.map(([index, start]) => start + (labels[index]?.length ?? 0) + PADDING));
-  const effects = effectsOf(operations, order, from, to, end);
-  const set = new Set(marked);
   return {
     rows,
     columns: end + 1,
     drawn: operations.map((operation, index) => ({
-      operation,
       label: labels[index] ?? "",
       row: rowOf[index] ?? 0,
       from: from.get(index) ?? 0,
       to: to.get(index) ?? end,
       isOpen: isOpen(operation),
-      effect: effects.get(operation),
-      isMarked: set.has(operation),
     })),
   };
 }
@@ -117,27 +102,6 @@ function rowsOf(
   const rowOf: number[] = [];
   for (const [row, { taken }] of lanes.entries()) for (const index of taken) rowOf[index] = row;
   return { rows: lanes.map(({ process }) => process), rowOf };
-}
-
-/** Places each linearization point as early as its operation and the previous point allow. */
-function effectsOf<Input, Output>(
-  operations: readonly Operation<Input, Output>[],
-  order: readonly Operation<Input, Output>[],
-  from: ReadonlyMap<number, number>,
-  to: ReadonlyMap<number, number>,
-  end: number,
-): ReadonlyMap<Operation<Input, Output>, { readonly column: number; readonly place: number }> {
-  const indices = new Map(operations.map((operation, index) => [operation, index]));
-  const effects = new Map<Operation<Input, Output>, { readonly column: number; readonly place: number }>();
-  let column = -1;
-  for (const [i, operation] of order.entries()) {
-    const index = indices.get(operation);
-    if (index === undefined) continue;
-    const earliest = Math.max(column, (from.get(index) ?? 0) + 1);
-    column = Math.min(earliest, Math.max(column, (to.get(index) ?? end) - 1));
-    effects.set(operation, { column, place: i + 1 });
-  }
-  return effects;
 }
 
 /** Replaces characters that would break a line or change its direction. */

@@ -10,7 +10,6 @@ import {
   type FrameFragment,
   type MessageFrame,
 } from "../wire/codec/frame.ts";
-import { fromWire, toWire } from "../wire/codec/jsonPayload.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { Outgoing } from "../wire/message.ts";
@@ -86,10 +85,9 @@ export class LinkEncoder {
       : instances + this.#slotOf(frames, destination);
     const sender = isBelow(from.number, nodes) ? from.number : nodes + this.#slotOf(frames, from);
     const handler = handlers.get(message.handler) ?? 0;
-    const payload = toWire(message.payload);
     if (trace !== undefined) appendControl(frames, { kind: "trace", trace });
     const fragment = message.fragment && { ...message.fragment, by: handlers.get(message.fragment.by) ?? 0 };
-    frames.appendMessage(handler, to, sender, payload, { ask, stamp, round, fragment });
+    frames.appendMessage(handler, to, sender, message.payload, { ask, stamp, round, fragment });
   }
 
   #slotOf(frames: FrameBuffer, { role, id }: LogicalAddress): number {
@@ -153,7 +151,7 @@ export class LinkDecoder {
     const fragment = frame.fragment && this.#fragment(frame.fragment);
     const trace = this.#trace;
     this.#trace = undefined;
-    return { to: to.number, handler, from, payload: fromWire(payload), stamp, round, fragment, trace, ask };
+    return { to: to.number, handler, from, payload, stamp, round, fragment, trace, ask };
   }
 
   acknowledgement(acknowledgement: Acknowledgement): Acknowledgement {

@@ -13,9 +13,6 @@ export type {
   SimulatedProcess,
 } from "./interceptor.ts";
 export type { Alternative, Scheduler, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
-export { bytesScheduler, drawBytes } from "./schedulers/bytesScheduler.ts";
-export { exhaust, type ExhaustResult, type ExhaustOptions } from "./schedulers/exhaust.ts";
-export { edgesOf, fuzz, type FuzzResult, type FuzzedRun, type FuzzOptions } from "./schedulers/fuzz.ts";
 export { laggingScheduler } from "./schedulers/laggingScheduler.ts";
 export { pctScheduler, type PctOptions } from "./schedulers/pctScheduler.ts";
 export { posScheduler } from "./schedulers/posScheduler.ts";

@@ -1,7 +1,5 @@
 /** Assigns a scheduler to each seed. No single strategy finds every bug, so each gets a share of the seeds. */
 import {
-  bytesScheduler,
-  drawBytes,
   laggingScheduler,
   pctScheduler,
   posScheduler,
@@ -12,7 +10,7 @@ import {
 } from "../simulator/index.ts";
 
 /** The names of the scheduling strategies that a verification campaign can use. */
-export const SCHEDULERS = ["random", "swarm", "pct", "pos", "lagging", "bytes"] as const;
+export const SCHEDULERS = ["random", "swarm", "pct", "pos", "lagging"] as const;
 export type SchedulerName = (typeof SCHEDULERS)[number];
 
 /**
@@ -34,8 +32,6 @@ const FOR_GENERATED_CLIENTS: readonly SchedulerName[] = [
 /** The parameters of PCT: the bug depth, and the expected number of events in a run. */
 const DEPTHS = [1, 2, 3, 4, 6] as const;
 const EVENTS = [25, 50, 100, 200, 500] as const;
-/** The length of the random input for the `bytes` scheduler. */
-const BYTES = 2048;
 
 export function schedulerOf(seed: number, isGenerated: boolean): SchedulerName {
   const portfolio = isGenerated ? FOR_GENERATED_CLIENTS : PORTFOLIO;
@@ -55,8 +51,6 @@ export function createScheduler(name: SchedulerName, seed: number): Scheduler {
       return posScheduler(seed);
     case "lagging":
       return laggingScheduler(seed);
-    case "bytes":
-      return bytesScheduler(drawBytes(streamsOf(seed).strategy, BYTES));
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * A scheduler makes every decision of a simulated run, as a choice among n alternatives. Search strategies (random,
- * priority-based, replayed, exhaustive) differ only in their schedulers.
+ * priority-based, replayed) differ only in their schedulers.
  */
 
 /** The subjects of choices. Concerns are independent: an extra choice in one does not shift the others. */

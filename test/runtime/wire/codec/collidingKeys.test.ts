@@ -1,5 +1,4 @@
 import { predictableHashOf } from "../../../../runtime/wire/codec/collidingKeys.ts";
-import { toJson } from "../../../../runtime/wire/codec/jsonPayload.ts";
 import { decodeMessage } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { fromTaggedJson, toTaggedJson } from "../../../../runtime/wire/codec/taggedJson.ts";
@@ -21,7 +20,7 @@ it.each([...KINDS, ["large bigints", (n: number) => BigInt(n) << 64n] as const])
       const bytes = encodePayload(collection);
       expect(() => decodeMessage(bytes, undefined, 0, true)).toThrow("colliding keys");
       expect(() => fromTaggedJson(toTaggedJson(collection))).toThrow("colliding keys");
-      expect(decodeMessage(toJson(bytes))).toHaveProperty("size", keys.size);
+      expect(decodeMessage(bytes)).toHaveProperty("size", keys.size);
     }
   },
 );

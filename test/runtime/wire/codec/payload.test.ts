@@ -3,7 +3,6 @@ import fc from "fast-check";
 import { decodeMessage, decodePayload } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../../../runtime/wire/codec/payloadError.ts";
-import { fromWire, toJson, toWire } from "../../../../runtime/wire/codec/jsonPayload.ts";
 
 const text = fc.oneof(
   fc.string({ unit: "binary" }),
@@ -126,7 +125,6 @@ describe("payloads", () => {
     const bytes = encodePayload(["unaligned", array]);
     expect(decodePayload(bytes)).toStrictEqual(["unaligned", array.slice()]);
     expect([...(decodeCbor(bytes) as [string, Iterable<unknown>])[1]]).toEqual([...array]);
-    expect(fromWire(toJson(bytes))).toEqual(bytes);
   });
 
   it("have one encoding of NaN", () => {
@@ -315,29 +313,6 @@ describe("messages", () => {
   it("may contain any other number", () => {
     const value = [1, 0.5, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, -0];
     expect(decodeMessage(encodePayload(value))).toEqual(value);
-  });
-});
-
-describe("JSON payloads", () => {
-  it("are always accepted, but sent only when enabled", () => {
-    fc.assert(
-      fc.property(plainData, (value) => {
-        const payload = encodePayload(value);
-        expect(fromWire(toJson(payload))).toEqual(payload);
-        expect(fromWire(toWire(payload))).toBe(payload);
-      }),
-    );
-  });
-
-  it("carry the tag for embedded JSON", () => {
-    const made = Buffer.from(toJson(encodePayload({ id: "b-1", voters: new Set(["p1"]) })));
-    expect(made.toString("latin1")).toContain('{"id":"b-1","voters":{"$set":["p1"]}}');
-    expect(made.subarray(0, 3)).toEqual(Buffer.from([0xd9, 0x01, 0x06]));
-  });
-
-  it("close the connection when the JSON is invalid", () => {
-    const made = toJson(encodePayload({ id: 1 }));
-    expect(() => fromWire(made.subarray(0, -1))).toThrow("tagged as JSON but is invalid");
   });
 });
 

@@ -1,15 +1,7 @@
 /** The import rules. ARCHITECTURE.md explains them; `npm run lint` enforces them, for types as well as values. */
 
 /** The files behind the package's `exports`, which are all that a sample may import. */
-const publicEntries = [
-  "decorators/index.ts",
-  "plugin/index.ts",
-  "tools/cluster/index.ts",
-  "tools/cluster/testing.ts",
-  "tools/linearizability/index.ts",
-  "tools/simulator/index.ts",
-  "tools/verify/index.ts",
-];
+const publicEntries = ["decorators/index.ts", "plugin/index.ts", "tools/cluster/index.ts", "tools/testing/index.ts"];
 
 /** The files through which one product imports another. */
 const entries = {
@@ -103,6 +95,7 @@ const layers = {
     "bench",
     "optimizer",
     "verify",
+    "testing",
     "build",
     "viz",
     "bundler",
@@ -166,6 +159,12 @@ module.exports = {
       "The verifier checks the compiler, so it must not share the compiler's code, even indirectly.",
       { path: "^tools/(verify|simulator)/" },
       { path: "^plugin/", reachable: true },
+    ),
+    forbid(
+      "run-files-can-be-bundled",
+      "A deployed run.ts imports riven/testing for its invariants, and the supervisor needs Riven's files on disk.",
+      { path: "^tools/testing/" },
+      { path: "^tools/cluster/supervisor/", reachable: true },
     ),
     forbid(
       "proof-and-trials-are-independent",

@@ -4,19 +4,10 @@
  *
  * @module
  */
-export {
-  compile,
-  OUTPUT_FOLDER,
-  PASSES,
-  type CompileOptions,
-  type CompileResult,
-  type Pass,
-  type Trace,
-} from "./pipeline.ts";
-export { catalog, type Code } from "./diagnostics/catalog.ts";
-export type { DiagnosticEntry } from "./diagnostics/catalog.ts";
-export type { Diagnostic, Fix, Related, Severity } from "./diagnostics/diagnostic.ts";
+export { compile, type CompileOptions, type CompileResult } from "./pipeline.ts";
+export type { Code } from "./diagnostics/catalog.ts";
+export type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
 export type { EmittedFile } from "./emit/text/emittedFile.ts";
-export type { Component, Forward, Partitioning, Proof, Rewrite, RewrittenRole } from "./model/component.ts";
-export type { Handler, Protocol, Role } from "./model/protocol.ts";
+export type { Rewrite } from "./model/component.ts";
+export type { Protocol } from "./model/protocol.ts";
 export type { Span } from "./model/span.ts";

@@ -1,11 +1,5 @@
 /** Invariants over the clients' history. */
-import {
-  keyValueMap,
-  linearizable,
-  type KeyValueInput,
-  type KeyValueOutput,
-  type EventMeaning,
-} from "riven/linearizability";
+import { keyValueMap, linearizable, type KeyValueInput, type KeyValueOutput, type EventMeaning } from "riven/testing";
 import type { ExternalEvent, Invariant } from "riven/runtime";
 import type { Command, Operation } from "./protocol.ts";
 

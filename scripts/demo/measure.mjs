@@ -6,7 +6,7 @@
 import { resolve } from "node:path";
 import { importUserModule } from "../../dist/tools/cli/importUserModule.js";
 import { loadSystem, rewrittenFile, systemFile } from "../../dist/tools/cli/loadModules.js";
-import { RunningSystem } from "../../dist/tools/cluster/testing.js";
+import { RunningSystem } from "../../dist/tools/cluster/supervisor/runningSystem.js";
 
 const [CLIENTS, IN_FLIGHT, TURNS] = [4, 128, 8];
 /** In seconds. The queues fill before a window, and drain after it. */

@@ -1,6 +1,6 @@
 /** Runs a protocol with compiled code and with the membrane, and compares the two executions. */
 import { buildSync } from "esbuild";
-import * as linearizability from "riven/linearizability";
+import * as testing from "riven/testing";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { compileHotPath, type HotPath } from "../../plugin/emit/compiled/compileHotPath.ts";
 import { openInMemory } from "../support/openInMemory.ts";
@@ -108,7 +108,7 @@ export function compare(subject: Subject, seeds: readonly number[], runtime: obj
     const points = new FaultPoints(subject.isFaultless);
     const load = (texts: Texts): readonly Deployment[] => {
       const files = Object.entries(texts).map(([path, text]) => [path, prepare(path, text)] as const);
-      const packages = { [FAULT_MODULE]: points, "riven:compiled": runtime, "riven/linearizability": linearizability };
+      const packages = { [FAULT_MODULE]: points, "riven:compiled": runtime, "riven/testing": testing };
       return subject.deployments(new ModulesInMemory(files, packages));
     };
     const plain = load(subject.sources);

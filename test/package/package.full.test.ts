@@ -90,17 +90,7 @@ beforeAll(() => {
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-const entryPoints = [
-  "riven",
-  "riven/runtime",
-  "riven/testing",
-  "riven/simulator",
-  "riven/linearizability",
-  "riven/verify",
-  "riven/compiler",
-  "riven/unplugin",
-  "riven/jest",
-];
+const entryPoints = ["riven", "riven/runtime", "riven/testing", "riven/compiler", "riven/unplugin", "riven/jest"];
 
 test.each([
   ["module", "await import"],
@@ -116,7 +106,7 @@ test.each(["node16", "nodenext"])("resolves its types from ES modules and from C
   const text = `
     import { On, Role, type Ref } from "riven";
     import { system } from "riven/runtime";
-    import * as simulator from "riven/simulator";
+    import * as testing from "riven/testing";
     import { compile } from "riven/compiler";
     import transformer from "riven/jest";
 
@@ -134,7 +124,7 @@ test.each(["node16", "nodenext"])("resolves its types from ES modules and from C
       }
     }
 
-    export const used = [Server, system, simulator, transformer.process, compile("folder").diagnostics.length satisfies number];
+    export const used = [Server, system, testing, transformer.process, compile("folder").diagnostics.length satisfies number];
   `;
   writeFileSync(join(project, "consumer.mts"), text);
   writeFileSync(join(project, "consumer.cts"), text);

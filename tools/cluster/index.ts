@@ -37,6 +37,7 @@ export type {
   StartNodeOptions,
   StartOptions,
 } from "../../runtime/index.ts";
-// A protocol's run.ts imports these two. All other load generation is in `riven/testing`.
-export { runInMemory } from "./runInMemory.ts";
+// These run a system under the load of its drivers.
+export { runInMemory, type RunOptions } from "./runInMemory.ts";
+export type { RunResult } from "./runResult.ts";
 export { runWhenExecuted } from "./runWhenExecuted.ts";

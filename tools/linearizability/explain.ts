@@ -26,10 +26,10 @@ export function describer<Input, Output>({
  * @example
  * ```ts
  * const model = register<number>();
- * console.log(explain(checkLinearizability(history, model), model));
+ * console.log(explainLinearizability(checkLinearizability(history, model), model));
  * ```
  */
-export function explain<Input, Output>(
+export function explainLinearizability<Input, Output>(
   checked: CheckResult<Input, Output>,
   model: ModelDescription<Input, Output>,
 ): string {

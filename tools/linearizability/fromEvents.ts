@@ -1,7 +1,7 @@
 /** Derives operations and invariants from the messages that the clients of a simulated run send and receive. */
 import type { ExternalEvent, Invariant } from "../../runtime/index.ts";
 import { checkLinearizability, type Budget } from "./check.ts";
-import { explain } from "./explain.ts";
+import { explainLinearizability } from "./explain.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 
@@ -71,7 +71,7 @@ export function linearizable<State, Input, Output>(
     holds: (history) => {
       const checked = checkLinearizability(historyOf(history, meaning), model, budget === undefined ? {} : { budget });
       if (checked.verdict === "linearizable") return true;
-      throw new Error(explain(checked, model));
+      throw new Error(explainLinearizability(checked, model));
     },
   };
 }

@@ -1,39 +1,20 @@
-/**
- * The deterministic simulator: `riven/simulator`.
- *
- * @module riven/simulator
- */
+/** The entry file of the deterministic simulator and the model checker. */
 export { simulate } from "./simulation.ts";
 export type { FaultOptions, SimulationOptions, Watch } from "./options.ts";
-export type {
-  BootingProcess,
-  Interceptor,
-  InterceptorContext,
-  InterceptorFactory,
-  SimulatedProcess,
-} from "./interceptor.ts";
-export type { Alternative, Scheduler, Choices, Concern, EventKind } from "./schedulers/scheduler.ts";
+export type { BootingProcess, InterceptorContext, InterceptorFactory } from "./interceptor.ts";
+export type { Alternative, Scheduler, Choices, Concern } from "./schedulers/scheduler.ts";
 export { laggingScheduler } from "./schedulers/laggingScheduler.ts";
-export { pctScheduler, type PctOptions } from "./schedulers/pctScheduler.ts";
+export { pctScheduler } from "./schedulers/pctScheduler.ts";
 export { posScheduler } from "./schedulers/posScheduler.ts";
 export { randomScheduler } from "./schedulers/randomScheduler.ts";
 export { recordChoices, replayScheduler } from "./schedulers/replayScheduler.ts";
 export { streamsOf } from "./schedulers/streams.ts";
 export { swarmScheduler } from "./schedulers/swarmScheduler.ts";
-export {
-  modelCheck,
-  type ModelCheckResult,
-  type ModelCheckOptions,
-  type Progress,
-  type TraceStep,
-  type Violation,
-} from "./modelcheck/modelCheck.ts";
+export { modelCheck, type ModelCheckResult, type ModelCheckOptions, type Progress } from "./modelcheck/modelCheck.ts";
 export { createStateSpace, type StateSpace } from "./modelcheck/stateSpace.ts";
-export type { Bound } from "./modelcheck/breadthFirst.ts";
 export type { HistorySummary } from "./modelcheck/histories.ts";
 export type { StateSpaceOptions } from "./modelcheck/options.ts";
-export type { FaultBudget } from "./modelcheck/world.ts";
-export type { StateNumber, Transition, TransitionSystem } from "./modelcheck/transitionSystem.ts";
+export type { StateNumber } from "./modelcheck/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
 export { isRunaway, monitorActivations, withTimeLimit, withWatchdog } from "./host/watchdog.ts";
 export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
@@ -45,17 +26,13 @@ export { changesOf, isContainer, withoutSinks } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
 export type {
   Activation,
-  Cause,
   ChannelCounts,
   Restart,
   CoordinationCounts,
   Durability,
   ExternalStep,
-  Failure,
-  FaultCounts,
   Fragment,
   LogicalMessage,
-  OperationCounts,
   SimulatedRun,
   StoredByInstance,
 } from "./trace/run.ts";

@@ -1,8 +1,4 @@
-/**
- * `riven/verify`: checks that a rewritten system refines the original, by simulation or by model checking.
- *
- * @module
- */
+/** The entry file of the verifier, which checks that a rewritten system refines the original. */
 export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
 export { verifySystem, type VerifyOptions } from "./campaign/verifySystem.ts";
 export { mergeReach, type Reach, type Rejected } from "./reach.ts";
@@ -21,8 +17,6 @@ export {
   shrinkViolation,
   type Counterexample,
   type ReplayOptions,
-  type ReplayVerdict,
-  type ExplainedCounterexample,
   type ShrinkEffort,
 } from "./counterexample/counterexample.ts";
 export type { RunSetup } from "./counterexample/recordedRun.ts";

@@ -1,7 +1,7 @@
 /** Model-checks the restart agreement with Riven's own explorer. Each node of the model is one sibling process. */
 import { Durable, Every, Fifo, On, OnRecover, OnStart, peers, Role, self, type Ref, type Snapshot } from "riven";
 import { instances, system } from "riven/runtime";
-import { modelCheck, type ModelCheckOptions } from "riven/simulator";
+import { modelCheck, type ModelCheckOptions } from "riven/testing";
 import {
   advance,
   beginAgreement,

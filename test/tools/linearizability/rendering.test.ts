@@ -1,7 +1,7 @@
 import {
   checkLinearizability,
   describer,
-  explain,
+  explainLinearizability,
   register,
   renderHistory,
   type Operation,
@@ -40,7 +40,7 @@ test("gives a process with two concurrent operations two lines", () => {
 });
 
 test("explains a violation with the contradiction, the open operations and the dead end", () => {
-  const text = explain(checkLinearizability(stale, model), model);
+  const text = explainLinearizability(checkLinearizability(stale, model), model);
   expect(text).toContain("not linearizable: 4 operations on a register.");
   expect(text).toContain("[write 1  ]");
   expect(text).toContain("do not resolve the contradiction (1): write 9 of process 10.");
@@ -49,7 +49,7 @@ test("explains a violation with the contradiction, the open operations and the d
 
 test("explains an exhausted budget", () => {
   const checked = checkLinearizability(stale, model, { budget: { steps: 0 } });
-  expect(explain(checked, model)).toBe(
+  expect(explainLinearizability(checked, model)).toBe(
     "not decided: 4 operations on a register. The budget was exhausted after 1 step; " +
       "1 of 1 partitions are undecided (4 operations); all others are linearizable.",
   );

@@ -28,7 +28,7 @@ export function printJestTest(options: JestTestOptions): string {
  *
  * ${comment(problem.summary)}
  */
-import { ${generated === undefined ? "" : "generateWorkload, "}replay } from "riven/verify";
+import { ${generated === undefined ? "" : "generateWorkload, "}replay } from "riven/testing";
 import rewritten from ${JSON.stringify(rewrittenModule)};
 ${printSystem(options)}
 

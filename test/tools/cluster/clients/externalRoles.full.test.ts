@@ -3,7 +3,8 @@ import { verifyExactly } from "../../../../tools/verify/exhaustive/verifyExactly
 import { RunReplayer } from "../../../../tools/verify/counterexample/recordedRun.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
 import { instances, system } from "riven/runtime";
-import { RunningSystem, runInMemory } from "riven/testing";
+import { RunningSystem } from "../../../../tools/cluster/supervisor/runningSystem.ts";
+import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
 import { printLogical } from "../../../../runtime/wire/address.ts";
 import { randomScheduler } from "../../../../tools/simulator/schedulers/randomScheduler.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";

@@ -1,0 +1,41 @@
+/**
+ * `riven/testing`: verifies a rewrite, model checks a system, and checks histories for linearizability.
+ *
+ * @module riven/testing
+ */
+export {
+  explainCounterexample,
+  generateWorkload,
+  replay,
+  shrinkViolation,
+  verifySystem,
+  type Counterexample,
+  type ReplayOptions,
+  type Verification,
+  type VerifyOptions,
+  type Violation,
+} from "../verify/index.ts";
+export { modelCheck, type HistorySummary, type ModelCheckOptions, type ModelCheckResult } from "../simulator/index.ts";
+export {
+  checkLinearizability,
+  explainLinearizability,
+  historyOf,
+  impossible,
+  linearizable,
+  type EventMeaning,
+  type Model,
+  type Operation,
+} from "../linearizability/index.ts";
+// The built-in models.
+export {
+  appendOnlyList,
+  counter,
+  keyValueMap,
+  lock,
+  logAtMostOnce,
+  queue,
+  register,
+  set,
+  type KeyValueInput,
+  type KeyValueOutput,
+} from "../linearizability/index.ts";

@@ -1,6 +1,6 @@
 /** The `riven` command as a function from arguments to an exit code. */
 import { Command, CommanderError } from "commander";
-import { COMMANDS } from "./commandList.ts";
+import { COMMAND_GROUPS } from "./commandList.ts";
 import type { Run } from "./context.ts";
 import type { Io } from "./io.ts";
 import { UsageError } from "../usageError.ts";
@@ -38,6 +38,8 @@ function createProgram(io: Io, json: boolean): Command {
     .description("Scales out distributed protocols written as TypeScript classes, by decoupling and partitioning them.")
     .version(io.version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print help")
+    .commandsGroup("Help:")
+    .helpCommand("help [command]", "print the help of a command")
     .configureOutput({
       writeOut: io.out,
       writeErr: io.err,
@@ -58,9 +60,11 @@ function createProgram(io: Io, json: boolean): Command {
 /** Lists every command, and declares the one that the arguments name, as in `riven check` or `riven help check`. */
 async function declareCommands(program: Command, argv: readonly string[], run: Run): Promise<void> {
   const requested = argv.find((argument) => !argument.startsWith("-") && argument !== "help");
-  for (const { name, summary, load } of COMMANDS) {
-    const command = program.command(name).summary(summary);
-    if (name === requested) (await load()).declare(command, run);
+  for (const [heading, commands] of Object.entries(COMMAND_GROUPS)) {
+    for (const { name, summary, load } of commands) {
+      const command = program.command(name).summary(summary).helpGroup(`${heading}:`);
+      if (name === requested) (await load()).declare(command, run);
+    }
   }
 }
 

@@ -36,6 +36,25 @@ test.each([
   expect(out).toContain("--json");
 });
 
+test("riven --help groups the commands", async () => {
+  const { out } = await riven(["--help"]);
+  expect(out).toMatch(/\nDevelop:\n {2}init .*\nMeasure:\n {2}plan .*\nOperate:\n {2}cluster /s);
+  expect(out).not.toContain("Commands:");
+});
+
+test.each([
+  ["explain", "--after"],
+  ["verify", "--scheduler"],
+  ["verify", "--shrink"],
+  ["run", "--warm-up"],
+  ["run", "--give-up"],
+  ["bench", "--warm-up"],
+  ["bench", "--client-processes"],
+])("riven %s knows the tuning option %s, but omits it from its help", async (command, option) => {
+  expect((await riven([command, option])).err).toContain("argument missing");
+  expect((await riven([command, "--help"])).out).not.toContain(option);
+});
+
 test("riven --version prints the version", async () => {
   expect(await riven(["--version"])).toEqual({ exitCode: 0, out: "1.2.3\n", err: "" });
 });

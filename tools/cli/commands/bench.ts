@@ -49,9 +49,19 @@ export function declare(command: Command, run: Run): void {
     .option("--plain-tcp", "omit TLS")
     .option("--in-flight <n>", "commands in flight while the capacity is measured", wholeNumber(1, 65_536), 2048)
     .option("--seconds <s>", "length of a measurement window; recordings and replays scale with it", seconds, 2)
-    .option("--warm-up <s>", "time to run before measuring, for JIT compilation", seconds, 3)
+    .addOption(
+      new Option("--warm-up <s>", "time to run before measuring, for JIT compilation")
+        .argParser(seconds)
+        .default(3)
+        .hideHelp(),
+    )
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
-    .option("--client-processes <n>", "number of processes that host the clients", wholeNumber(1, 64), 1)
+    .addOption(
+      new Option("--client-processes <n>", "number of processes that host the clients")
+        .argParser(wholeNumber(1, 64))
+        .default(1)
+        .hideHelp(),
+    )
     .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
     .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
     .option("--render <dir>", "regenerate the table and plots from an existing result, without measuring")

@@ -56,11 +56,12 @@ export function declare(command: Command, run: Run): void {
     )
     .argument("[folder or code]", "the protocol's folder, or a diagnostic code such as RVN302", ".")
     .option("--effects", "list every effect of each handler with its conditions")
-    .addOption(new Option("--after <pass>", "print the output of a compiler pass or analysis").choices(SHOWN_PASSES))
+    .addOption(
+      new Option("--after <pass>", "print the output of a compiler pass or analysis").choices(SHOWN_PASSES).hideHelp(),
+    )
     .addHelpText(
       "after",
-      "\nExamples:\n  riven explain voting\n  riven explain voting --effects\n" +
-        "  riven explain voting --after inferKeys\n  riven explain RVN302",
+      "\nExamples:\n  riven explain voting\n  riven explain voting --effects\n  riven explain RVN302",
     )
     .action((subject: string, options: ExplainOptions) =>
       run(command, (context) => {

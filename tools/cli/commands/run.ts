@@ -51,10 +51,19 @@ export function declare(command: Command, run: Run): void {
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000))
     .option("--inflight <n>", "concurrent operations per client", wholeNumber(1, 10_000))
     .option("--seconds <s>", "time to measure", seconds, 5)
-    .option("--warm-up <s>", "time to run before measuring, for JIT compilation", seconds, 2)
+    .addOption(
+      new Option("--warm-up <s>", "time to run before measuring, for JIT compilation")
+        .argParser(seconds)
+        .default(2)
+        .hideHelp(),
+    )
     .option("--base-port <port>", "first TCP port to listen on (default: free ports)", wholeNumber(1, 65_000))
     .option("--data <dir>", "directory that stores durable state across runs (default: a temporary directory)")
-    .option("--give-up <s>", "client timeout for an operation, such as one lost in a crash", seconds)
+    .addOption(
+      new Option("--give-up <s>", "client timeout for an operation, such as one lost in a crash")
+        .argParser(seconds)
+        .hideHelp(),
+    )
     .addHelpText(
       "after",
       "\nExamples:\n  riven run voting\n  riven run voting --transport tcp --partitions 3\n" +

@@ -103,7 +103,9 @@ export function declare(command: Command, run: Run): void {
     .option("--faults", "inject message loss, crashes and restarts (default: from run.ts)")
     .option("--no-faults", "inject no faults")
     .addOption(
-      new Option("--scheduler <name>", "use this scheduler for every run (default: a portfolio)").choices(SCHEDULERS),
+      new Option("--scheduler <name>", "use this scheduler for every run (default: a portfolio)")
+        .choices(SCHEDULERS)
+        .hideHelp(),
     )
     .addOption(
       new Option("--exact", "model check small configurations instead of sampling schedules").conflicts(
@@ -112,7 +114,12 @@ export function declare(command: Command, run: Run): void {
     )
     .option("--crashes <n>", "with --exact: maximum number of node crashes and restarts", wholeNumber(0, MAX_CRASHES))
     .option("--seconds <n>", "with --exact: time limit in seconds", wholeNumber(1), 60)
-    .option("--shrink <n>", "maximum number of runs for shrinking a counterexample", wholeNumber(0), 1000)
+    .addOption(
+      new Option("--shrink <n>", "maximum number of runs for shrinking a counterexample")
+        .argParser(wholeNumber(0))
+        .default(1000)
+        .hideHelp(),
+    )
     .option("--save <file>", "write the counterexample to a file that --replay reads")
     .option("--save-test <file>", "write a Jest test that fails while the counterexample reproduces")
     .option("--svg <file>", "write a diagram of both runs")

@@ -8,6 +8,7 @@ import { parseArgs } from "node:util";
 import { printEstimate, renderMarkdownTable } from "../tools/bench/renderSummary.ts";
 import { readResult } from "../tools/bench/resultFiles.ts";
 import { summarise, type Estimate, type Latency, type Row } from "../tools/bench/summary.ts";
+import { renderWithPlots } from "./plots.ts";
 
 /** `cpu` is small enough that two cores can run all processes when one of them is saturated. */
 const PROTOCOLS = [
@@ -72,5 +73,6 @@ for (const { name, folder, cpu } of PROTOCOLS.filter((one) => names.length === 0
   const argv = [...RIVEN, "bench", folder, ...SETTINGS, ...only, "--cpu", cpu, "--out", resultsOf(name)];
   // A failure does not stop the other protocols.
   if (spawnSync(process.execPath, argv, { stdio: "inherit" }).status !== 0) process.exitCode = 1;
+  if (existsSync(resultsOf(name))) await renderWithPlots(resultsOf(name));
 }
 console.log(`\n${printTable()}`);

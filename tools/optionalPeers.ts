@@ -2,29 +2,26 @@
 import { UsageError } from "./usageError.ts";
 
 /** The supported major version of each optional peer in package.json. */
-export const OPTIONAL_PEERS = { "@hpcc-js/wasm-graphviz": 1, vega: 6, "vega-lite": 6 } as const;
-
-export class MissingPeerError extends UsageError {}
+export const OPTIONAL_PEERS = { "@hpcc-js/wasm-graphviz": 1 } as const;
 
 /**
- * Calls `load`, which imports `packages`.
+ * Calls `load`, which imports the package `name`.
  *
- * @param purpose The subject of the error message, such as "Drawing plots".
- * @throws MissingPeerError with the install command, if one of `packages` is not installed.
+ * @param purpose The subject of the error message, such as "Drawing HTML or SVG".
+ * @throws UsageError with the install command, if the package is not installed.
  */
-export async function importOptionalPeers<T>(
+export async function importOptionalPeer<T>(
   purpose: string,
-  packages: readonly (keyof typeof OPTIONAL_PEERS)[],
+  name: keyof typeof OPTIONAL_PEERS,
   load: () => Promise<T>,
 ): Promise<T> {
   try {
     return await load();
   } catch (error) {
-    if (!packages.some((name) => reportsMissing(error, name))) throw error;
-    const specifiers = packages.map((name) => `${name}@${String(OPTIONAL_PEERS[name])}`);
-    throw new MissingPeerError(
-      `${purpose} requires the optional ${packages.length === 1 ? "package" : "packages"} ${packages.join(" and ")}.`,
-      `Run: npm install --save-dev ${specifiers.join(" ")}`,
+    if (!reportsMissing(error, name)) throw error;
+    throw new UsageError(
+      `${purpose} requires the optional package ${name}.`,
+      `Run: npm install --save-dev ${name}@${String(OPTIONAL_PEERS[name])}`,
     );
   }
 }

@@ -1,33 +1,36 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { importOptionalPeers, OPTIONAL_PEERS } from "../../tools/optionalPeers.ts";
+import { importOptionalPeer, OPTIONAL_PEERS } from "../../tools/optionalPeers.ts";
 import { UsageError } from "../../tools/usageError.ts";
 
 /** Creates the error that Node throws for an import of a missing package. */
 function notFound(name: string): Error {
-  const message = `Cannot find package '${name}' imported from /project/node_modules/vega/index.js`;
+  const message = `Cannot find package '${name}' imported from /project/node_modules/riven/index.js`;
   return Object.assign(new Error(message), { code: "ERR_MODULE_NOT_FOUND" });
 }
 
-const loadPlotter = <T>(load: () => Promise<T>): Promise<T> =>
-  importOptionalPeers("Drawing plots", ["vega", "vega-lite"], load);
+const loadGraphviz = <T>(load: () => Promise<T>): Promise<T> =>
+  importOptionalPeer("Drawing", "@hpcc-js/wasm-graphviz", load);
 
 test("returns the loaded module", async () => {
-  expect(await loadPlotter(() => Promise.resolve("module"))).toBe("module");
+  expect(await loadGraphviz(() => Promise.resolve("module"))).toBe("module");
 });
 
 test("reports a missing peer as a usage error with the install command", async () => {
-  const loading = loadPlotter(() => Promise.reject(notFound("vega-lite")));
+  const loading = loadGraphviz(() => Promise.reject(notFound("@hpcc-js/wasm-graphviz")));
   await expect(loading).rejects.toBeInstanceOf(UsageError);
   await expect(loading).rejects.toMatchObject({
-    message: "Drawing plots requires the optional packages vega and vega-lite.",
-    help: "Run: npm install --save-dev vega@6 vega-lite@6",
+    message: "Drawing requires the optional package @hpcc-js/wasm-graphviz.",
+    help: "Run: npm install --save-dev @hpcc-js/wasm-graphviz@1",
   });
 });
 
-test.each([notFound("d3-array"), new SyntaxError("Unexpected token 'vega'")])("rethrows %s", async (error) => {
-  await expect(loadPlotter(() => Promise.reject(error))).rejects.toBe(error);
-});
+test.each([notFound("d3-array"), new SyntaxError("Unexpected token '@hpcc-js/wasm-graphviz'")])(
+  "rethrows %s",
+  async (error) => {
+    await expect(loadGraphviz(() => Promise.reject(error))).rejects.toBe(error);
+  },
+);
 
 test("suggests the major versions that package.json accepts", () => {
   const { peerDependencies } = JSON.parse(readFileSync(join(__dirname, "..", "..", "package.json"), "utf8")) as {

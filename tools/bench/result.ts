@@ -1,5 +1,5 @@
 /**
- * The format of `result.json`, which is written after every trial and from which all tables and plots are rendered.
+ * The format of `result.json`, which is written after every trial and from which all tables are rendered.
  */
 import type { LatencySummary } from "../cluster/clients/loadMeter.ts";
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";

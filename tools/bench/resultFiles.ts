@@ -1,12 +1,11 @@
-/** Reads and writes `result.json`, and renders the page and plots beside it. */
+/** Reads and writes `result.json`, and renders the page beside it. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MissingPeerError } from "../optionalPeers.ts";
-import { renderPlots } from "./plots.ts";
 import { renderMarkdown, renderProfiles } from "./renderSummary.ts";
 import type { Comparison } from "./result.ts";
 
 const RESULT = "result.json";
+const PAGE = "README.md";
 /** Further significant digits would be noise. */
 const DIGITS = 5;
 
@@ -39,22 +38,9 @@ export function readResult(directory: string): Comparison {
   return read as Comparison;
 }
 
-export interface RenderedResult {
-  readonly files: readonly string[];
-  /** Set if the plots were skipped because their optional packages are not installed. */
-  readonly missingPeer: MissingPeerError | undefined;
-}
-
-/** Renders the table and the plots of the result in `directory`. */
-export async function renderResult(directory: string): Promise<RenderedResult> {
+/** Renders the page of the result in `directory`, and returns the paths of the result and the page. */
+export function renderResult(directory: string): readonly string[] {
   const comparison = readResult(directory);
-  let missingPeer: MissingPeerError | undefined;
-  const plots = await renderPlots(comparison).catch((error: unknown) => {
-    if (!(error instanceof MissingPeerError)) throw error;
-    missingPeer = error;
-    return new Map<string, string>();
-  });
-  const files = new Map([...plots].map(([name, svg]) => [`${name}.svg`, svg]));
   const { machine, name } = comparison;
   const profiles = renderProfiles(comparison);
   const page = [
@@ -63,13 +49,10 @@ export async function renderResult(directory: string): Promise<RenderedResult> {
     renderMarkdown(comparison),
     "",
     ...(profiles.length === 0 ? [] : ["## CPU profile of the busiest process", "", ...profiles, ""]),
-    ...[...files.keys()].map((file) => `![${file.replace(".svg", "")}](${file})`),
-    "",
     `${machine.date.slice(0, 10)}, ${machine.processor}, ${String(machine.cores)} cores, ${machine.kernel}, Node ${machine.node}, ` +
       `commit ${machine.commit}. Rendered from [${RESULT}](${RESULT}) by \`riven bench --render\`. Measured with \`${machine.command}\`.`,
     "",
   ].join("\n");
-  files.set("README.md", page);
-  for (const [file, text] of files) writeFileSync(join(directory, file), text);
-  return { files: [RESULT, ...files.keys()].map((file) => join(directory, file)), missingPeer };
+  writeFileSync(join(directory, PAGE), page);
+  return [RESULT, PAGE].map((file) => join(directory, file));
 }

@@ -35,7 +35,7 @@ export function declare(command: Command, run: Run): void {
     .description(
       "Compares the original and the rewritten protocol in two ways. The capacity with a core for each process comes from " +
         "saturating each process alone with its recorded traffic. The whole system then runs on this machine, with the same " +
-        "CPU limit for every process. Writes a result file, tables and plots, even if interrupted. See docs/guides/measure.md.",
+        "CPU limit for every process. Writes a result file and tables, even if interrupted. See docs/guides/measure.md.",
     )
     .argument("[folder]", "the protocol's folder", ".")
     .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
@@ -64,7 +64,7 @@ export function declare(command: Command, run: Run): void {
     )
     .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
     .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
-    .option("--render <dir>", "regenerate the table and plots from an existing result, without measuring")
+    .option("--render <dir>", "regenerate the tables from an existing result, without measuring")
     .addHelpText(
       "after",
       "\nExamples:\n  riven bench voting\n  riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
@@ -128,17 +128,12 @@ async function renderSavedResult(out: string, context: Context): Promise<Outcome
   return report(await withUsageErrors(() => readResult(directory)), directory, context);
 }
 
-async function report(comparison: Comparison, directory: string, { io }: Context): Promise<Outcome> {
-  const { files, missingPeer } = await renderResult(directory);
-  const hint =
-    missingPeer === undefined
-      ? ""
-      : `\n\n${missingPeer.message}\n${missingPeer.help ?? ""}\nThen add the plots with riven bench --render.`;
-  const written = files.map((file) => relative(io.cwd, file));
+function report(comparison: Comparison, directory: string, { io }: Context): Outcome {
+  const written = renderResult(directory).map((file) => relative(io.cwd, file));
   return {
     diagnostics: [],
     root: io.cwd,
-    text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}${hint}`,
+    text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
     result: { ...comparison, written },
     failed: comparison.stoppedBecause !== null || (comparison.capacity?.failedBecause ?? null) !== null,
   };

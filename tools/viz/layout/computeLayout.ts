@@ -1,6 +1,6 @@
 /** Lays out cards and lines with Graphviz, and converts its output to boxes and SVG paths. */
 import type { Graphviz } from "@hpcc-js/wasm-graphviz";
-import { importOptionalPeers } from "../../optionalPeers.ts";
+import { importOptionalPeer } from "../../optionalPeers.ts";
 import type { Picture } from "../picture/picture.ts";
 import { bundleMessages, clusterId, labelId, toDot, type Arrangement, type Bundle } from "./graph.ts";
 import type { Box, Layout, Layouts, Line, Point } from "./layout.ts";
@@ -18,9 +18,9 @@ const VIEWPORT: Size = { width: 1100, height: 820 };
  * @throws UsageError if Graphviz is not installed.
  */
 export async function computeLayout(picture: Picture): Promise<Layouts> {
-  const peer = await importOptionalPeers(
+  const peer = await importOptionalPeer(
     "Drawing HTML or SVG",
-    ["@hpcc-js/wasm-graphviz"],
+    "@hpcc-js/wasm-graphviz",
     () => import("@hpcc-js/wasm-graphviz"),
   );
   const graphviz = await peer.Graphviz.load();

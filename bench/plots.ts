@@ -1,32 +1,30 @@
-import type { TopLevelSpec } from "vega-lite";
-import { importOptionalPeers } from "../optionalPeers.ts";
-import type { Comparison } from "./result.ts";
-import { summarise } from "./summary.ts";
+/** Draws the plots of the pages in bench/results. */
+import { appendFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse, View } from "vega";
+import { compile, type TopLevelSpec } from "vega-lite";
+import type { Comparison } from "../tools/bench/result.ts";
+import { readResult, renderResult } from "../tools/bench/resultFiles.ts";
+import { summarise } from "../tools/bench/summary.ts";
 
 const WIDTH = 480;
 const HEIGHT = 280;
 const PANEL_HEIGHT = 180;
 
-/** Returns SVG documents by base file name, omitting plots without data. */
-export async function renderPlots(comparison: Comparison): Promise<ReadonlyMap<string, string>> {
-  const specs: readonly (readonly [string, TopLevelSpec, readonly object[]])[] = [
-    ["peak", ...peakPlot(comparison)],
-    ["latency", ...latencyPlot(comparison)],
-    ["cpu", ...cpuPlot(comparison)],
-  ];
-  const plots = new Map<string, string>();
-  for (const [name, spec, values] of specs) {
-    if (values.length > 0) plots.set(name, await renderSvg({ ...spec, data: { values: [...values] } }));
+/** Renders the page of the result in `directory`, and adds each plot that has data. */
+export async function renderWithPlots(directory: string): Promise<void> {
+  renderResult(directory);
+  const comparison = readResult(directory);
+  const plots = { peak: peakPlot(comparison), latency: latencyPlot(comparison), cpu: cpuPlot(comparison) };
+  for (const [name, [spec, values]] of Object.entries(plots)) {
+    if (values.length === 0) continue;
+    writeFileSync(join(directory, `${name}.svg`), await renderSvg({ ...spec, data: { values: [...values] } }));
+    appendFileSync(join(directory, "README.md"), `\n![${name}](${name}.svg)\n`);
   }
-  return plots;
 }
 
-/** Loads vega on demand, because it is a large optional dependency. */
 async function renderSvg(spec: TopLevelSpec): Promise<string> {
-  const [vega, vegaLite] = await importOptionalPeers("Drawing plots", ["vega", "vega-lite"], () =>
-    Promise.all([import("vega"), import("vega-lite")]),
-  );
-  const view = new vega.View(vega.parse(vegaLite.compile(spec).spec), { renderer: "none" });
+  const view = new View(parse(compile(spec).spec), { renderer: "none" });
   return `${await view.toSVG()}\n`;
 }
 
@@ -82,7 +80,12 @@ function latencyPlot({ name, trials, contenders }: Comparison): Plot {
           axis: { values: loads, format: "," },
         },
         y: { field, aggregate: "mean", type: "quantitative", title, scale: { type } },
-        color: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
+        color: {
+          field: "contender",
+          type: "nominal",
+          sort: contenders.map((contender) => contender.name),
+          title: null,
+        },
       },
     }) as const;
   const spec: TopLevelSpec = {
@@ -111,7 +114,7 @@ function cpuPlot({ name, capacity, contenders }: Comparison): Plot {
     title: `${name}: CPU time per command, of one saturated process of each component`,
     mark: { type: "bar", stroke: "white", strokeWidth: 0.5 },
     encoding: {
-      y: { field: "contender", type: "nominal", sort: contenders.map((one) => one.name), title: null },
+      y: { field: "contender", type: "nominal", sort: contenders.map((contender) => contender.name), title: null },
       x: { field: "microseconds", type: "quantitative", title: "µs of CPU" },
       color: { field: "component", type: "nominal", title: null, legend: { labelLimit: 0 } },
       order: { field: "microseconds", type: "quantitative", sort: "descending" },

@@ -13,7 +13,7 @@ import { catalog, isCode } from "../../plugin/diagnostics/catalog.ts";
 import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/diagnostic.ts";
 import { readRefusedSamples } from "../samples/refused/refusedSamples.ts";
-import { SAMPLES } from "../samples/sampleNames.ts";
+import { folderOfSample, SAMPLES } from "../samples/sampleNames.ts";
 import { readFixtures, sourcesOf, type Fixture as Folder } from "../support/fixtures.ts";
 import { readSource, type SourceModel } from "../support/readSource.ts";
 import { findMismatches } from "../support/expectedDiagnostics.ts";
@@ -90,8 +90,8 @@ function isError({ severity }: Diagnostic): boolean {
 }
 
 function recordSample(name: string): Sample {
-  const opened = openProject(join(process.cwd(), "samples", name));
-  if (opened.diagnostics !== undefined) throw new Error(`samples/${name} cannot be opened.`);
+  const opened = openProject(join(process.cwd(), folderOfSample(name)));
+  if (opened.diagnostics !== undefined) throw new Error(`${folderOfSample(name)} cannot be opened.`);
   const { protocol, plans, rewrite } = compileProject(opened.project, { emit: false });
   return { protocol, plans, rewrite };
 }

@@ -8,7 +8,7 @@ import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../tools/viz/picture/describePicture.ts";
 import { itLong } from "../support/tier.ts";
-import { loadSample } from "./sampleNames.ts";
+import { folderOfSample, loadSample } from "./sampleNames.ts";
 
 /** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
 const SEEDS = 30;
@@ -28,13 +28,14 @@ const editor = new Engine();
 let page: BuiltPage | undefined;
 
 export function compiled(name: string): CompileResult {
-  const result = results.get(name) ?? compile(join(process.cwd(), "samples", name), { explore: EXPLORED.has(name) });
+  const result =
+    results.get(name) ?? compile(join(process.cwd(), folderOfSample(name)), { explore: EXPLORED.has(name) });
   results.set(name, result);
   return result;
 }
 
 export function describeSample(name: string): void {
-  describe(`samples/${name}`, () => {
+  describe(folderOfSample(name), () => {
     it("has no diagnostics", () => {
       expect(compiled(name).diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
     });
@@ -48,7 +49,7 @@ export function describeSample(name: string): void {
 
     it.each([false, true])("refines the original; with faults: %s", (faults) => expectRefinement(name, faults));
 
-    const picture = join("samples", name, "picture.svg");
+    const picture = join(folderOfSample(name), "picture.svg");
     if (existsSync(picture)) it("has the picture that riven viz draws", () => expectPicture(name, picture));
   });
 }
@@ -73,9 +74,9 @@ async function expectRefinement(name: string, faults: boolean): Promise<void> {
 }
 
 async function expectPicture(name: string, file: string): Promise<void> {
-  const picture = describePicture(compiled(name), { name, folder: `samples/${name}`, file: (path) => path });
+  const picture = describePicture(compiled(name), { name, folder: folderOfSample(name), file: (path) => path });
   page ??= builtPage();
   const isAsDrawn = readFileSync(file, "utf8") === page.renderStill(picture, await computeLayout(picture), "after");
   // A diff of the pictures would fill the screen.
-  expect(isAsDrawn || `riven viz samples/${name} --format svg --out ${file}`).toBe(true);
+  expect(isAsDrawn || `riven viz ${folderOfSample(name)} --format svg --out ${file}`).toBe(true);
 }

@@ -1,8 +1,8 @@
 /** No well-typed request stops a sample's service for other clients. */
 import { verifySystem } from "../../tools/verify/index.ts";
 import type { SimulatedRun } from "../../tools/simulator/index.ts";
-import { seal } from "../../samples/rset/cipher.ts";
-import { CLIENT_CIPHER } from "../../samples/rset/workload.ts";
+import { seal } from "../../bench/rset/cipher.ts";
+import { CLIENT_CIPHER } from "../../bench/rset/workload.ts";
 import { receivedBy, runScript, withScript, type ScriptedMessage } from "../support/scriptedClients.ts";
 import { loadSample } from "./sampleNames.ts";
 

@@ -23,11 +23,16 @@ export const SAMPLES = [
   "raft",
 ] as const;
 
+/** Returns a sample's folder, relative to the repository. The paper's microbenchmarks are tested like samples. */
+export function folderOfSample(name: string): string {
+  return name.startsWith("rset/") ? `bench/${name}` : `samples/${name}`;
+}
+
 export async function loadSample(
   name: string,
 ): Promise<{ readonly system: SystemDefinition; readonly rewritten: RewrittenSystem }> {
   const [run, index] = (await Promise.all(
-    ["run.ts", "rewritten/index.ts"].map((file) => import(join(process.cwd(), "samples", name, file))),
+    ["run.ts", "rewritten/index.ts"].map((file) => import(join(process.cwd(), folderOfSample(name), file))),
   )) as { readonly default: unknown }[];
   return { system: run?.default as SystemDefinition, rewritten: index?.default as RewrittenSystem };
 }

@@ -6,12 +6,13 @@ import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { historyInvariants } from "../../../runtime/system/invariants.ts";
 import { temporaryDirectory } from "../../../runtime/storage/temporaryDirectory.ts";
 import { launch } from "../../../tools/cluster/supervisor/launch.ts";
+import { folderOfSample } from "../sampleNames.ts";
 import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
 import { ClientsView } from "./clientsView.ts";
 
 export interface CrashRun {
-  /** The sample's folder under samples/. */
+  /** The sample's name. */
   readonly sample: string;
   readonly system: SystemDefinition;
   /** Undefined to run the original. */
@@ -31,12 +32,10 @@ const MESSAGES_BETWEEN_KILLS = 60;
 /** The number of messages that clients must receive after the last kill. */
 const MESSAGES_AFTERWARDS = 40;
 
-const samples = join(process.cwd(), "samples");
-
 /** Builds the module that the processes import: the sample, with clients that log their messages. */
 function printRecorded(sample: string): string {
   const here = (file: string): string => JSON.stringify(join(process.cwd(), "test/samples/crashes", file));
-  return `import sample from ${JSON.stringify(join(samples, sample, "run.ts"))};
+  return `import sample from ${JSON.stringify(join(process.cwd(), folderOfSample(sample), "run.ts"))};
     import { tellEvent } from ${here("recordedEvent.ts")};
     import { withRecordingClients } from ${here("recordingClients.ts")};
     export default withRecordingClients(sample, tellEvent);`;
@@ -60,7 +59,7 @@ export async function surviveCrashes(run: CrashRun): Promise<void> {
       modulePath: recorded,
       ...(run.rewritten !== undefined && {
         rewritten: run.rewritten,
-        rewrittenPath: join(samples, run.sample, "rewritten/index.ts"),
+        rewrittenPath: join(process.cwd(), folderOfSample(run.sample), "rewritten/index.ts"),
         partitions: 1,
       }),
       clients: 2,

@@ -10,7 +10,7 @@ const parts = readdirSync(join(root, "tools/loader/binding")).map((name) => join
 const source = [file, ...parts, join(root, "decorators/ambient.ts")].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */
-const BOUND = /^samples[\\/]|^test[\\/]\.tmp[\\/]invariants-|\.bound(\.\w+)*\.ts$/;
+const BOUND = /^samples[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/]invariants-|\.bound(\.\w+)*\.ts$/;
 
 let loader;
 

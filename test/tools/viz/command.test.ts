@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { repository, riven } from "../cli/riven.ts";
 
-const sample = join(repository, "samples", "rset", "functional");
+const sample = join(repository, "bench", "rset", "functional");
 let cwd: string;
 beforeEach(() => {
   cwd = mkdtempSync(join(tmpdir(), "riven-viz-"));

@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { defineConfig, type DefaultTheme, type MarkdownRenderer } from "vitepress";
 
 const root = join(import.meta.dirname, "../..");
-const PAGES = /^(docs\/.*|samples\/[^/]+\/README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|CHANGELOG)\.md$/;
+const PAGES = /^(docs\/.*|samples\/([^/]+\/)?README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|CHANGELOG)\.md$/;
 
 function page(path: string): DefaultTheme.SidebarItem {
   const title = /^# (.*)$/m.exec(readFileSync(join(root, `${path}.md`), "utf8"))?.[1] ?? path;
@@ -16,6 +16,8 @@ function pagesOf(folder: string, first: readonly string[] = []): DefaultTheme.Si
   const names = readdirSync(join(root, folder)).flatMap((file) => /^(.*)\.md$/.exec(file)?.[1] ?? []);
   return [...new Set([...first, ...names])].map((name) => page(`${folder}/${name}`));
 }
+
+const samples = readdirSync(join(root, "samples"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
 
 const guide = [
   { text: "Learn", items: [page("docs/tutorial/index")] },
@@ -48,7 +50,7 @@ const guide = [
   {
     text: "Samples",
     collapsed: true,
-    items: readdirSync(join(root, "samples")).map((name) => page(`samples/${name}/README`)),
+    items: [page("samples/README"), ...samples.map(({ name }) => page(`samples/${name}/README`))],
   },
   {
     text: "Internals",
@@ -123,7 +125,7 @@ export default defineConfig({
       { text: "Concepts", link: "/docs/concepts/execution-model" },
       { text: "Reference", link: "/docs/reference/language" },
       { text: "Diagnostics", link: "/docs/diagnostics/README" },
-      { text: "Samples", link: "/samples/voting/README" },
+      { text: "Samples", link: "/samples/README" },
     ],
     sidebar: {
       "/docs/diagnostics/": [{ text: "Diagnostics", items: pagesOf("docs/diagnostics", ["README"]) }],

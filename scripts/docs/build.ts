@@ -47,7 +47,8 @@ if (mode !== "preview") {
   }
   console.log("Generating the API reference");
   run("typedoc/bin/typedoc", "--options", "docs/.vitepress/typedoc.json");
-  for (const name of readdirSync(join(root, "samples"))) {
+  const samples = readdirSync(join(root, "samples"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+  for (const { name } of samples) {
     console.log(`Drawing samples/${name}`);
     await drawSample(name);
   }

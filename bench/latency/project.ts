@@ -24,7 +24,7 @@ const COMPILER_OPTIONS = {
 };
 
 /** `tsc` gets only the files that Riven analyses, so that the unit of the ratios is as small as possible. */
-const NOT_ANALYSED = ["rewritten", "run.ts", "bench.ts"];
+const NOT_ANALYSED = ["rewritten", "run.ts", "bench.ts", "invariants.ts"];
 
 /** Returns the project's path. The folder is removed when the process exits. */
 export function createProject(): string {

@@ -3,7 +3,7 @@
  * the building block of atomic commitment and consensus, and the smallest protocol with a bottleneck: the leader
  * handles two messages for each participant and two for the client.
  */
-import { Invariant, On, peers, Role, type Ref, type Snapshot } from "riven";
+import { On, peers, Role, type Ref } from "riven";
 
 export interface Ballot {
   readonly id: string;
@@ -35,18 +35,6 @@ export class Leader {
       this.votes.delete(m.id); // every participant has voted
       this.clients.at(m.client).decided({ id: m.id });
     }
-  }
-
-  /** The last vote decides a ballot, so a stored ballot always lacks at least one vote. */
-  @Invariant() static decidedOnlyWithEveryVote(nodes: Snapshot): boolean {
-    const decided = new Set(
-      nodes.history.filter(({ message }) => message === "decided").map(({ payload }) => (payload as { id: string }).id),
-    );
-    return nodes
-      .all(Leader)
-      .every(({ votes, participants }) =>
-        [...votes].every(([id, voters]) => voters.size < participants.size && !decided.has(id)),
-      );
   }
 }
 

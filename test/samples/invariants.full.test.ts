@@ -1,4 +1,4 @@
-/** Checks that a seeded bug violates each `@Invariant` of the samples. samples.test.ts checks that they hold. */
+/** Checks that a seeded bug violates each node invariant of the samples. samples.test.ts checks that they hold. */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { verifySystem } from "../../tools/verify/index.ts";
@@ -30,7 +30,7 @@ const BUGS: readonly Bug[] = [
   },
   {
     sample: "voting",
-    breaks: "Leader.decidedOnlyWithEveryVote",
+    breaks: "a ballot is decided only with every vote",
     was: "voters.size === this.participants.size",
     is: "voters.size === this.participants.size - 1",
   },
@@ -119,7 +119,7 @@ it.each(BUGS.map((bug) => [bug.sample, bug.breaks, bug] as const))(
     const system = await seedBug(bug);
     // Only the node invariants are under test, not those over the clients' history.
     const options = { seeds: 300, faults: bug.faults ?? false };
-    const { violations } = verifySystem({ system: { ...system, invariants: [] }, ...options });
+    const { violations } = verifySystem({ system: { ...system, invariants: snapshotInvariants(system) }, ...options });
     expect(violations[0]?.summary).toContain(`The invariant "${breaks}" does not hold`);
   },
 );

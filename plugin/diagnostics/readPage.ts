@@ -30,13 +30,13 @@ export interface DiagnosticPage {
 /** Reads the page of `code` from the installed package. */
 export function readPage(code: Code): DiagnosticPage {
   const markdown = readFileSync(pageOf(code).file, "utf8").replaceAll("\r\n", "\n");
-  const [head = "", ...sections] = markdown.replace(/^<!--.*?-->$/gms, "").split(/^## /m);
+  const [head = "", ...sections] = markdown.split(/^## /m);
   const section = (heading: string): string =>
     sections
       .find((text) => text.startsWith(`${heading}\n`))
       ?.slice(heading.length)
       .trim() ?? "";
-  const wrong = parseExample(section("Wrong"), undefined);
+  const wrong = parseExample(section("Wrong"));
   return {
     markdown,
     title: head.split("\n\n")[1]?.replaceAll("\n", " ") ?? "",
@@ -49,14 +49,28 @@ export function readPage(code: Code): DiagnosticPage {
   };
 }
 
-/** Parses an example. It inherits the command of `base`, and the files that its `Unchanged:` line lists. */
-function parseExample(section: string, base: Example | undefined): Example {
-  const unchanged = /^Unchanged: (.*)$/m.exec(section)?.[1] ?? "";
+/** Parses an example as a change to `base`. It shows each file in full or as a diff, or says to delete it. */
+export function parseExample(section: string, base?: Example): Example {
   const files = Object.fromEntries(
-    Object.entries(base?.files ?? {}).filter(([path]) => unchanged.includes(`\`${path}\``)),
+    Object.entries(base?.files ?? {}).filter(([path]) => !section.includes(`Delete \`${path}\`.`)),
   );
-  for (const [, path = "", text = ""] of section.matchAll(/^`([^`\n]+)`\n\n```\w+\n(.*?)^```$/gms)) files[path] = text;
+  for (const [, path = "", language, text = ""] of section.matchAll(/^`([^`\n]+)`\n\n```(\w+)\n(.*?)^```$/gms))
+    files[path] = language === "diff" ? text.split(/^@@\n/m).reduce(applyHunk, files[path] ?? "") : text;
   return { files, command: fenced("sh", section) ?? base?.command };
+}
+
+/** Applies one hunk of a diff. A hunk has no line numbers, so its old lines must occur exactly once. */
+function applyHunk(text: string, hunk: string): string {
+  const lines = hunk.split("\n");
+  const without = (sign: string): string =>
+    lines
+      .filter((line) => !line.startsWith(sign))
+      .map((line) => `\n${line.slice(1)}`)
+      .join("");
+  // The leading line break makes the hunk match whole lines only.
+  const around = `\n${text}`.split(without("+"));
+  if (around.length !== 2) throw new Error(`This hunk must match its example exactly once:\n${hunk}`);
+  return around.join(without("-")).slice(1);
 }
 
 /** Splits a section into its paragraphs and the numbered steps of its Mermaid sequence diagram. */

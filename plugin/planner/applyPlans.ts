@@ -195,7 +195,12 @@ function refuseEmptyMain(role: Role, components: readonly ResolvedComponent[]): 
   const staying = stayingDraft(role, components);
   if (staying.request === undefined || staying.handlers.length > 0 || role.handlers.length === 0) return [];
   const message = `the plan leaves no handler of \`${role.name}\` in \`${staying.name}\``;
-  return [createDiagnostic("RVN456", message, staying.request.nameSpan)];
+  return [
+    createDiagnostic("RVN450", message, staying.request.nameSpan, {
+      label: "this component would have no handlers",
+      help: "remove this component, or move fewer handlers.",
+    }),
+  ];
 }
 
 function unrewritten(role: Role): RewrittenRole {

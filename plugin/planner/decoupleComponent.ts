@@ -74,7 +74,8 @@ function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedF
     const message = `the plan moves a send of \`${handler}\` that already moves to \`${owner.name}\``;
     const span = request ?? findHandler(role, handler)?.nameSpan ?? role.nameSpan;
     return [
-      createDiagnostic("RVN451", message, span, {
+      createDiagnostic("RVN450", message, span, {
+        label: "moved again here",
         scenario: ["a send moves with the state that guards it or supplies its payload."],
         help: "remove the send from `moves`.",
       }),
@@ -99,7 +100,7 @@ function crossingSlices(drafts: readonly Draft[]): readonly Diagnostic[] {
     if (other === undefined) return [];
     return [
       createDiagnostic(
-        "RVN451",
+        "RVN450",
         `the plan moves statements of \`${handler}\` to both \`${name}\` and \`${other.name}\``,
         other.span,
         {
@@ -186,7 +187,12 @@ function holdWithoutEffect({ name, hold }: RequestedComponent, slices: readonly 
   const label = slices.some(({ channel }) => channel !== undefined)
     ? "the rest of the role does not need to wait for this component"
     : "no state is forwarded to this component";
-  return [createDiagnostic("RVN459", `\`hold\` has no effect on \`${name}\``, hold, { label })];
+  return [
+    createDiagnostic("RVN455", `\`hold\` has no effect on \`${name}\``, hold, {
+      label,
+      help: "remove `hold`.",
+    }),
+  ];
 }
 
 /** Adds the new component to the drafts, and moves its handlers and slices out of the others. */

@@ -76,7 +76,8 @@ function resolveMove(
   if (parts.length === 0) {
     const { kind, note, help } = describeImmovable(role, field);
     return {
-      diagnostic: createDiagnostic("RVN452", `cannot move \`${text}\`: it is ${kind}`, move.span, {
+      diagnostic: createDiagnostic("RVN450", `cannot move \`${text}\`: it is ${kind}`, move.span, {
+        label: "this field cannot move",
         scenario: [note],
         help,
         related: [{ message: `\`${text}\` is declared here`, span: field.nameSpan }],
@@ -279,8 +280,9 @@ function takenTwice(components: readonly ResolvedComponent[]): readonly Diagnost
 
 function movedTwice(name: string, where: string, span: Span, earlier: Related): Diagnostic {
   const message = headline(`the plan moves \`${name}\` ${where}`, "the plan moves the same code twice");
-  return createDiagnostic("RVN451", message, span, {
+  return createDiagnostic("RVN450", message, span, {
     label: "moved again here",
+    help: "remove one of the two entries.",
     related: [earlier],
   });
 }

@@ -32,7 +32,10 @@ export function validateKeys(
       const unknownNames = Object.keys(by.keys).filter((key) => !known.includes(key));
       const diagnostics = unknownNames.map((unknown) => {
         const help = suggest(unknown, known, known) ?? "remove `by`, because the component handles no messages.";
-        return createDiagnostic("RVN454", `\`${name}\` has no handler \`${unknown}\``, by.span, { help });
+        return createDiagnostic("RVN450", `\`${name}\` has no handler \`${unknown}\``, by.span, {
+          label: "this gives a key to an unknown handler",
+          help,
+        });
       });
       const keyed = Object.entries(by.keys).filter(([handler]) => known.includes(handler));
       const columns = keyed.flatMap(([handler, key]) => {
@@ -48,7 +51,9 @@ export function validateKeys(
       const uneven =
         widths.size > 1
           ? [
-              createDiagnostic("RVN457", `the keys of \`${name}\` have different numbers of columns`, by.span, {
+              createDiagnostic("RVN450", `the keys of \`${name}\` have different numbers of columns`, by.span, {
+                label: "these keys differ in length",
+                help: "give every handler the same number of columns, in the same order.",
                 scenario: [
                   "keys of different lengths are never equal, so related messages could reach different partitions.",
                 ],
@@ -83,7 +88,7 @@ function validateColumns(
       "the key names an unknown column",
     );
     return [
-      createDiagnostic("RVN453", message, span, {
+      createDiagnostic("RVN450", message, span, {
         label: "unknown column",
         related: handlers.map((handler) => ({
           message: `the message of \`${handler.name}\``,

@@ -16,11 +16,12 @@ export function validateComponent(
   if (taken !== undefined) {
     diagnostics.push(
       createDiagnostic(
-        "RVN458",
+        "RVN450",
         `the class of component \`${name}\` would have the same name as the role \`${className}\``,
         nameSpan,
         {
           label: `this component's class is named \`${className}\``,
+          help: "rename the component.",
           related: [{ message: "the role is declared here", span: taken.nameSpan }],
         },
       ),

@@ -84,7 +84,7 @@ export function constructComponent(
   return object;
 }
 
-/** The log holds only the fields of a role, so a restart would silently lose such a helper's data. The compiler reports RVN143. */
+/** The log holds only the fields of a role, so a restart would silently lose such a helper's data. The compiler reports RVN120. */
 function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
   const durable = describeDurable(componentClass);
   for (const [field, root] of dataEntries(object).filter(([name]) => !durable.includes(name))) {

@@ -12,9 +12,7 @@ import { writeTemporaryProject } from "../support/temporaryProject.ts";
 
 /** The additional codes that the error in a wrong example inevitably produces. */
 const SECONDARY_CODES: Partial<Record<Code, readonly Code[]>> = {
-  RVN116: ["RVN100"],
   RVN150: ["RVN106"],
-  RVN152: ["RVN185"],
   RVN431: ["RVN130"],
 };
 

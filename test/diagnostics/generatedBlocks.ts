@@ -29,15 +29,15 @@ const HEADINGS: Readonly<Record<Group, string>> = {
   plan: "Plan, project and build",
 };
 
-/** Returns the index page with its tables regenerated. The introduction is written by hand. */
+/** Returns the index page with its lists regenerated. The introduction is written by hand. */
 export function refreshedIndex(): string {
   const [introduction = ""] = readFileSync(INDEX, "utf8").split(/^## /m);
   const sections = Object.entries(HEADINGS).map(([group, heading]) => {
     const rows = CODES.filter((code) => catalog[code].group === group).map((code) => {
-      const { name, severity } = catalog[code];
-      return `| [${code}](${code}.md) | ${name} | ${severity} | ${readPage(code).title.replaceAll("|", "\\|")} |\n`;
+      const { severity } = catalog[code];
+      return `- [${code}](${code}.md)${severity === "error" ? "" : ` (${severity})`}: ${readPage(code).title}\n`;
     });
-    return `## ${heading}\n\n| Code | Name | Severity | Summary |\n| --- | --- | --- | --- |\n${rows.join("")}`;
+    return `## ${heading}\n\n${rows.join("")}`;
   });
   return introduction + sections.join("\n");
 }

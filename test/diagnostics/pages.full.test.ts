@@ -6,6 +6,7 @@ import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
+import { WORKLOADS } from "./workloads.ts";
 import { byTier } from "../support/tier.ts";
 
 /** The refusals whose failure no simulated run shows. Each page explains why. */
@@ -47,5 +48,5 @@ it("gives every refused rewrite a sequence diagram, and a workload if a run can 
     (code) => catalog[code].severity === "error" && ["decoupling", "partitioning"].includes(catalog[code].group),
   );
   expect(refusals.filter((code) => !readPage(code).markdown.includes("sequenceDiagram"))).toEqual([]);
-  expect(refusals.filter((code) => !readPage(code).markdown.includes("<!-- workload"))).toEqual(NOT_SIMULATED);
+  expect(refusals.filter((code) => WORKLOADS[code] === undefined)).toEqual(NOT_SIMULATED);
 });

@@ -6,36 +6,14 @@ import type { Protocol, Role } from "../../plugin/model/protocol.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import { loadBoth } from "../support/fixtures.ts";
+import { WORKLOADS, type Workload } from "./workloads.ts";
 
 const SEEDS = 1000;
 
-/** The JSON in a page's `<!-- workload -->` comment, which describes how a client uses the examples. */
-interface Workload {
-  /**
-   * The client's statements: `request` issues operation `n`, and each other key handles a received message `m`. The client
-   * reaches a role `Bank` as `this.bank`.
-   */
-  readonly client: { readonly request: string; readonly [message: string]: string };
-  /** Replaces `client` for the right example, if that has different messages. */
-  readonly rightClient?: Workload["client"];
-  /** The number of nodes of each role that has more than one. */
-  readonly nodes?: { readonly [role: string]: number };
-  /**
-   * Set if the failure needs a crash.
-   *
-   * @defaultValue false
-   */
-  readonly faults?: boolean;
-}
-
 /** Verifies both examples of a page, forcing the refused rewrite, and returns the unexpected outcomes. */
-export async function checkScenario(
-  code: Code,
-  { markdown, wrong, right }: DiagnosticPage,
-): Promise<readonly string[]> {
-  const json = /^<!-- workload\n(.*?)^-->$/ms.exec(markdown)?.[1];
-  if (json === undefined) return [];
-  const workload = JSON.parse(json) as Workload;
+export async function checkScenario(code: Code, { wrong, right }: DiagnosticPage): Promise<readonly string[]> {
+  const workload = WORKLOADS[code];
+  if (workload === undefined) return [];
   const rightWorkload = { ...workload, client: workload.rightClient ?? workload.client };
   return [
     ...((await misbehaves(`${code}-wrong`, wrong, workload)) ? [] : ["the wrong example has no counterexample"]),

@@ -30,6 +30,11 @@ export function codesOf(...args: Parameters<typeof serverFixture>): readonly str
   return checkFixture(serverFixture(...args)).errors.map(({ code }) => code);
 }
 
+/** Lists the headlines of the errors, which tell the causes under one code apart. */
+export function headlinesOf(...args: Parameters<typeof serverFixture>): readonly string[] {
+  return checkFixture(serverFixture(...args)).errors.map(({ message }) => message);
+}
+
 /** Tells whether the components of an accepted plan restart `alone` or `together`, and otherwise lists the codes of its errors. */
 export function restartOf(...args: Parameters<typeof serverFixture>): string {
   const { errors, files } = checkFixture(serverFixture(...args));

@@ -66,7 +66,7 @@ function isError(code: Code): boolean {
 function unknownComment({ name, removal }: DisablingComment): Diagnostic {
   const names = [NEXT_LINE, SAME_LINE, WHOLE_FILE];
   const suggestion = nearestName(name.text, names);
-  return createDiagnostic("RVN152", `unknown directive \`${name.text}\``, name.span, {
+  return createDiagnostic("RVN151", `unknown directive \`${name.text}\``, name.span, {
     help: `write one of ${names.map((one) => `\`${one}\``).join(", ")}, or remove the comment.`,
     fixes: [
       ...(suggestion === undefined ? [] : [replace(name, suggestion)]),
@@ -76,7 +76,7 @@ function unknownComment({ name, removal }: DisablingComment): Diagnostic {
 }
 
 function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
-  return createDiagnostic("RVN152", "the comment names no diagnostic to disable", span, {
+  return createDiagnostic("RVN151", "the comment names no diagnostic to disable", span, {
     help: "name the codes, as in `// riven-disable-next-line RVN185 -- reason`, or remove the comment.",
     fixes: [{ title: "Remove the comment", edits: [removal] }],
   });
@@ -89,7 +89,7 @@ function unknownCode(comment: DisablingComment, word: Word): Diagnostic {
   const suggestion =
     codes.find((code) => code === word.text.toUpperCase() || catalog[code].name === word.text) ??
     nearestName(word.text, codes);
-  return createDiagnostic("RVN152", `\`${word.text}\` is not a diagnostic code`, word.span, {
+  return createDiagnostic("RVN151", `\`${word.text}\` is not a diagnostic code`, word.span, {
     fixes: [...(suggestion === undefined ? [] : [replace(word, suggestion)]), remove(comment, word)],
   });
 }
@@ -108,7 +108,9 @@ function unusedCode(comment: DisablingComment, word: Word, code: Code): Diagnost
       : name.text === SAME_LINE
         ? "on this line"
         : `on line ${String(nextLine)}`;
-  return createDiagnostic("RVN153", `there is no \`${code}\` ${where} to disable`, word.span, {
+  return createDiagnostic("RVN151", `there is no \`${code}\` ${where} to disable`, word.span, {
+    label: "this disables nothing",
+    help: "remove the code from the comment, or move the comment to the line of the diagnostic.",
     fixes: [remove(comment, word)],
   });
 }
@@ -126,7 +128,11 @@ function withoutReason({ span, words, removal }: DisablingComment, codes: number
         ];
   const message =
     reason === undefined ? "the comment gives no reason for disabling the diagnostic" : "the reason must follow `--`";
-  return createDiagnostic("RVN151", message, span, { fixes });
+  return createDiagnostic("RVN151", message, span, {
+    label: "expected `-- reason` after the codes",
+    help: "put the reason after `--`, or remove the comment.",
+    fixes,
+  });
 }
 
 function startOf({ span }: Word): Pick<Word["span"], "end" | "endLine" | "endColumn"> {

@@ -53,18 +53,24 @@ export function locateProtocol(
   absolute: string,
   name = absolute,
 ): LocatedProtocol | { readonly diagnostics: readonly Diagnostic[] } {
-  if (!existsSync(absolute)) return refuse("RVN400", absolute, `the folder \`${name}\` does not exist`);
+  if (!existsSync(absolute)) return refuse(absolute, `the folder \`${name}\` does not exist`);
   if (!statSync(absolute).isDirectory()) {
-    return refuse("RVN400", absolute, `\`${name}\` is a file, not a folder`);
+    return refuse(absolute, `\`${name}\` is a file, not a folder`);
   }
   const root = rootOf(absolute);
   if (root === undefined) {
-    return refuse("RVN401", absolute, "no `tsconfig.json` or `package.json` in the protocol's folder or above it");
+    return refuse(absolute, "no `tsconfig.json` or `package.json` in the protocol's folder or above it", {
+      label: "not inside a project",
+      help: "run `npx tsc --init` to create a `tsconfig.json`.",
+    });
   }
   for (const module of [PLAN_FILE, "run.ts"]) {
     const [first = "", second] = variantsOf(absolute, module).filter((path) => existsSync(path));
     if (second !== undefined)
-      return refuse("RVN404", second, `the folder has both \`${basename(first)}\` and \`${basename(second)}\``, root);
+      return refuse(second, `the folder has both \`${basename(first)}\` and \`${basename(second)}\``, {
+        label: "second variant of the same module",
+        help: "delete or rename one of the two files.",
+      });
   }
   const configFile = nearestConfig(absolute);
   const config = readConfig(configFile, root);
@@ -91,7 +97,8 @@ export function refuseWithoutRole(project: OpenProject, folder: string): OpenRes
   const { root, sources } = project;
   if (roleDeclarations(sources).length > 0) return { project };
   const files = sources.map((source) => source.getFilePath());
-  return refuse("RVN403", files[0] ?? resolve(folder), noRole(folder, files), root);
+  const span = wholeFile(files[0] ?? resolve(folder), root);
+  return { diagnostics: [createDiagnostic("RVN403", noRole(folder, files), span)] };
 }
 
 function load(folder: string, { root, files, ambient, options }: LocatedProtocol): OpenProject {
@@ -144,8 +151,9 @@ function readConfig(
       first === undefined ? "this file could not be read" : ts.flattenDiagnosticMessageText(first.messageText, " ");
     return {
       diagnostics: [
-        createDiagnostic("RVN402", `cannot load \`${basename(configFile)}\``, diagnosticSpan(first, configFile, root), {
+        createDiagnostic("RVN400", `cannot load \`${basename(configFile)}\``, diagnosticSpan(first, configFile, root), {
           label: text,
+          help: "correct the file; `npx tsc --showConfig` shows how TypeScript reads it.",
         }),
       ],
     };
@@ -190,12 +198,11 @@ function noRole(folder: string, files: readonly string[]): string {
 }
 
 function refuse(
-  code: "RVN400" | "RVN401" | "RVN403" | "RVN404",
   path: string,
   message: string,
-  root = rootOfDiagnostics(path),
+  details?: { readonly label: string; readonly help: string },
 ): { readonly diagnostics: readonly Diagnostic[] } {
-  return { diagnostics: [createDiagnostic(code, message, wholeFile(path, root))] };
+  return { diagnostics: [createDiagnostic("RVN400", message, wholeFile(path, rootOfDiagnostics(path)), details)] };
 }
 
 /** Returns the span for a diagnostic about a whole file or folder. */

@@ -14,17 +14,17 @@ export function propertiesOf(node: Node, what: string, report: Report): readonly
   if (!Node.isObjectLiteralExpression(bare)) {
     const isLiteral = literalOf(bare).kind === "literal";
     if (isLiteral)
-      report("RVN413", `${what} must be an object`, bare, {
+      report("RVN410", `${what} must be an object`, bare, {
         label: "expected an object",
         help: "write an object literal, `{ name: value }`.",
       });
-    else report("RVN411", `${what} must be an object literal`, bare);
+    else report("RVN410", `${what} must be an object literal`, bare);
     return undefined;
   }
   return bare.getProperties().flatMap((property) => {
     const name = Node.isPropertyAssignment(property) ? literalName(property.getNameNode()) : undefined;
     if (!Node.isPropertyAssignment(property) || name === undefined) {
-      report("RVN411", "a property in a plan must have the form `name: value`", property);
+      report("RVN410", "a property in a plan must have the form `name: value`", property);
       return [];
     }
     return [{ name, nameNode: property.getNameNode(), value: property.getInitializerOrThrow() }];

@@ -10,6 +10,11 @@ import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
+const EMPTY_PLAN = {
+  label: "this is empty",
+  help: "add a component, or remove the plan.",
+};
+
 const STEP_PROPERTIES = ["moves", "by", "into", "hold"];
 
 /** A component's name becomes part of a file name and of a class name. */
@@ -27,12 +32,12 @@ export function readComponents(
 ): readonly RequestedComponent[] {
   const [, second] = call.getArguments();
   if (second === undefined) {
-    report("RVN417", `the plan of \`${role.name}\` has no components`, call);
+    report("RVN410", `the plan of \`${role.name}\` has no components`, call, EMPTY_PLAN);
     return [];
   }
   const properties = propertiesOf(second, "the components of a plan", report);
   if (properties === undefined) return [];
-  if (properties.length === 0) report("RVN417", `the plan of \`${role.name}\` has no components`, second);
+  if (properties.length === 0) report("RVN410", `the plan of \`${role.name}\` has no components`, second, EMPTY_PLAN);
   const components = properties.map((property) => readComponent(property, open, report));
   checkNames(properties, role.name, report);
   checkRests(properties, components, role.name, report);
@@ -62,8 +67,12 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
         break;
       default: {
         const meant = nearestName(property.name, STEP_PROPERTIES);
-        report("RVN412", `unknown component property \`${property.name}\``, property.nameNode, {
-          ...(meant !== undefined && { help: `did you mean \`${meant}\`?` }),
+        report("RVN410", `unknown component property \`${property.name}\``, property.nameNode, {
+          label: "unknown property",
+          help:
+            meant === undefined
+              ? "use `moves`, `by`, `into` or `hold`, or remove the property."
+              : `did you mean \`${meant}\`?`,
         });
       }
     }
@@ -76,9 +85,9 @@ function readMoves(value: Expression, component: string, root: string, report: R
   const bare = withoutAssertions(value);
   if (!Node.isArrayLiteralExpression(bare)) {
     const literal = literalOf(bare);
-    if (literal.kind === "computed") report("RVN411", "`moves` must be an array literal", literal.node);
+    if (literal.kind === "computed") report("RVN410", "`moves` must be an array literal", literal.node);
     else
-      report("RVN413", "`moves` must be an array of names", bare, {
+      report("RVN410", "`moves` must be an array of names", bare, {
         label: "expected an array",
         help: 'write a list such as `["voted"]`.',
       });
@@ -86,18 +95,19 @@ function readMoves(value: Expression, component: string, root: string, report: R
   }
   const elements = bare.getElements();
   if (elements.length === 0) {
-    report("RVN417", `component \`${component}\` moves nothing`, bare, {
+    report("RVN410", `component \`${component}\` moves nothing`, bare, {
+      label: "this is empty",
       help: "list what moves to it, omit `moves` to give it the remaining handlers, or remove it.",
     });
   }
   return elements.flatMap((element) => {
     const literal = literalOf(element);
     if (literal.kind === "computed") {
-      report("RVN411", "each element of `moves` must be a string literal", literal.node);
+      report("RVN410", "each element of `moves` must be a string literal", literal.node);
       return [];
     }
     if (typeof literal.value !== "string" || !MOVE.test(literal.value)) {
-      report("RVN413", "an element of `moves` must name a handler, a field or a send", element, {
+      report("RVN410", "an element of `moves` must name a handler, a field or a send", element, {
         label: "not a valid name",
         help: 'write a handler (`"voted"`), a field (`"votes"`) or a send (`"propose -> Participant.vote"`).',
       });
@@ -110,13 +120,13 @@ function readMoves(value: Expression, component: string, root: string, report: R
 function readInto(value: Expression, root: string, report: Report): RequestedComponent["into"] {
   const literal = literalOf(value);
   if (literal.kind === "computed") {
-    report("RVN411", "`into` must be a number literal", literal.node, {
+    report("RVN410", "`into` must be a number literal", literal.node, {
       help: "write the number; a deployment can override it.",
     });
     return undefined;
   }
   if (typeof literal.value !== "number" || !Number.isSafeInteger(literal.value) || literal.value < 1) {
-    report("RVN413", "`into` must be a positive integer", value, {
+    report("RVN410", "`into` must be a positive integer", value, {
       label: "not a valid number of partitions",
       help: "write the number of partitions, as in `into: 3`.",
     });
@@ -128,11 +138,11 @@ function readInto(value: Expression, root: string, report: Report): RequestedCom
 function readHold(value: Expression, root: string, report: Report): RequestedComponent["hold"] {
   const literal = literalOf(value);
   if (literal.kind === "computed") {
-    report("RVN411", "`hold` must be a boolean literal", literal.node);
+    report("RVN410", "`hold` must be a boolean literal", literal.node);
     return undefined;
   }
   if (typeof literal.value !== "boolean") {
-    report("RVN413", "`hold` must be `true` or `false`", value, {
+    report("RVN410", "`hold` must be `true` or `false`", value, {
       label: "expected a boolean",
       help: "write `hold: true`, or remove `hold`.",
     });
@@ -145,11 +155,13 @@ function checkNames(properties: readonly NamedValue[], role: string, report: Rep
   const seen = new Set<string>();
   for (const { name, nameNode } of properties) {
     if (!COMPONENT_NAME.test(name)) {
-      report("RVN418", `\`${name}\` is not a valid component name`, nameNode, {
+      report("RVN410", `\`${name}\` is not a valid component name`, nameNode, {
+        label: "invalid name",
+        help: "use letters and digits, and begin with a lower-case letter.",
         scenario: ["the generated file and class are named after the component."],
       });
     } else if (seen.has(name.toLowerCase())) {
-      report("RVN418", `\`${role}\` has two components named \`${name}\``, nameNode, {
+      report("RVN410", `\`${role}\` has two components named \`${name}\``, nameNode, {
         label: "duplicate name",
         scenario: ["names are compared without case, because some file systems ignore case."],
         help: "rename one of the two components.",
@@ -171,14 +183,16 @@ function checkRests(
   for (const other of others) {
     const related =
       first === undefined ? [] : [{ message: `\`${first.name}\` has no \`moves\` either`, at: first.nameNode }];
-    report("RVN419", `\`${role}\` has more than one component without \`moves\``, other.nameNode, {
+    report("RVN410", `\`${role}\` has more than one component without \`moves\``, other.nameNode, {
+      label: "this component has no `moves`",
+      help: "add `moves` to all but one of the components.",
       related,
       scenario: ["the component without `moves` runs all remaining handlers, so there can be only one."],
     });
   }
   const main = properties.find(({ name }) => name === "main");
   if (main !== undefined && first === undefined) {
-    report("RVN418", "a component with `moves` cannot be named `main`", main.nameNode, {
+    report("RVN410", "a component with `moves` cannot be named `main`", main.nameNode, {
       label: "reserved name",
       scenario: [`\`main\` is the default name of the component that runs the remaining handlers of \`${role}\`.`],
       help: "rename this component.",

@@ -34,7 +34,7 @@ export function readBy(value: Expression, open: OpenProject, report: Report): Re
   if (Node.isObjectLiteralExpression(bare)) {
     const properties = propertiesOf(bare, "`by`", report) ?? [];
     if (properties.length === 0)
-      report("RVN413", "`by` gives no handler a key", bare, {
+      report("RVN410", "`by` gives no handler a key", bare, {
         label: "empty object",
         help: "give each handler a key, or remove `by`.",
       });
@@ -54,21 +54,21 @@ function readKey(value: Expression, open: OpenProject, report: Report, handler?:
   if (Node.isArrowFunction(bare) || Node.isFunctionExpression(bare)) return readFunction(bare, open, report, handler);
   const literal = literalOf(bare);
   if (literal.kind === "computed") {
-    report("RVN411", "a key must be a literal or an inline function", literal.node, { help: KEY_DETAILS.help });
+    report("RVN410", "a key must be a literal or an inline function", literal.node, { help: KEY_DETAILS.help });
     return undefined;
   }
   const columns: readonly Literal[] = Array.isArray(literal.value)
     ? (literal.value as readonly Literal[])
     : [literal.value];
   if (columns.length === 0) {
-    report("RVN413", "a key needs at least one column", value, KEY_DETAILS);
+    report("RVN410", "a key needs at least one column", value, KEY_DETAILS);
     return undefined;
   }
   const parts = columns.map((column) =>
     typeof column === "string" && COLUMN.test(column) ? requestedColumn(column) : undefined,
   );
   if (!parts.every((part) => part !== undefined)) {
-    report("RVN413", "a key must be a column path or a list of column paths", value, KEY_DETAILS);
+    report("RVN410", "a key must be a column path or a list of column paths", value, KEY_DETAILS);
     return undefined;
   }
   return parts;
@@ -100,20 +100,23 @@ function readFunction(
     const isInKey = contains(spanOf(key, open.root), problem.span);
     const related = isInKey ? [] : [{ message: "the plan's key runs that code", at: key }];
     const [label = "", fix] = problem.why.split("; instead, ");
-    report("RVN420", "senders cannot evaluate this key", problem.span, {
+    report("RVN410", "senders cannot evaluate this key", problem.span, {
       label,
-      ...(fix !== undefined && { help: `${fix}.` }),
+      help:
+        fix === undefined
+          ? "compute the key in an exported function that is wrapped in `pure` and never throws."
+          : `${fix}.`,
       related,
       scenario: [SENDER_NOTE],
     });
     return undefined;
   }
   if (parts.length === 0) {
-    report("RVN413", "a key needs at least one column", key.getBody(), KEY_DETAILS);
+    report("RVN410", "a key needs at least one column", key.getBody(), KEY_DETAILS);
     return undefined;
   }
   const defects = parts.flatMap((segment) => findDefect(segment) ?? []);
-  for (const { message, ...details } of defects) report("RVN420", message, key.getBody(), details);
+  for (const { message, ...details } of defects) report("RVN410", message, key.getBody(), details);
   return defects.length > 0 ? undefined : parts.filter(isKeySegment);
 }
 

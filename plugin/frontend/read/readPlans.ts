@@ -14,6 +14,8 @@ import { rivenName } from "../syntax/riven/rivenName.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
+const EXPORT_HELP = "write `export default plan(Role, { ... })`, or export an array of such calls.";
+
 export interface PlansRead {
   readonly plans: readonly RequestedPlan[];
   readonly diagnostics: readonly Diagnostic[];
@@ -32,7 +34,10 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
   const exported = open.plan.getExportAssignment((assignment) => !assignment.isExportEquals());
   if (exported === undefined) {
     const place = open.plan.getStatements()[0] ?? open.plan;
-    report("RVN410", "the plan file has no default export", place, { label: "this file needs `export default`" });
+    report("RVN410", "the plan file has no default export", place, {
+      label: "this file needs `export default`",
+      help: EXPORT_HELP,
+    });
     return { plans: [], diagnostics };
   }
   const calls = planCalls(exported.getExpression(), report);
@@ -44,7 +49,11 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
     const earlier = seen.get(role.name);
     if (earlier !== undefined) {
       const related = [{ message: "the first plan", at: earlier }];
-      report("RVN416", `\`${role.name}\` has two plans`, call, { related });
+      report("RVN410", `\`${role.name}\` has two plans`, call, {
+        label: "the second plan",
+        help: "list all components of the role in one call of `plan`.",
+        related,
+      });
       continue;
     }
     seen.set(role.name, call);
@@ -63,7 +72,8 @@ function planCalls(expression: Expression, report: Report): readonly CallExpress
   if (!Node.isArrayLiteralExpression(bare)) return planCall(bare, report);
   const elements = bare.getElements();
   if (elements.length === 0)
-    report("RVN417", "the plan file exports an empty list", bare, {
+    report("RVN410", "the plan file exports an empty list", bare, {
+      label: "this is empty",
       help: "add a call of `plan`, or delete the plan file.",
     });
   return elements.flatMap((element) => planCall(withoutAssertions(element), report));
@@ -71,7 +81,10 @@ function planCalls(expression: Expression, report: Report): readonly CallExpress
 
 function planCall(expression: Expression, report: Report): readonly CallExpression[] {
   if (Node.isCallExpression(expression) && rivenName(expression.getExpression()) === "plan") return [expression];
-  report("RVN410", "the default export must be a call of `plan`, or an array of such calls", expression);
+  report("RVN410", "the default export must be a call of `plan`, or an array of such calls", expression, {
+    label: 'not a call of `plan` from "riven"',
+    help: EXPORT_HELP,
+  });
   return [];
 }
 
@@ -83,7 +96,10 @@ function plannedRole(
 ): RoleDeclaration | undefined {
   const [first] = call.getArguments();
   if (!Node.isIdentifier(first) && !Node.isPropertyAccessExpression(first)) {
-    report("RVN414", "the first argument of `plan` must name a role class", first ?? call);
+    report("RVN410", "the first argument of `plan` must name a role class", first ?? call, {
+      label: "expected a role class",
+      help: "import the role's class from the protocol, and pass it by name.",
+    });
     return undefined;
   }
   const symbol = (Node.isIdentifier(first) ? first : first.getNameNode()).getSymbol();
@@ -94,11 +110,17 @@ function plannedRole(
     const internal = roles.filter(({ external }) => !external).map((known) => known.name);
     const meant = nearestName(name, internal);
     const hint = meant === undefined || meant === name ? listRoles(internal) : `did you mean \`${meant}\`?`;
-    report("RVN414", `\`${name}\` is not a role of this protocol`, first, { help: hint });
+    report("RVN410", `\`${name}\` is not a role of this protocol`, first, {
+      label: "expected a role class",
+      help: hint,
+    });
     return undefined;
   }
   if (role.external) {
-    report("RVN415", `cannot plan the external role \`${role.name}\``, first);
+    report("RVN410", `cannot plan the external role \`${role.name}\``, first, {
+      label: "this role runs outside the system",
+      help: "remove this plan, and plan the roles that the external role talks to.",
+    });
     return undefined;
   }
   return role;

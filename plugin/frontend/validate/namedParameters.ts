@@ -7,6 +7,8 @@ import { spanBetween } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
 import { isMessage, type Entry } from "./roleCode.ts";
 
+export const ONE_PAYLOAD_NOTE = "a message carries exactly one payload, and the runtime adds the sender.";
+
 /** Checks that the decorator of each handler lists its parameters, if it must. One fix completes all the lists. */
 export function checkNamedParameters(
   role: ClassDeclaration,
@@ -23,14 +25,17 @@ export function checkNamedParameters(
     const sender = parametersOf(method).find((one) => isRef(one.getType()));
     if (sender !== undefined) {
       report("RVN112", `\`${method.getName()}\` cannot both list its parameters and take a sender`, sender, {
+        scenario: [ONE_PAYLOAD_NOTE],
         help: "remove the option `parameters`, and take the other arguments as one object before the sender. If the sender only admits the application, replace it with the option `external: true`.",
       });
     } else if (rest !== undefined) {
       report("RVN112", `the handler \`${method.getName()}\` cannot have a rest parameter`, rest, {
+        scenario: [ONE_PAYLOAD_NOTE],
         help: "take the values as one array.",
       });
     } else if (surplus !== undefined) {
       report("RVN112", `\`${method.getName()}\` has more parameters than the handler that it overrides`, surplus, {
+        scenario: [ONE_PAYLOAD_NOTE],
         help: "give the override a decorator of its own.",
       });
     } else if (trigger.computed === undefined && JSON.stringify(listed) !== JSON.stringify(names))
@@ -41,6 +46,7 @@ export function checkNamedParameters(
   for (const { method, trigger, names } of incomplete) {
     report("RVN112", `\`@${trigger.name}\` must list the parameters of \`${method.getName()}\``, trigger.node, {
       label: "the runtime needs their names to put the arguments in one message",
+      scenario: [ONE_PAYLOAD_NOTE],
       help: `give it the option \`${printOption(names)}\`.`,
       fixes: edits.length === 0 ? [] : [{ title: "List the parameters of each handler that needs it", edits }],
     });

@@ -75,7 +75,7 @@ test.each([
   ["an unknown directive", "// riven-trust-me", "escape(m.id);"],
   ["nothing to disable", "// riven-disable-next-line RVN185 -- why", "m.id;"],
   ["one unused code of two", "// riven-disable-next-line RVN127, RVN185 -- why", "escape(m.id);"],
-  ["the code of a comment diagnostic", "// riven-disable-next-line RVN153 -- why", "m.id;"],
+  ["the code of a comment diagnostic", "// riven-disable-next-line RVN151 -- why", "m.id;"],
 ])("reports a comment with %s", (_, ...lines) => {
   const text = role(...lines);
   const reported = check(text).map(({ code, severity, message, span, fixes }) => ({

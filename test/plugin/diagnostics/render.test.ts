@@ -46,11 +46,11 @@ const refusal: Diagnostic = {
   otherRefusals: [{ message: "`next` is not monotone", span: spanOf("next") }],
 };
 
-const aboutFolder = createDiagnostic("RVN401", "no `tsconfig.json`", { ...spanOf("@Role()"), file: "x" });
+const aboutFolder = createDiagnostic("RVN400", "no such folder", { ...spanOf("@Role()"), file: "x" });
 
 /** Renders the code frame of a single span, without the headline, the location and the help. */
 function frameOf(span: Span, label: string): readonly string[] {
-  return renderDiagnostic(createDiagnostic("RVN401", "", span, { label }), sources)
+  return renderDiagnostic(createDiagnostic("RVN400", "", span, { label }), sources)
     .split("\n")
     .slice(2, -1);
 }
@@ -72,9 +72,9 @@ fix: Store \`next\` in a Map`,
 
 test("uses the catalog's label and help, and omits the frame of a span without text", () => {
   expect(renderDiagnostic(aboutFolder, sources).split("\n")).toEqual([
-    "error RVN401 no-tsconfig: no `tsconfig.json`",
-    "  --> protocols/x: not inside a project",
-    "help: run `npx tsc --init` to create a `tsconfig.json`.",
+    "error RVN400 cannot-open-project: no such folder",
+    "  --> protocols/x: expected a protocol folder",
+    "help: pass the path of the protocol's folder, absolute or relative to the working directory.",
   ]);
 });
 
@@ -105,8 +105,8 @@ test("wraps a label that does not fit beside its underline", () => {
 
 test("orders errors before hints, and counts both", () => {
   const rendered = renderDiagnostics([{ ...refusal, severity: "hint" }, aboutFolder, aboutFolder], sources);
-  expect(rendered.indexOf("hint RVN403")).toBeGreaterThan(rendered.lastIndexOf("error RVN401"));
-  expect(rendered).toMatch(/riven explain RVN401[^]*\n\n2 errors, 1 hint$/);
+  expect(rendered.indexOf("hint RVN403")).toBeGreaterThan(rendered.lastIndexOf("error RVN400"));
+  expect(rendered).toMatch(/riven explain RVN400[^]*\n\n2 errors, 1 hint$/);
   expect(renderDiagnostics([], sources)).toBe("");
 });
 

@@ -3,11 +3,15 @@ import { readPage } from "../../../plugin/diagnostics/readPage.ts";
 import { renderPage } from "../../../plugin/diagnostics/renderPage.ts";
 
 test("renders the title, the explanation and both examples", () => {
-  const page = renderPage("RVN401", readPage("RVN401"), false);
-  expect(page.startsWith("RVN401 no-tsconfig  error, plan\nThe folder is not inside a project.\n\nWhy\n")).toBe(true);
+  const page = renderPage("RVN400", readPage("RVN400"), false);
+  expect(
+    page.startsWith(
+      "RVN400 cannot-open-project  error, plan\nRiven cannot open the protocol's folder as a TypeScript project.\n\nWhy\n",
+    ),
+  ).toBe(true);
   expect(page).toContain("\n\nWrong\n  // voting/protocol.ts\n  import { On, ");
   expect(page).toContain("\n\nRight\n  // tsconfig.json\n  {\n");
-  expect(stripVTControlCharacters(renderPage("RVN401", readPage("RVN401"), true))).toBe(page.replaceAll("`", ""));
+  expect(stripVTControlCharacters(renderPage("RVN400", readPage("RVN400"), true))).toBe(page.replaceAll("`", ""));
 });
 
 test("renders a sequence diagram as numbered steps, and an unchanged file only once", () => {

@@ -1,6 +1,6 @@
 /** Routing keys that the handler computes only after a test, which does not protect the sender. */
 import { IDEMPOTENT } from "../../../plugin/core/domain/terms.ts";
-import { codesOf, expectVerified } from "../../support/serverFixture.ts";
+import { codesOf, headlinesOf, expectVerified } from "../../support/serverFixture.ts";
 
 const PLAN = "{ main: { into: 3 } }";
 const counter = (
@@ -53,12 +53,12 @@ it("keeps the entries of the messages without a key on one partition", () =>
 it("refuses a key function that returns an object", () => {
   const top = "export function bytes(user: string): any { return Buffer.from(user); }";
   expect(
-    codesOf(
+    headlinesOf(
       counter("string", "false", "m.user"),
       "{ main: { by: (m: { user: string }) => bytes(m.user), into: 3 } }",
       top,
     ),
-  ).toEqual(["RVN420"]);
+  ).toEqual(["senders cannot evaluate this key"]);
 });
 
 it.each([
@@ -92,9 +92,9 @@ describe("a key that is computed from an optional column", () => {
   );
 
   it("is refused if the function throws without the column", () =>
-    expect(codesOf(role("m", "measure(m.tenant)"), "{ main: { by: (m) => measure(m.tenant), into: 3 } }", top)).toEqual(
-      ["RVN420"],
-    ));
+    expect(
+      headlinesOf(role("m", "measure(m.tenant)"), "{ main: { by: (m) => measure(m.tenant), into: 3 } }", top),
+    ).toEqual(["senders cannot evaluate this key"]));
 });
 
 describe("a key whose function a sender may call with an undeclared type", () => {

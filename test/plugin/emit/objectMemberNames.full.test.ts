@@ -39,5 +39,5 @@ it.each([
 it.each(["valueOf", "toString"])("refuses a handler named `%s`, which references reserve, without crashing", (name) => {
   const plan = `import { plan } from "riven";\nimport { Shop } from "./protocol.ts";\nexport default plan(Shop, { main: { into: 2 } });`;
   const files = { "protocol.ts": PROTOCOL.replace("__defineGetter__", name), "riven.plan.ts": plan };
-  expect(checkFixture({ files }).errors.map(({ code }) => code)).toContain("RVN139");
+  expect(checkFixture({ files }).errors.map(({ label }) => label)).toContain("invalid handler name");
 });

@@ -107,33 +107,33 @@ describe("applyPlans", () => {
       `"propose -> Participant.vote#2"`,
       `plan(Leader, { c: { moves: ["propose -> Participant.vote#2"] } })`,
     ],
-    ["RVN451", "twice", `"voted"`, `plan(Leader, { c: { moves: ["voted", "voted"] } })`],
-    ["RVN451", "to `c` and to `d`", `"voted"`, `plan(Leader, { c: { moves: ["voted"] }, d: { moves: ["voted"] } })`],
-    ["RVN451", "to `c` and to `d`", `"votes"`, `plan(Leader, { c: { moves: ["voted"] }, d: { moves: ["votes"] } })`],
+    ["RVN450", "twice", `"voted"`, `plan(Leader, { c: { moves: ["voted", "voted"] } })`],
+    ["RVN450", "to `c` and to `d`", `"voted"`, `plan(Leader, { c: { moves: ["voted"] }, d: { moves: ["voted"] } })`],
+    ["RVN450", "to `c` and to `d`", `"votes"`, `plan(Leader, { c: { moves: ["voted"] }, d: { moves: ["votes"] } })`],
     [
-      "RVN451",
+      "RVN450",
       "twice",
       `"voted -> Client.decided"`,
       `plan(Leader, { c: { moves: ["voted", "voted -> Client.decided"] } })`,
     ],
-    ["RVN452", "configuration", `"participants"`, `plan(Leader, { c: { moves: ["participants"] } })`],
-    ["RVN453", "did you mean `id`?", `"idd"`, `plan(Leader, { c: { moves: ["voted"], by: "idd", into: 2 } })`],
+    ["RVN450", "configuration", `"participants"`, `plan(Leader, { c: { moves: ["participants"] } })`],
+    ["RVN450", "did you mean `id`?", `"idd"`, `plan(Leader, { c: { moves: ["voted"], by: "idd", into: 2 } })`],
     [
-      "RVN453",
+      "RVN450",
       "use `id` or `client`.",
       `"quantity"`,
       `plan(Leader, { c: { moves: ["voted"], by: "quantity", into: 2 } })`,
     ],
     [
-      "RVN454",
+      "RVN450",
       "`c` has no handler `propose`",
       `{ propose: "id" }`,
       `plan(Leader, { c: { moves: ["voted"], by: { propose: "id" }, into: 2 } })`,
     ],
     ["RVN455", "no number of partitions", `"id"`, `plan(Leader, { c: { moves: ["voted"], by: "id" } })`],
-    ["RVN456", "leaves no handler", "rest", `plan(Leader, { c: { moves: ["voted", "propose"] }, rest: {} })`],
+    ["RVN450", "leaves no handler", "rest", `plan(Leader, { c: { moves: ["voted", "propose"] }, rest: {} })`],
     [
-      "RVN457",
+      "RVN450",
       "different numbers of columns",
       `{ voted: ["id", "client"], propose: "id" }`,
       `plan(Leader, { all: { by: { voted: ["id", "client"], propose: "id" }, into: 2 } })`,
@@ -148,7 +148,9 @@ describe("applyPlans", () => {
 
   it("reports a class name that is taken", () => {
     const source = `${voting}\n@Role() export class LeaderCollector { @On() x(m: { id: string }): void {} }`;
-    expect(codesOf(applySource(source, `plan(Leader, { collector: { moves: ["voted"] } })`))).toEqual(["RVN458"]);
+    expect(applySource(source, `plan(Leader, { collector: { moves: ["voted"] } })`).diagnostics).toMatchObject([
+      { code: "RVN450", message: expect.stringContaining("the same name as the role") as string },
+    ]);
   });
 
   it("leaves a role with a plan error unchanged, and still rewrites the other roles", () => {

@@ -138,8 +138,8 @@ describe("a durable write", () => {
   });
 
   it("cannot be moved by naming a journal or the timers", () => {
-    expect(codesOf(decoupled(TWO, ["log"]))).toEqual(["RVN452"]);
-    expect(codesOf(decoupled(TWO, ["timers"]))).toEqual(["RVN452"]);
+    expect(decoupled(TWO, ["log"]).diagnostics).toMatchObject([{ code: "RVN450", label: "this field cannot move" }]);
+    expect(decoupled(TWO, ["timers"]).diagnostics).toMatchObject([{ code: "RVN450", label: "this field cannot move" }]);
   });
 });
 

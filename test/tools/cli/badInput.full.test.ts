@@ -82,7 +82,7 @@ test("reports a folder outside any TypeScript project", async () => {
   write({ "protocol.ts": "export class Leader {}" });
   const { exitCode, out } = await inFolder("check");
   expect(exitCode).toBe(1);
-  expect(out).toContain("error RVN401 no-tsconfig: ");
+  expect(out).toContain("error RVN400 cannot-open-project: no `tsconfig.json`");
 });
 
 test("reports a folder without a role, and writes nothing", async () => {
@@ -121,7 +121,7 @@ test("reports an unexpected error as a bug, with its stack trace", async () => {
   const out = (): never => {
     throw new TypeError("a surprise");
   };
-  const { exitCode, err } = await riven(["explain", "RVN401"], { out });
+  const { exitCode, err } = await riven(["explain", "RVN400"], { out });
   expect(exitCode).toBe(70);
   expect(err).toMatch(
     /^error: This is a bug in Riven 1\.2\.3, not in your protocol\..*\n\nTypeError: a surprise\n +at /,

@@ -60,21 +60,21 @@ test("riven --version prints the version", async () => {
 });
 
 test("riven explain <code> prints the page as text and as JSON", async () => {
-  const text = await riven(["explain", "rvn401"]);
+  const text = await riven(["explain", "rvn400"]);
   expect(text.exitCode).toBe(0);
-  expect(text.out).toContain("RVN401 no-tsconfig  error, plan\n");
-  const json = await riven(["explain", "RVN401", "--json"]);
+  expect(text.out).toContain("RVN400 cannot-open-project  error, plan\n");
+  const json = await riven(["explain", "RVN400", "--json"]);
   expect(JSON.parse(json.out)).toMatchObject({
     command: "explain",
     ok: true,
-    result: { code: "RVN401", name: "no-tsconfig" },
+    result: { code: "RVN400", name: "cannot-open-project" },
   });
 });
 
 test("the executable runs in a child process, without colours", () => {
-  const argv = ["--import", "tsx", join(repository, "tools", "cli", "riven.ts"), "explain", "RVN401"];
+  const argv = ["--import", "tsx", join(repository, "tools", "cli", "riven.ts"), "explain", "RVN400"];
   const out = execFileSync(process.execPath, argv, { cwd: repository, encoding: "utf8" });
-  expect(out).toContain("RVN401 no-tsconfig");
+  expect(out).toContain("RVN400 cannot-open-project");
   expect(out).not.toContain("\u001b[");
 });
 

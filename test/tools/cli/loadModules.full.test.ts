@@ -85,7 +85,7 @@ export default system({ name: "store", roles: [instances(Store, 1)], clients: { 
       "tsconfig.json is invalid",
       "invalid",
       { "protocol.ts": otherRole, "tsconfig.json": `{ "compilerOptions": { "unheardOf": true } }` },
-      /cannot be read.*RVN402/s,
+      /cannot be read.*tsconfig\.json.*RVN400/s,
     ],
   ])("refuses to run if %s", async (_title, name, files, message) => {
     writeProtocol(1);

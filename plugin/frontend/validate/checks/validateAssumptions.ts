@@ -9,7 +9,7 @@ import { readDependency } from "../../read/readDependency.ts";
 
 const SENDER = "from.id";
 
-/** Checks the target and the columns of `@Determines` (RVN147). */
+/** Checks the target and the columns of `@Determines` (RVN120). */
 export const validateAssumptions: Validator = (check) => {
   for (const { role, classes, entries } of check.roles) {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
@@ -27,32 +27,38 @@ function checkAssumption(
   { report }: Check,
 ): void {
   const dependency = readDependency(assumption, method.getName());
-  if (dependency === undefined) return; // computed arguments are reported as RVN119
+  if (dependency === undefined) return; // `validateDecorators` reports computed arguments.
   const { from, to } = dependency;
   const known = handlers.map((handler) => handler.getName());
   const placeOf = (name: string): Node =>
     assumption.node.getDescendantsOfKind(SyntaxKind.StringLiteral).find((one) => one.getLiteralText() === name) ??
     assumption.node;
-  const suggest = (name: string, names: readonly string[]): { readonly help?: string } => {
+  const suggest = (name: string, names: readonly string[]): string | undefined => {
     const meant = nearestName(name, names);
-    return meant === undefined ? {} : { help: `did you mean \`${meant}\`?` };
+    return meant === undefined ? undefined : `did you mean \`${meant}\`?`;
   };
   if (!known.includes(method.getName())) {
     const message = `\`${method.getName()}\` has \`@Determines\` but is not a message handler`;
-    report("RVN147", message, assumption.node, { help: "add `@On()`, or remove `@Determines`." });
+    report("RVN120", message, assumption.node, {
+      label: "invalid assumption",
+      help: "add `@On()`, or remove `@Determines`.",
+    });
     return;
   }
   if (from.length === 0 || from.includes(to)) {
     const problem = from.length === 0 ? "no determining column" : "the same column twice";
-    report("RVN147", `\`@Determines\` names ${problem}`, assumption.node);
+    report("RVN120", `\`@Determines\` names ${problem}`, assumption.node, {
+      label: "invalid assumption",
+      help: "name two different columns of the payload.",
+    });
     return;
   }
   for (const name of dependency.handlers) {
     const handler = name === method.getName() ? method : handlers.find((one) => one.getName() === name);
     if (handler === undefined) {
-      report("RVN147", `\`${name}\` is not a message handler of this role`, placeOf(name), {
+      report("RVN120", `\`${name}\` is not a message handler of this role`, placeOf(name), {
         label: "unknown handler",
-        ...suggest(name, known),
+        help: suggest(name, known) ?? "name a message handler of this role.",
       });
       continue;
     }
@@ -64,7 +70,10 @@ function checkAssumption(
     const columns = (found ?? []).map(({ path }) => path.join("."));
     for (const column of [...from, to].filter((one) => one !== SENDER && !columns.includes(one))) {
       const message = `the payload of \`${name}\` has no column \`${column}\``;
-      report("RVN147", message, placeOf(column), { label: "unknown column", ...suggest(column, [...columns, SENDER]) });
+      report("RVN120", message, placeOf(column), {
+        label: "unknown column",
+        help: suggest(column, [...columns, SENDER]) ?? "name two different columns of the payload.",
+      });
     }
   }
 }

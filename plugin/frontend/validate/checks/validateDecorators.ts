@@ -5,7 +5,7 @@ import { isRef } from "../../syntax/riven/rivenTypes.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage, TRIGGERS, type RoleCode } from "../roleCode.ts";
 
-/** Checks the arguments and combinations of Riven's decorators (RVN119, RVN120). */
+/** Checks the arguments and combinations of Riven's decorators (RVN120). */
 export const validateDecorators: Validator = (check) => {
   for (const code of check.roles) {
     checkArguments(code.role.decorator, check);
@@ -57,7 +57,10 @@ function other(decorators: readonly RivenDecorator[]): string {
 
 function checkArguments(decorator: RivenDecorator, { report }: Check): void {
   if (decorator.computed !== undefined) {
-    report("RVN119", `the argument of \`@${decorator.name}\` must be a literal`, decorator.computed);
+    report("RVN120", `the argument of \`@${decorator.name}\` must be a literal`, decorator.computed, {
+      label: "the compiler does not evaluate this",
+      help: "replace the expression with its value.",
+    });
     return;
   }
   const [first] = decorator.arguments;

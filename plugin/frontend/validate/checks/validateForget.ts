@@ -7,7 +7,17 @@ import { someNode } from "../../syntax/walk.ts";
 import { assignmentTo, handlersOf, type Check, type Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
-/** Checks the field and the condition of `@Forget` (RVN145, RVN146). */
+const UNSUPPORTED_FIELD = {
+  label: "this needs a field that is updated entry by entry",
+  help: "store the data in a `Map`, and update its entries individually.",
+};
+
+const UNSUPPORTED_CONDITION = {
+  label: "unsupported condition",
+  help: "write an inline arrow function that only reads the entry, and store the data it needs in the entry.",
+};
+
+/** Checks the field and the condition of `@Forget` (RVN120). */
 export const validateForget: Validator = (check) => {
   for (const code of check.roles) {
     for (const field of code.classes.flatMap((owner) => owner.getProperties())) {
@@ -24,12 +34,13 @@ function checkField(field: PropertyDeclaration, decorator: Node, code: RoleCode,
   const name = field.getName();
   if (!hasEntries(field)) {
     const message = `\`@Forget\` needs a \`Map\`, record, \`GrowMap\` or \`Tally\`, and \`${name}\` is none of these`;
-    report("RVN145", message, decorator);
+    report("RVN120", message, decorator, UNSUPPORTED_FIELD);
     return;
   }
   const change = assignmentTo(field, code);
   if (change === undefined) return;
-  report("RVN145", `\`${name}\` has \`@Forget\` but is assigned as a whole`, decorator, {
+  report("RVN120", `\`${name}\` has \`@Forget\` but is assigned as a whole`, decorator, {
+    ...UNSUPPORTED_FIELD,
     related: [{ message: "this assignment replaces every entry", at: change }],
   });
 }
@@ -45,12 +56,17 @@ function hasEntries(field: PropertyDeclaration): boolean {
 function checkCondition(field: PropertyDeclaration, condition: Node, check: Check): void {
   const { report } = check;
   if (!Node.isArrowFunction(condition) || condition.getParameters().length !== 1 || condition.isAsync()) {
-    report("RVN146", "`@Forget` needs an inline, synchronous arrow function with one parameter", condition);
+    report(
+      "RVN120",
+      "`@Forget` needs an inline, synchronous arrow function with one parameter",
+      condition,
+      UNSUPPORTED_CONDITION,
+    );
     return;
   }
   const self = someNode(condition, (node) => Node.isThisExpression(node));
   if (self) {
-    report("RVN146", "the condition of `@Forget` cannot use `this`", condition);
+    report("RVN120", "the condition of `@Forget` cannot use `this`", condition, UNSUPPORTED_CONDITION);
     return;
   }
   const body = spanOf(condition.getBody(), check.open.root);
@@ -58,7 +74,7 @@ function checkCondition(field: PropertyDeclaration, condition: Node, check: Chec
     .flatMap(({ effects }) => effects)
     .find(({ span }) => contains(body, span));
   if (mutation !== undefined) {
-    report("RVN146", "the condition of `@Forget` cannot have side effects", mutation.span);
+    report("RVN120", "the condition of `@Forget` cannot have side effects", mutation.span, UNSUPPORTED_CONDITION);
     return;
   }
   checkParameter(field, condition, report);
@@ -70,7 +86,10 @@ function checkParameter(field: PropertyDeclaration, condition: ArrowFunction, re
   const [parameter] = condition.getParameters();
   if (entry === undefined || parameter === undefined || entry.isAssignableTo(parameter.getType())) return;
   const message = `the condition of \`@Forget\` does not accept the entries of \`${field.getName()}\``;
-  report("RVN146", message, parameter, { help: `give the parameter the type \`${entry.getText(field)}\`.` });
+  report("RVN120", message, parameter, {
+    label: "unsupported condition",
+    help: `give the parameter the type \`${entry.getText(field)}\`.`,
+  });
 }
 
 /** Returns the type of an entry, or undefined for a `Tally`, whose entries handlers cannot access. */

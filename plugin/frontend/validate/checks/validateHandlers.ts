@@ -9,10 +9,22 @@ import { spanBetween } from "../../syntax/source/spanOf.ts";
 import { someNode } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import { isObjectType, parameterNames } from "../../types/parameterNames.ts";
-import { checkNamedParameters } from "../namedParameters.ts";
+import { checkNamedParameters, ONE_PAYLOAD_NOTE } from "../namedParameters.ts";
 import { isMessage } from "../roleCode.ts";
 
-/** Checks the signatures of handlers (RVN112 to RVN118, RVN139). */
+const ROUTING_NOTE = "messages are routed by the named properties of their payload.";
+
+const INVALID_NAME = {
+  label: "invalid handler name",
+  help: "rename the handler.",
+};
+
+const INVALID_SENDER = {
+  label: "expected a `Ref` of a role",
+  help: "write `from: Ref<Sender>`, or `from: Ref<A | B>` if several roles send the message.",
+};
+
+/** Checks the signatures of handlers (RVN112). */
 export const validateHandlers: Validator = (check) => {
   for (const { role, classes, entries } of check.roles) {
     const handlers = role.external
@@ -41,7 +53,8 @@ function checkModifiers(method: MethodDeclaration, decorator: string, { report, 
     const edit = modifier === "abstract" ? undefined : removeModifier(method, modifier, open.root);
     const fixes = edit === undefined ? [] : [{ title: `Remove \`${modifier}\``, edits: [edit] }];
     const help = modifier === "abstract" ? "implement the method, or remove the decorator." : `remove \`${modifier}\`.`;
-    report("RVN117", `\`${method.getName()}\` has \`@${decorator}\`, so it cannot be \`${modifier}\``, found, {
+    report("RVN112", `\`${method.getName()}\` has \`@${decorator}\`, so it cannot be \`${modifier}\``, found, {
+      label: "not allowed on a handler",
       help,
       fixes,
     });
@@ -59,7 +72,11 @@ function checkHandler(method: MethodDeclaration, role: RoleDeclaration, check: C
     .filter(Node.isMethodDeclaration)
     .find((other) => other !== method && other.getName() === name && other.isStatic() === method.isStatic());
   if (overload !== undefined) {
-    report("RVN116", `the handler \`${name}\` cannot have overloads`, overload.getNameNode());
+    report("RVN112", `the handler \`${name}\` cannot have overloads`, overload.getNameNode(), {
+      label: "this is an overload",
+      help: "use a discriminated union as the payload, or two handlers with different names.",
+      scenario: ["routing and `Ref` types assume one payload type per message."],
+    });
   }
   if (!isAsk(role.node, name)) checkResult(method, check);
 }
@@ -74,7 +91,12 @@ function checkPayloadAndSender(method: MethodDeclaration, check: Check): void {
       "RVN112",
       `the handler \`${name}\` has ${String(parameters.length)} parameters, but at most 2 are allowed`,
       third,
-      method.isAbstract() ? { help: "take the arguments as one object; an external role cannot list parameters." } : {},
+      {
+        scenario: [ONE_PAYLOAD_NOTE],
+        ...(method.isAbstract()
+          ? { help: "take the arguments as one object; an external role cannot list parameters." }
+          : {}),
+      },
     );
   }
   for (const parameter of parameters.slice(0, 2)) checkParameter(parameter, name, check);
@@ -89,9 +111,14 @@ function checkHandlerName(method: MethodDeclaration, role: string, { report }: C
   const node = method.getNameNode();
   const name = method.getName();
   if (!Node.isIdentifier(node)) {
-    report("RVN139", "the name of a handler must be an identifier", node);
+    report("RVN112", "the name of a handler must be an identifier", node, INVALID_NAME);
   } else if (TAKEN_NAMES.has(name)) {
-    report("RVN139", `a handler cannot be named \`${name}\`, which is reserved on \`Ref<${role}>\``, node);
+    report(
+      "RVN112",
+      `a handler cannot be named \`${name}\`, which is reserved on \`Ref<${role}>\``,
+      node,
+      INVALID_NAME,
+    );
   }
 }
 
@@ -104,19 +131,27 @@ function checkParameter(parameter: ParameterDeclaration, handler: string, { repo
         ? "be optional"
         : undefined;
   if (problem === undefined) return;
-  report("RVN112", `a parameter of the handler \`${handler}\` cannot ${problem}`, parameter);
+  report("RVN112", `a parameter of the handler \`${handler}\` cannot ${problem}`, parameter, {
+    scenario: [ONE_PAYLOAD_NOTE],
+  });
 }
 
 function checkPayload(parameter: ParameterDeclaration, handler: string, { report }: Check): void {
-  // RVN112 reports the question mark.
+  // `checkParameter` reports the question mark.
   const type = parameter.hasQuestionToken() ? parameter.getType().getNonNullableType() : parameter.getType();
   const place = parameter.getTypeNode() ?? parameter;
   if (isRef(type)) {
-    report("RVN113", `the first parameter of \`${handler}\` must be the payload, not the sender`, place, {
+    report("RVN112", `the first parameter of \`${handler}\` must be the payload, not the sender`, place, {
+      label: "expected an object type",
+      scenario: [ROUTING_NOTE],
       help: "add a payload parameter, such as `_m: object`, before the sender.",
     });
   } else if (!isObjectType(type)) {
-    report("RVN113", `the payload of \`${handler}\` must be an object`, place, { label: describe(type) });
+    report("RVN112", `the payload of \`${handler}\` must be an object`, place, {
+      label: describe(type),
+      help: "wrap the value in an object, such as `{ id: string }`.",
+      scenario: [ROUTING_NOTE],
+    });
   }
 }
 
@@ -129,12 +164,17 @@ function checkSender(parameter: ParameterDeclaration, handler: string, { report 
   const type = parameter.getType();
   const place = parameter.getTypeNode() ?? parameter;
   if (!isOnlyRef(type)) {
-    report("RVN114", `the second parameter of \`${handler}\` is the sender, so it must be a \`Ref\``, place);
+    report(
+      "RVN112",
+      `the second parameter of \`${handler}\` is the sender, so it must be a \`Ref\``,
+      place,
+      INVALID_SENDER,
+    );
     return;
   }
   const targets = refTargets(type);
   if (targets === undefined || targets.some((target) => roleDeclaration(target) === undefined)) {
-    report("RVN114", `the sender type of \`${handler}\` must name only roles`, place);
+    report("RVN112", `the sender type of \`${handler}\` must name only roles`, place, INVALID_SENDER);
   }
 }
 
@@ -152,9 +192,14 @@ function checkResult(method: MethodDeclaration, { report, open }: Check): void {
     fixes.push({ title: "Change the return type to `void`", edits: [{ span, newText: "void" }] });
   }
   const message = `\`${method.getName()}\` cannot return a value`;
-  report("RVN115", message, annotation ?? valued ?? method.getNameNode(), {
+  report("RVN112", message, annotation ?? valued ?? method.getNameNode(), {
+    label: "this result would be discarded",
+    help:
+      fixes.length > 0
+        ? "change the return type to `void`."
+        : "mark the handler with `@Ask()`, or send the result in a message, as in `from.answer({ ... })`.",
+    scenario: ["sends are one-way, so no caller receives the result."],
     fixes,
-    ...(fixes.length > 0 && { help: "change the return type to `void`." }),
   });
 }
 
@@ -182,9 +227,14 @@ function checkTimer(method: MethodDeclaration, trigger: string, check: Check): v
   const span = spanBetween(method.getSourceFile(), first.getStart(), last.getEnd(), open.root);
   const fixes = isUsed ? [] : [{ title: "Remove the parameters", edits: [{ span, newText: "" }] }];
   report(
-    "RVN118",
+    "RVN112",
     `\`${method.getName()}\` has \`@${trigger}\`, so it takes ${trigger === "After" ? "only the timer's key" : "no parameters"}`,
     span,
-    { fixes },
+    {
+      label: "the runtime does not supply this",
+      help: "remove the parameters; only an `@After` handler takes one, the timer's key.",
+      scenario: ["no message triggers this method, so it has no payload and no sender."],
+      fixes,
+    },
   );
 }

@@ -10,7 +10,7 @@ import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { checkHashNames } from "./validateMembers.ts";
 
-/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN143, RVN145, RVN180 to RVN182, RVN184, RVN187). */
+/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN120, RVN180 to RVN182, RVN184, RVN187). */
 export const validateInstances: Validator = (check) => {
   for (const code of check.roles) {
     const analysed = check.analysis.role(code.role.node);
@@ -54,7 +54,7 @@ export const validateInstances: Validator = (check) => {
 function checkIgnoredDecorators(owner: ClassDeclaration, { report }: Check): void {
   for (const field of owner.getProperties()) {
     for (const { name, node } of rivenDecorators(field)) {
-      report(name === "Durable" ? "RVN143" : "RVN145", `\`@${name}\` has no effect outside a role`, node, {
+      report("RVN120", `\`@${name}\` has no effect outside a role`, node, {
         label: `\`${field.getName()}\` belongs to a class in the state of a role`,
         scenario:
           name === "Durable"

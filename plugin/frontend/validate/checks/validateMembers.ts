@@ -49,7 +49,7 @@ function checkStatics({ roles, find, report, analysis }: Check): void {
   );
   for (const field of [...classes].flatMap((node) => node.getStaticProperties()).filter(Node.isPropertyDeclaration)) {
     for (const { name, node } of rivenDecorators(field))
-      report(name === "Durable" ? "RVN143" : "RVN145", `\`@${name}\` cannot mark a static field`, node, {
+      report("RVN120", `\`@${name}\` cannot mark a static field`, node, {
         label: "this field belongs to no node",
         help: "remove `static`, or the decorator.",
       });

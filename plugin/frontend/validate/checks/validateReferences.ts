@@ -17,7 +17,7 @@ const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
 /** Methods that look for an element with `===` or SameValueZero. */
 const SEARCHES: ReadonlySet<string> = new Set(["includes", "indexOf", "lastIndexOf"]);
 
-/** Reports comparisons of `Ref`s (RVN124). Two `Ref`s to one node need not be the same object. */
+/** Reports comparisons of `Ref`s (RVN125). Two `Ref`s to one node need not be the same object. */
 export const validateReferences: Validator = (check) => {
   checkEach(check, "compares references", checkNode);
 };
@@ -42,7 +42,7 @@ export const validatePeers: Validator = ({ find, roles, report }) => {
     .flatMap(({ entries }) => entries)
     .flatMap(({ method }) => method.getParameters().slice(1))) {
     const senders = refTargets(parameter.getType()) ?? [];
-    // RVN114 reports a sender without `@Role`.
+    // RVN112 reports a sender without `@Role`.
     for (const sender of senders)
       if (roleDeclaration(sender) !== undefined) check(sender, parameter.getTypeNode() ?? parameter);
   }
@@ -93,7 +93,12 @@ function pairFixes(left: Node, right: Node, check: Check): readonly Fix[] {
 }
 
 function report(node: Node, fixes: readonly Fix[], check: Check): void {
-  check.report("RVN124", "cannot compare `Ref` values by identity", node, { fixes });
+  check.report("RVN125", "cannot compare `Ref` values by identity", node, {
+    label: "this compares object identity",
+    help: "compare the `id` properties instead.",
+    scenario: ["two `Ref`s to the same node can be different objects, and would then compare as unequal."],
+    fixes,
+  });
 }
 
 function isOptional(type: Type): boolean {

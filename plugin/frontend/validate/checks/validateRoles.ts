@@ -4,7 +4,9 @@ import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 
-/** Checks the class declaration of each role (RVN130, RVN131, RVN133, RVN134, RVN138). */
+const EXTERNAL_NOTE = "an external role only lists the messages that it receives; the application implements it.";
+
+/** Checks the class declaration of each role (RVN130, RVN131, RVN133, RVN138). */
 export const validateRoles: Validator = (check) => {
   const first = new Map<string, ClassDeclaration>();
   for (const code of check.roles) {
@@ -48,6 +50,7 @@ function checkExternal({ role: { node, name }, classes }: RoleCode, { report, op
     ];
     report("RVN131", `the external role \`${name}\` must be abstract`, nameOf(node), {
       label: "this class is concrete",
+      scenario: [EXTERNAL_NOTE],
       help: "make the class abstract.",
       fixes,
     });
@@ -57,13 +60,18 @@ function checkExternal({ role: { node, name }, classes }: RoleCode, { report, op
     if (isHandler) continue;
 
     const place = Node.hasName(member) ? member.getNameNode() : member.getFirstChildOrThrow();
-    report("RVN131", `the external role \`${name}\` can declare only abstract methods`, place);
+    report("RVN131", `the external role \`${name}\` can declare only abstract methods`, place, {
+      scenario: [EXTERNAL_NOTE],
+    });
   }
 }
 
 function checkInternal({ role: { node, name }, foreignBase }: RoleCode, { report }: Check): void {
   if (node.isAbstract()) {
-    report("RVN134", `the role \`${name}\` is abstract but not external`, nameOf(node));
+    report("RVN131", `the role \`${name}\` is abstract but not external`, nameOf(node), {
+      label: "the runtime cannot instantiate this class",
+      help: "write `@Role({ external: true })`, or move `@Role()` to the concrete subclasses.",
+    });
   }
   if (foreignBase !== undefined) {
     const message = `\`${name}\` extends ${quoteNode(foreignBase, "a class")}, whose source is not in the project`;

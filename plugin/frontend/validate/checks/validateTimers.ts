@@ -6,7 +6,9 @@ import { evaluatedWhere } from "../../syntax/walk.ts";
 import type { Check, Validator } from "../check.ts";
 import type { Entry, RoleCode } from "../roleCode.ts";
 
-/** Checks one-shot timers and `@Durable()` (RVN140, RVN141, RVN143). */
+const KEY_NOTE = "a timer passes its handler only the key with which it was set.";
+
+/** Checks one-shot timers and `@Durable()` (RVN140, RVN120). */
 export const validateTimers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     const fields = code.classes.flatMap((node) =>
@@ -59,7 +61,7 @@ function checkNames(
   const handled = new Map<string, Entry>();
   for (const entry of handlers) {
     const [name] = entry.trigger.arguments;
-    if (typeof name !== "string") continue; // reported as RVN100 or RVN119
+    if (typeof name !== "string") continue; // reported as RVN100 or RVN120
     const place = entry.trigger.node.getArguments()[0] ?? entry.trigger.node;
     const earlier = handled.get(name);
     if (!owners.has(name)) {
@@ -97,15 +99,19 @@ function checkKey(
   { report }: Check,
 ): void {
   const [key, second] = method.getParameters();
-  if (key === undefined || second !== undefined) return; // a second parameter is reported as RVN118
+  if (key === undefined || second !== undefined) return; // a second parameter is reported as RVN112
   const type = key.getType().getNonNullableType();
   if (!type.isString() || key.isRestParameter()) {
     const given = key.getTypeNode()?.getText() ?? key.getType().getText(key);
     report(
-      "RVN141",
+      "RVN140",
       `\`${method.getName()}\` must take the key of the timer \`${timer}\` as a \`string\``,
       key.getTypeNode() ?? key,
-      { label: `this has type \`${given}\`` },
+      {
+        label: `this has type \`${given}\``,
+        help: "take one `string` key, and use it to look up any other data in state.",
+        scenario: [KEY_NOTE],
+      },
     );
     return;
   }
@@ -114,10 +120,15 @@ function checkKey(
     if (call.method !== "set" || call.node.getArguments().length > 1) continue;
     const related = [{ message: "the handler requires a key", at: key }];
     report(
-      "RVN141",
+      "RVN140",
       `the timer \`${timer}\` is set without a key, but \`${method.getName()}\` requires one`,
       call.node,
-      { help: "pass a key to `set`, or make the parameter optional.", related },
+      {
+        label: "expected a string key",
+        scenario: [KEY_NOTE],
+        help: "pass a key to `set`, or make the parameter optional.",
+        related,
+      },
     );
   }
 }
@@ -155,7 +166,9 @@ function checkDurable(field: PropertyDeclaration, { report }: Check): void {
       : offered === "timers"
         ? "pending timers do not survive a crash; set them again in an `@OnRecover()` handler."
         : "this value comes from the topology, so there is nothing to store.";
-  report("RVN143", `\`${field.getName()}\` holds \`${offered}()\`, so it cannot be \`@Durable()\``, durable.node, {
+  report("RVN120", `\`${field.getName()}\` holds \`${offered}()\`, so it cannot be \`@Durable()\``, durable.node, {
+    label: "this field holds no state",
+    help: "remove `@Durable()`.",
     scenario: [why],
   });
 }

@@ -95,7 +95,7 @@ function checkPayloadTypes(
     : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
   const values = methods.flatMap((method) => {
     const isListed = parameterNames(role.node, method.getName()) !== undefined;
-    // RVN112 and RVN113 report a sender in the place of the payload.
+    // RVN112 reports a sender in the place of the payload.
     const payloads = (isListed ? parametersOf(method) : method.getParameters().slice(0, 1)).filter(
       (one) => !ask(one, "is a Ref", () => isRef(one.getType())),
     );

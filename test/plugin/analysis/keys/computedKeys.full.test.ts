@@ -163,7 +163,7 @@ it("recommends not listing the one object from which a function computes the key
     @Ask(${options}) put(entry: { id: string }): void { this.seen.add(entry.id); }`;
   const plan = "{ main: { by: (m) => m.id.toLowerCase() + m.id, into: 3 } }";
   expect(checkFixture(serverFixture(members('{ parameters: ["entry"] }'), plan)).errors).toMatchObject([
-    { code: "RVN453", help: expect.stringContaining("remove `parameters` from `put`") as string },
+    { code: "RVN450", help: expect.stringContaining("remove `parameters` from `put`") as string },
   ]);
   expect(codesOf(members(""), plan)).toEqual([]);
 });

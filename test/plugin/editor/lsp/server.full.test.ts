@@ -114,7 +114,7 @@ describe("riven lsp", () => {
     for (const length of [whole.length - 2, 700, 420, 60, 0])
       await editor.type("typed/protocol.ts", whole.slice(0, length));
     await editor.type("other/protocol.ts");
-    await editor.until(() => editor.codes("other/tsconfig.json").includes("RVN402"));
+    await editor.until(() => editor.codes("other/tsconfig.json").includes("RVN400"));
     await editor.type("typed/riven.plan.ts", `${PLAN_IMPORTS}export default plan(Bank, { main: { into: 3 } });\n`);
     await editor.type("typed/protocol.ts", whole);
     const textDocument = { uri: editor.uri("typed/protocol.ts") };

@@ -116,18 +116,22 @@ export class Server {
 
   it("reports a missing input with its location", () => {
     write({ "p/protocol.ts": role("A") });
-    expect(diagnosticsOf(join(scratch, "q"))).toMatchObject([{ code: "RVN400" }]);
+    expect(diagnosticsOf(join(scratch, "q"))).toMatchObject([
+      { code: "RVN400", message: expect.stringContaining("does not exist") as string },
+    ]);
     expect(diagnosticsOf(join(scratch, "p/protocol.ts"))).toMatchObject([
       { code: "RVN400", message: expect.stringContaining("is a file") as string },
     ]);
-    expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([{ code: "RVN401" }]);
+    expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([
+      { code: "RVN400", message: expect.stringContaining("no `tsconfig.json`") as string },
+    ]);
     write({ "tsconfig.json": `{ "compilerOptions": { "strict": true, "target": "es1066" } }` });
     expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([
-      { code: "RVN402", span: { file: "tsconfig.json", line: 1 } },
+      { code: "RVN400", message: "cannot load `tsconfig.json`", span: { file: "tsconfig.json", line: 1 } },
     ]);
     write({ "tsconfig.json": `{\n  "compilerOptions": { "strict": true \n` });
     expect(diagnosticsOf(join(scratch, "p"))).toMatchObject([
-      { code: "RVN402", span: { file: "tsconfig.json", line: 3 } },
+      { code: "RVN400", message: "cannot load `tsconfig.json`", span: { file: "tsconfig.json", line: 3 } },
     ]);
     write({
       "tsconfig.json": `{ "files": [], "compilerOptions": { "lib": ["es2022"] } }`,

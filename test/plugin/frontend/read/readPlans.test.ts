@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Term } from "../../../../plugin/model/term.ts";
-import type { Code } from "../../../../plugin/diagnostics/catalog.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { readPlans, type PlansRead } from "../../../../plugin/frontend/read/readPlans.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
@@ -74,55 +73,80 @@ describe("readPlans", () => {
     expect(plans.map(({ role }) => role)).toEqual(["Leader", "Participant"]);
   });
 
-  // [code, the underlined text, the plan file]
-  const wrong: readonly (readonly [Code, string, string])[] = [
-    ["RVN410", "import", `export const leader = plan(Leader, { a: { moves: ["voted"] } });`],
-    ["RVN410", "{ role: Leader }", `export default { role: Leader };`],
-    ["RVN410", "other", `const other = 1;\nexport default [plan(Leader, { a: { moves: ["voted"] } }), other];`],
-    ["RVN411", "moves", `const moves = ["voted"];\nexport default plan(Leader, { a: { moves } });`],
-    ["RVN411", "steps()", `declare function steps(): {};\nexport default plan(Leader, steps());`],
-    ["RVN411", "...rest", `const rest = {};\nexport default plan(Leader, { a: { moves: ["voted"], ...rest } });`],
-    ["RVN411", "n * 2", `const n = 2;\nexport default plan(Leader, { a: { moves: ["voted"], into: n * 2 } });`],
-    ["RVN411", "`vot${1}`", "export default plan(Leader, { a: { moves: [`vot${1}`] } });"],
+  // [a part of the headline, the underlined text, the plan file]
+  const wrong: readonly (readonly [string, string, string])[] = [
+    ["no default export", "import", `export const leader = plan(Leader, { a: { moves: ["voted"] } });`],
+    ["must be a call of `plan`", "{ role: Leader }", `export default { role: Leader };`],
     [
-      "RVN411",
+      "must be a call of `plan`",
+      "other",
+      `const other = 1;\nexport default [plan(Leader, { a: { moves: ["voted"] } }), other];`,
+    ],
+    ["`name: value`", "moves", `const moves = ["voted"];\nexport default plan(Leader, { a: { moves } });`],
+    ["an object literal", "steps()", `declare function steps(): {};\nexport default plan(Leader, steps());`],
+    [
+      "`name: value`",
+      "...rest",
+      `const rest = {};\nexport default plan(Leader, { a: { moves: ["voted"], ...rest } });`,
+    ],
+    [
+      "a number literal",
+      "n * 2",
+      `const n = 2;\nexport default plan(Leader, { a: { moves: ["voted"], into: n * 2 } });`,
+    ],
+    ["a string literal", "`vot${1}`", "export default plan(Leader, { a: { moves: [`vot${1}`] } });"],
+    [
+      "`name: value`",
       `["x" + 1]: { moves: ["voted"] }`,
       `export default plan(Leader, { ["x" + 1]: { moves: ["voted"] }, b: {} });`,
     ],
-    ["RVN412", "move", `export default plan(Leader, { a: { move: ["voted"] } });`],
-    ["RVN412", "partitions", `export default plan(Leader, { a: { moves: ["voted"], partitions: 3 } });`],
-    ["RVN413", `"voted"`, `export default plan(Leader, { a: { moves: "voted" } });`],
+    ["unknown component property", "move", `export default plan(Leader, { a: { move: ["voted"] } });`],
     [
-      "RVN413",
+      "unknown component property",
+      "partitions",
+      `export default plan(Leader, { a: { moves: ["voted"], partitions: 3 } });`,
+    ],
+    ["an array of names", `"voted"`, `export default plan(Leader, { a: { moves: "voted" } });`],
+    [
+      "must name a handler",
       `"propose => Participant.vote"`,
       `export default plan(Leader, { a: { moves: ["propose => Participant.vote"] } });`,
     ],
-    ["RVN413", "0", `export default plan(Leader, { a: { moves: ["voted"], into: 0 } });`],
-    ["RVN413", "2.5", `export default plan(Leader, { a: { moves: ["voted"], into: 2.5 } });`],
-    ["RVN413", `"m..id"`, `export default plan(Leader, { a: { moves: ["voted"], by: "m..id" } });`],
-    ["RVN413", "[]", `export default plan(Leader, { a: { moves: ["voted"], by: [] } });`],
-    ["RVN413", "{}", `export default plan(Leader, { a: { moves: ["voted"], by: {} } });`],
-    ["RVN413", "3", `export default plan(Leader, { a: 3 });`],
-    ["RVN414", `"Leader"`, `export default plan("Leader", { a: { moves: ["voted"] } });`],
+    ["a positive integer", "0", `export default plan(Leader, { a: { moves: ["voted"], into: 0 } });`],
+    ["a positive integer", "2.5", `export default plan(Leader, { a: { moves: ["voted"], into: 2.5 } });`],
+    ["a column path", `"m..id"`, `export default plan(Leader, { a: { moves: ["voted"], by: "m..id" } });`],
+    ["at least one column", "[]", `export default plan(Leader, { a: { moves: ["voted"], by: [] } });`],
+    ["no handler a key", "{}", `export default plan(Leader, { a: { moves: ["voted"], by: {} } });`],
+    ["must be an object", "3", `export default plan(Leader, { a: 3 });`],
+    ["must name a role class", `"Leader"`, `export default plan("Leader", { a: { moves: ["voted"] } });`],
     [
-      "RVN414",
+      "is not a role",
       "Participants",
       `class Participants {}\nexport default plan(Participants, { a: { moves: ["voted"] } });`,
     ],
-    ["RVN415", "Client", `export default plan(Client, { a: { moves: ["decided"] } });`],
-    ["RVN416", "plan(Leader, { b: {} })", `export default [plan(Leader, { a: {} }), plan(Leader, { b: {} })];`],
-    ["RVN417", "[]", `export default [];`],
-    ["RVN417", "{}", `export default plan(Leader, {});`],
-    ["RVN417", "[]", `export default plan(Leader, { a: { moves: [] } });`],
-    ["RVN418", `"vote-collector"`, `export default plan(Leader, { "vote-collector": { moves: ["voted"] } });`],
-    ["RVN418", "voteR", `export default plan(Leader, { voter: { moves: ["voted"] }, voteR: { moves: ["votes"] } });`],
-    ["RVN418", "main", `export default plan(Leader, { main: { moves: ["voted"] } });`],
-    ["RVN419", "b", `export default plan(Leader, { a: { by: "id" }, b: { by: "id" } });`],
+    ["external role", "Client", `export default plan(Client, { a: { moves: ["decided"] } });`],
+    ["two plans", "plan(Leader, { b: {} })", `export default [plan(Leader, { a: {} }), plan(Leader, { b: {} })];`],
+    ["empty list", "[]", `export default [];`],
+    ["no components", "{}", `export default plan(Leader, {});`],
+    ["moves nothing", "[]", `export default plan(Leader, { a: { moves: [] } });`],
+    [
+      "not a valid component name",
+      `"vote-collector"`,
+      `export default plan(Leader, { "vote-collector": { moves: ["voted"] } });`,
+    ],
+    [
+      "two components named",
+      "voteR",
+      `export default plan(Leader, { voter: { moves: ["voted"] }, voteR: { moves: ["votes"] } });`,
+    ],
+    ["cannot be named `main`", "main", `export default plan(Leader, { main: { moves: ["voted"] } });`],
+    ["more than one component", "b", `export default plan(Leader, { a: { by: "id" }, b: { by: "id" } });`],
   ];
 
-  it.each(wrong)("%s at %s", (code, place, plan) => {
+  it.each(wrong)("%s at %s", (headline, place, plan) => {
     const { diagnostics, text } = read(plan);
-    expect(diagnostics.map((diagnostic) => diagnostic.code)).toEqual([code]);
+    expect(diagnostics.map((diagnostic) => diagnostic.code)).toEqual(["RVN410"]);
+    expect(diagnostics[0]?.message).toContain(headline);
     const span = diagnostics[0]?.span;
     if (span === undefined) throw new Error("no diagnostic");
     expect(text.slice(span.start, span.end).startsWith(place)).toBe(true);

@@ -50,5 +50,5 @@ test.each([
 
 test("the option external cannot widen the type of a sender", () => {
   const { diagnostics } = compileGateway("", ", from: Ref<Gateway>", "{ external: true }");
-  expect(diagnostics.map(({ code }) => code)).toContain("RVN120");
+  expect(diagnostics.map(({ message }) => message)).toContain("`put` has both a sender and the option `external`");
 });

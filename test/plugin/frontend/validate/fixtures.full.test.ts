@@ -13,6 +13,9 @@ import { validateLanguage } from "../../../../plugin/frontend/validate/validateL
 const folder = resolve(__dirname, "../../../fixtures/language");
 const fixtures = readdirSync(folder).filter((name) => name.endsWith(".ts"));
 
+/** Each of these codes covers several causes, which only their headlines tell apart. */
+const BROAD_CODES: readonly Code[] = ["RVN112", "RVN120", "RVN125", "RVN131", "RVN140"];
+
 function read(name: string): string {
   return readFileSync(join(folder, name), "utf8");
 }
@@ -61,6 +64,10 @@ describe("the language", () => {
     expect(found(diagnostics, text).toSorted()).toEqual([...announced(text)].toSorted());
     const says = announced(text).length === 0;
     expect(name.startsWith("ok-")).toBe(says);
+    const headlines = diagnostics
+      .filter(({ code }) => BROAD_CODES.includes(code))
+      .map(({ span, message }) => `${String(span.line)}: ${message}`);
+    if (headlines.length > 0) expect(headlines).toMatchSnapshot("headlines");
   });
 
   it.each(fixtures.filter((name) => !name.startsWith("ok-")))(

@@ -2,7 +2,7 @@
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { checkFixture } from "../../../support/fixtures.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { codesOf, serverFixture } from "../../../support/serverFixture.ts";
+import { codesOf, headlinesOf, serverFixture } from "../../../support/serverFixture.ts";
 
 const BY_ID = '{ main: { by: "id", into: 3 } }';
 
@@ -14,19 +14,19 @@ it("recommends `async` for a request without a result whose promise is used", ()
 });
 
 it.each([
-  ["@Durable()", "", ["RVN143"]],
+  ["@Durable()", "", ["`@Durable` has no effect outside a role"]],
   ["", "@Durable()", []],
-])("refuses `%s` in a helper beside `%s` in its role", (inner, outer, codes) => {
+])("refuses `%s` in a helper beside `%s` in its role", (inner, outer, headlines) => {
   const table = `class Table { ${inner} private readonly all = new Set<string>(); add(id: string) { this.all.add(id); } }`;
   const members = `${outer} private readonly table = new Table(); @Ask() put(m: { id: string }): void { this.table.add(m.id); }`;
-  expect(codesOf(members, BY_ID, table)).toEqual(codes);
+  expect(headlinesOf(members, BY_ID, table)).toEqual(headlines);
 });
 
 it("refuses `@Forget` in a helper", () => {
   const table = `import { Forget } from "riven";
     class Table { @Forget((n: number) => n > 3) private readonly all = new Map<string, number>(); add(id: string) { this.all.set(id, 1); } }`;
   const members = "private readonly table = new Table(); @Ask() put(m: { id: string }): void { this.table.add(m.id); }";
-  expect(codesOf(members, BY_ID, table)).toEqual(["RVN145"]);
+  expect(headlinesOf(members, BY_ID, table)).toEqual(["`@Forget` has no effect outside a role"]);
 });
 
 it("says how to declare a payload whose class comes from a package, and accepts that", () => {
@@ -76,7 +76,9 @@ it.each([
 });
 
 it("reports a durable field that is static, which would throw when its module loads", () => {
-  expect(codesOf("@Durable() static count = 1; @Ask() get(m: { id: string }): void {}", BY_ID)).toEqual(["RVN143"]);
+  expect(headlinesOf("@Durable() static count = 1; @Ask() get(m: { id: string }): void {}", BY_ID)).toEqual([
+    "`@Durable` cannot mark a static field",
+  ]);
 });
 
 it("says where a timer belongs that a durable field holds, and accepts it there", () => {

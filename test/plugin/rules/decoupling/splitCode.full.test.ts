@@ -196,7 +196,7 @@ describe("state machine decoupling", () => {
 
   it("warns that `hold` has no effect on a monotone component", () => {
     const applied = split(station(TALLY, TALLY), tally("votes", "done").replace("] }", "], hold: true }"));
-    expect(codesOf(applied)).toEqual(["RVN459"]);
+    expect(applied.diagnostics).toMatchObject([{ code: "RVN455", help: "remove `hold`." }]);
   });
 
   it.each([

@@ -1,6 +1,6 @@
 /** The place and the help of a refusal that concerns a computed key. */
 import { checkFixture } from "../../../../support/fixtures.ts";
-import { codesOf, refusalsOf, serverFixture } from "../../../../support/serverFixture.ts";
+import { codesOf, headlinesOf, refusalsOf, serverFixture } from "../../../../support/serverFixture.ts";
 
 const BY_ID = '{ main: { by: "id", into: 3 } }';
 
@@ -17,7 +17,9 @@ it("reports only the key if senders cannot evaluate a function that it calls", (
   const top =
     'export function spell(id: string) { let all = ""; for (const one of id) all += one.repeat(id.length - 9); return all; }';
   const members = `private readonly all = new Set<string>(); @Ask() put(m: { id: string }): void { this.all.add(spell(m.id)); }`;
-  expect(codesOf(members, "{ main: { by: (m) => spell(m.id), into: 3 } }", top)).toEqual(["RVN420"]);
+  expect(headlinesOf(members, "{ main: { by: (m) => spell(m.id), into: 3 } }", top)).toEqual([
+    "senders cannot evaluate this key",
+  ]);
 });
 
 it.each([
@@ -49,11 +51,13 @@ describe("a key function of one handler", () => {
   });
 
   it("must not fail on that handler's own parameter", () => {
-    expect(codesOf(members("string | undefined"), plan("(m) => m.name.toLowerCase()"))).toEqual(["RVN420"]);
+    expect(headlinesOf(members("string | undefined"), plan("(m) => m.name.toLowerCase()"))).toEqual([
+      "senders cannot evaluate this key",
+    ]);
   });
 
   it("cannot use a parameter of another handler", () => {
     const components = '{ main: { into: 3, by: { add: (m) => m.id.toLowerCase(), get: "id" } } }';
-    expect(codesOf(members("string"), components)).toEqual(["RVN420"]);
+    expect(headlinesOf(members("string"), components)).toEqual(["senders cannot evaluate this key"]);
   });
 });

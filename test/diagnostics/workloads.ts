@@ -1,0 +1,377 @@
+import type { Code } from "../../plugin/diagnostics/catalog.ts";
+
+/** Describes how a client uses the examples of a page. */
+export interface Workload {
+  /**
+   * The client's statements: `request` issues operation `n`, and each other key handles a received message `m`. The client
+   * reaches a role `Bank` as `this.bank`.
+   */
+  readonly client: { readonly request: string; readonly [message: string]: string };
+  /** Replaces `client` for the right example, if that has different messages. */
+  readonly rightClient?: Workload["client"];
+  /** The number of nodes of each role that has more than one. */
+  readonly nodes?: { readonly [role: string]: number };
+  /**
+   * Set if the failure needs a crash.
+   *
+   * @defaultValue false
+   */
+  readonly faults?: boolean;
+}
+
+export const WORKLOADS: Partial<Record<Code, Workload>> = {
+  RVN190: {
+    client: {
+      request: 'this.pastes.create({ text: "hello" });',
+      created: "this.pastes.read({ id: m.id });",
+    },
+  },
+  RVN201: {
+    client: {
+      request: 'if (n % 2 === 0) this.bank.win({ player: "ann" }); else this.bank.spend({ player: "ann" });',
+    },
+  },
+  RVN202: {
+    client: {
+      request: 'this.shop.buy({ article: "pen" });',
+      stock: 'if (m.left === 2) this.shop.ask({ article: "pen" });',
+    },
+  },
+  RVN203: {
+    client: {
+      request: 'this.leaseServer.acquire({ lease: "flat 7" });',
+    },
+  },
+  RVN205: {
+    client: {
+      request: 'this.board.post({ id: "p" + n });',
+      posted: "this.board.remind({});",
+    },
+  },
+  RVN206: {
+    client: {
+      request: 'this.till.pay({ cents: "much" });',
+    },
+  },
+  RVN207: {
+    client: {
+      request: "this.market.compare({ offers: [{ price: 3 }, { price: 2 }] });",
+    },
+  },
+  RVN208: {
+    client: {
+      request: "this.leader.raise({});",
+      raised: 'this.leader.propose({ id: "a" });',
+    },
+  },
+  RVN209: {
+    client: {
+      request: "this.office.open({});",
+      ticket: "this.office.ask({});",
+    },
+  },
+  RVN210: {
+    client: {
+      request: "this.primary.put({});",
+    },
+  },
+  RVN211: {
+    client: {
+      request: 'this.screen.begin({ title: "Dawn" }); this.screen.draw({});',
+      drawn: "this.screen.show({});",
+    },
+  },
+  RVN212: {
+    client: {
+      request: 'this.house.enter({ name: "ann" });',
+      entered: "this.house.ask({});",
+    },
+  },
+  RVN213: {
+    client: {
+      request: 'this.participant.prepare({ id: "t" + n });',
+    },
+    faults: true,
+  },
+  RVN214: {
+    client: {
+      request: 'this.shop.order({ order: "o" + n });',
+    },
+    faults: true,
+  },
+  RVN215: {
+    client: {
+      request: 'this.broker.subscribe({ topic: "news" });',
+      subscribed: "this.broker.publish(m);",
+    },
+  },
+  RVN216: {
+    client: {
+      request: 'this.shop.buy({ article: "pen" });',
+    },
+  },
+  RVN217: {
+    client: {
+      request: 'this.hotel.book({ room: "7" });',
+      confirmed: "this.hotel.arrive(m);",
+    },
+  },
+  RVN218: {
+    client: {
+      request: 'this.station.vote({ poll: "p", name: "ann" });',
+      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
+    },
+  },
+  RVN219: {
+    client: {
+      request: 'this.claims.approve({ claim: "c" });',
+      noted: 'this.claims.reject({ claim: "c" });',
+    },
+  },
+  RVN220: {
+    client: {
+      request: 'this.exchange.block({ caller: "ann" });',
+      blocked: "this.exchange.call({ caller: m.caller });",
+    },
+  },
+  RVN221: {
+    client: {
+      request: 'this.station.vote({ poll: "p", name: "ann" });',
+      noted: 'this.station.close({ poll: "p" });',
+    },
+  },
+  RVN222: {
+    client: {
+      request: 'this.station.vote({ poll: "p", name: "ann" });',
+      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
+    },
+  },
+  RVN223: {
+    client: {
+      request: 'this.station.vote({ poll: "p", name: "ann" });',
+      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
+    },
+  },
+  RVN224: {
+    client: {
+      request: 'this.station.vote({ poll: "p", name: "ann" });',
+      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
+    },
+  },
+  RVN225: {
+    client: {
+      request: 'this.station.vote({ poll: "p", name: "ann" });',
+      noted: 'this.station.voteByPost({ poll: "p", name: "bob" });',
+    },
+  },
+  RVN226: {
+    client: {
+      request: 'this.broker.subscribe({ topic: "news" });',
+      subscribed: "this.broker.leave(m); this.broker.publish(m);",
+    },
+  },
+  RVN227: {
+    client: {
+      request: 'if (n === 0) this.library.buy({ title: "Emma" }); else this.library.find({ title: "Emma" });',
+      found: "if (m.inCatalogue) this.library.lend({ title: m.title });",
+    },
+  },
+  RVN228: {
+    client: {
+      request: 'this.house.enter({ room: "lobby" });',
+    },
+  },
+  RVN240: {
+    client: {
+      request: 'this.shop.pay({ order: "o" });',
+      receipt: 'this.shop.ship({ order: "o" });',
+    },
+  },
+  RVN241: {
+    client: {
+      request: 'this.cloakroom.leave({ colour: "red" });',
+      ticket: "this.cloakroom.collect({ id: 0 });",
+    },
+  },
+  RVN301: {
+    client: {
+      request: 'this.boxOffice.buy({ event: n % 2 === 0 ? "opera" : "circus" });',
+    },
+  },
+  RVN302: {
+    client: {
+      request: 'this.lockServer.acquire({ lock: "l" + n });',
+      granted: 'this.lockServer.count({ request: "a" });',
+    },
+    rightClient: {
+      request: 'this.lockServer.acquire({ lock: "l" + n });',
+      granted: "this.lockServer.ask(m);",
+    },
+  },
+  RVN303: {
+    client: {
+      request: 'this.bank.transfer({ from: "abcd"[n % 4], to: "abcd"[(n + 1) % 4], cents: 5 });',
+    },
+    rightClient: {
+      request: 'this.bank.deposit({ account: "abcd"[n % 4], cents: 5 });',
+    },
+  },
+  RVN304: {
+    client: {
+      request: 'this.station.vote({ ballot: "b", name: ["ann", "bob", "cat"][n % 3] });',
+    },
+  },
+  RVN305: {
+    client: {
+      request: 'this.store.write({ key: "abcd"[n % 4], seq: n });',
+    },
+  },
+  RVN306: {
+    client: {
+      request: 'this.lobby.enter({ name: ["Anna", "anna", "ANNA"][n % 3] });',
+    },
+  },
+  RVN307: {
+    client: {
+      request: 'this.foreman.report({ worker: ["ann", "bob", "cat"][n % 3] });',
+    },
+    rightClient: {
+      request: 'this.foreman.report({ worker: "ann", job: ["sweeping", "baking"][n % 2] });',
+    },
+  },
+  RVN308: {
+    client: {
+      request:
+        'this.shop.order(n % 2 === 0 ? { first: "pen", articles: ["pen", "ink"] } : { first: "ink", articles: ["ink", "pen"] });',
+    },
+    rightClient: {
+      request: 'this.shop.order({ article: n % 2 === 0 ? "pen" : "ink" });',
+    },
+  },
+  RVN311: {
+    client: {
+      request: 'this.shop.enter(n % 2 === 0 ? {} : { group: "none" });',
+    },
+    rightClient: {
+      request: 'this.shop.enter({ group: "none" });',
+    },
+  },
+  RVN312: {
+    client: {
+      request: 'this.screen.draw({ picture: "sun" }); this.screen.draw({ picture: "moon" });',
+    },
+  },
+  RVN313: {
+    client: {
+      request: 'this.source.put({ item: "abcd"[n % 4] });',
+    },
+  },
+  RVN314: {
+    client: {
+      request: 'this.sessions.touch({ session: "s" + n });',
+    },
+  },
+  RVN315: {
+    client: {
+      request: 'this.store.move({ from: "abcd"[n % 4], to: "abcd"[(n + 1) % 4] });',
+    },
+    rightClient: {
+      request: 'this.store.put({ to: "abcd"[n % 4] });',
+    },
+  },
+  RVN317: {
+    client: {
+      request: 'this.depot.bring({ city: ["Rome", "Oslo", "Lima"][n % 3] });',
+    },
+  },
+  RVN318: {
+    client: {
+      request: 'this.league.enter({ team: "t" + n });',
+    },
+    faults: true,
+  },
+  RVN319: {
+    client: {
+      request: 'this.bank.deposit({ user: ["ann", "bob"][n % 2], account: "rent", cents: n + 1 });',
+    },
+  },
+  RVN321: {
+    client: {
+      request: 'this.quotas.use(n % 2 === 0 ? { tenant: "a", user: "bc" } : { tenant: "ab", user: "c" });',
+    },
+  },
+  RVN322: {
+    client: {
+      request: 'this.texts.count({ text: ["ab", "bc", "cd"][n % 3] });',
+    },
+  },
+  RVN323: {
+    client: {
+      request: 'this.importer.load({ title: "Emma", letter: "abc"[n % 3] });',
+    },
+  },
+  RVN330: {
+    client: {
+      request:
+        "if (n % 2 === 0) this.acceptor.prepare({ ballot: n + 1 }); else this.acceptor.accept({ slot: 5, ballot: n + 1 });",
+    },
+  },
+  RVN331: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN332: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN333: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN334: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN335: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN336: {
+    client: {
+      request: "this.marks.begin({});",
+    },
+    faults: true,
+  },
+  RVN337: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN338: {
+    client: {
+      request: 'if (n % 3 === 2) this.marks.begin({}); else this.marks.put({ key: "k" + (n % 2) });',
+    },
+  },
+  RVN339: {
+    client: {
+      request: "this.acceptor.prepare({ ballot: n });",
+    },
+  },
+  RVN340: {
+    client: {
+      request:
+        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+};

@@ -9,7 +9,7 @@ import { lookUp } from "../model/lookUp.ts";
 import { EmissionError } from "./emissionError.ts";
 import { printAccess, printPropertyName } from "./text/names.ts";
 import { parenthesise, propertiesOf, tidyType } from "./text/typeSyntax.ts";
-import { forwardedColumns, withForwardedColumns } from "../analysis/slicing/forwardedColumns.ts";
+import { forwardedKeys, type ForwardedKeys } from "./forwardedKeys.ts";
 
 /** A local variable or parameter that a forward captures. */
 export interface CapturedValue {
@@ -41,12 +41,10 @@ export interface CapturedNode {
   readonly field: string;
 }
 
-export interface ForwardShape {
+export interface ForwardShape extends ForwardedKeys {
   readonly forward: Forward;
   readonly values: readonly CapturedValue[];
   readonly nodes: readonly CapturedNode[];
-  /** The name of the captured or hoisted value behind each column that the forward adds to its message. */
-  readonly added: ReadonlyMap<string, string>;
   /** The original sender, if the moved statement uses it. The runtime attaches it to every forward. */
   readonly sender: { readonly name: string; readonly type: string } | undefined;
 }
@@ -61,15 +59,15 @@ function shapeForward(handler: Handler, forward: Forward, key: RoutingKey): Forw
   const uses = forward.live.filter(
     ({ binding, name }) => binding !== "sender" && !nodes.some((node) => node.name === name),
   );
-  const added = new Map(forwardedColumns(handler, forward).map(({ column, carrier }) => [column.path.join(), carrier]));
-  const values = key
+  const keys = forwardedKeys(handler, forward, key);
+  const values = [...keys.route, ...keys.wakes.flatMap((entry) => entry.key)]
     .flatMap(columnsOf)
-    .filter((path) => !added.has(path.join()))
+    .filter((path) => !keys.added.has(path.join()))
     .reduce<readonly CapturedValue[]>(
       (found, path) => withRoutingColumn(found, path, handler, forward),
       uses.map((use) => captureValue(use, handler)),
     );
-  return { forward, values, nodes, added, sender: senderOf(handler, forward) };
+  return { ...keys, forward, values, nodes, sender: senderOf(handler, forward) };
 }
 
 function captureNodes(handler: Handler, forward: Forward): readonly CapturedNode[] {
@@ -170,8 +168,8 @@ function beginsWith(path: readonly string[], prefix: readonly string[]): boolean
 
 /** Returns the path of a payload column within the forwarded object, such as `["m", "id"]`. */
 export function pathInForward({ values, forward, added }: ForwardShape, path: readonly string[]): readonly string[] {
-  const name = added.get(path.join());
-  if (name !== undefined) return [name];
+  const held = added.get(path.join());
+  if (held !== undefined) return held;
   const carrier = values.find((value) => carries(value, path));
   if (carrier?.path === undefined) {
     throw new EmissionError(`forward \`${forward.name}\` does not capture \`${path.join(".")}\``, forward.region);
@@ -221,11 +219,8 @@ function printCapturedType({ type, columns }: CapturedValue, hasPick: boolean): 
   return others.length === 0 ? picked : `${picked} & { ${others.join("; ")} }`;
 }
 
-/** Lists the forwards that a component receives, each with the handler that it comes from. */
-export function shapesOf(
-  role: Role,
-  component: Component,
-): readonly { readonly shape: ForwardShape; readonly handler: Handler }[] {
+/** Lists the forwards that a component receives. */
+export function shapesOf(role: Role, component: Component): readonly ForwardShape[] {
   return component.forwards.map((own) => {
     // The callers of a shared helper use the forward of the first.
     const first = component.forwards.find(({ name }) => name === own.name) ?? own;
@@ -238,10 +233,6 @@ export function shapesOf(
       );
     }
     const route = lookUp(component.partitioning?.keys, forward.name) ?? [];
-    const awaited = forward.wakes?.flatMap(({ key }) => key) ?? [];
-    return {
-      shape: shapeForward(handler, forward, [...route, ...awaited]),
-      handler: withForwardedColumns(handler, forward),
-    };
+    return shapeForward(handler, forward, route);
   });
 }

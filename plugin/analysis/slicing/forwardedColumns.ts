@@ -54,6 +54,10 @@ export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): 
 /** Returns the handler with the columns of one of its forwards. */
 export function withForwardedColumns(handler: Handler, carried: Carried): Handler {
   const added = forwardedColumns(handler, carried).map(({ column }) => column);
+  return withColumns(handler, added);
+}
+
+export function withColumns(handler: Handler, added: readonly Column[]): Handler {
   if (added.length === 0) return handler;
   const payload = handler.payload ?? { name: "m", type: "unknown", span: handler.nameSpan, columns: [] };
   return { ...handler, payload: { ...payload, columns: [...payload.columns, ...added] } };

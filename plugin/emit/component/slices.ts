@@ -29,7 +29,7 @@ export function findSlices(
   sources: Sources,
 ): { readonly outgoing: readonly MovedText[]; readonly incoming: readonly MovedText[] } {
   const all = components.flatMap((target) =>
-    shapesOf(role, target).map(({ shape }) => locate(shape, target.name, sources)),
+    shapesOf(role, target).map((shape) => locate(shape, target.name, sources)),
   );
   return {
     outgoing: distinct(all.filter(({ shape }) => shape.forward.from === name)),

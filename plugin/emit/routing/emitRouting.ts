@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
 import { usesScheduler } from "../../model/effect.ts";
-import type { Component, Draw, Forward, Rewrite } from "../../model/component.ts";
+import type { Component, Draw, Forward, Rewrite, RoutingKey } from "../../model/component.ts";
 import {
   findColumn,
   findHandler,
@@ -218,17 +218,17 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     if (handler?.trigger.kind !== "message") return [];
     const reader = readerOfMessage(handler, names);
     const parks = lookUp(component.parks, name);
-    return printRoute(name, component, reader, [
+    return printRoute(name, component, lookUp(component.partitioning?.keys, name) ?? [], reader, [
       ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
       ...printDraw(lookUp(component.partitioning?.draws, name), names),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
       ...printReplicated(component, name),
     ]);
   });
-  const forwarded = shapesOf(role, component).flatMap(({ shape, handler }) => {
+  const forwarded = shapesOf(role, component).flatMap((shape) => {
     if (shape.forward !== component.forwards.find(({ name }) => name === shape.forward.name)) return [];
-    const reader = readerOfForward(shape, handler, names);
-    return printRoute(shape.forward.name, component, reader, printInternal(shape, reader));
+    const reader = readerOfForward(shape, names);
+    return printRoute(shape.forward.name, component, shape.route, reader, printInternal(shape, reader));
   });
   return [...direct, ...forwarded];
 }
@@ -249,10 +249,10 @@ function printVariant({ message, path, value }: Variant): string {
  * Prints the properties that only forwards have: the channel, the suppression bound and the parked messages to wake.
  */
 function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[] {
-  const { above, wakes, logged } = shape.forward;
+  const { above, logged } = shape.forward;
   const type = createHash("sha256").update(printForwardProperties(shape).join()).digest("hex").slice(0, 8);
   const channel = shape.forward.channel === "reliable" ? "ordered" : shape.forward.channel;
-  const waiting = wakes?.map((one) => printAwaitedEntry(one, reader)) ?? [];
+  const waiting = shape.wakes.map((entry) => printAwaitedEntry(entry, reader));
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
@@ -280,8 +280,13 @@ function printBound(
   return `(${FORWARD}: { ${printPropertyName(name)}: ${type} }) => ${access}`;
 }
 
-function printRoute(name: string, component: Component, reader: KeyReader, more: readonly string[]): readonly string[] {
-  const key = lookUp(component.partitioning?.keys, name) ?? [];
+function printRoute(
+  name: string,
+  component: Component,
+  key: RoutingKey,
+  reader: KeyReader,
+  more: readonly string[],
+): readonly string[] {
   return printEntry(name, [
     `component: ${JSON.stringify(component.name)}`,
     ...(key.length === 0

@@ -28,8 +28,8 @@ export function readerOfMessage(handler: Handler, resolver: NameResolver): KeyRe
   return { ...resolver, root: "m", locate: (path) => path, handler };
 }
 
-export function readerOfForward(shape: ForwardShape, handler: Handler, resolver: NameResolver): KeyReader {
-  return { ...resolver, root: FORWARD, locate: (path) => pathInForward(shape, path), handler };
+export function readerOfForward(shape: ForwardShape, resolver: NameResolver): KeyReader {
+  return { ...resolver, root: FORWARD, locate: (path) => pathInForward(shape, path), handler: shape.handler };
 }
 
 export function printAwaitedEntry({ field, key }: AwaitedEntry, reader: KeyReader): string {

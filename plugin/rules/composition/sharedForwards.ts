@@ -2,6 +2,7 @@
  * The rules treat a slice of a shared helper as one forward per calling handler. The generated helper makes a single call, so
  * these forwards become one route. That changes no run if they agree on all that the runtime computes from the forwarded values.
  */
+import { holdersOf } from "../../analysis/keys/forwardKeys.ts";
 import { keyOf } from "../../analysis/slicing/executions.ts";
 import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
@@ -45,6 +46,8 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
     ...live.flatMap((use) => (use.term?.kind === "payload" ? [[use.name, use.term.path] as const] : [])),
   ];
   const describe = (segment: KeySegment): unknown => {
+    const held = handler === undefined ? [] : holdersOf(handler, forward, segment);
+    if (held.length > 0) return held.map(({ path: [carrier, ...below] }) => [carrier, below]);
     if (segment.kind === "applied") return [segment.name, ...segment.args.map(describe)];
     if (segment.kind !== "column") return segment;
     const holders = carriers.filter(([, prefix]) => prefix.every((step, i) => step === segment.path[i]));

@@ -1,4 +1,5 @@
 /** Turns the entries that an analysis wants handlers to wait for into keys that the runtime can evaluate. */
+import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { findRoutingProblem, isKeyTerm, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
 import type { OrderBlocker, Parking } from "../../analysis/monotonicity/orderBlocker.ts";
 import { explainRepeatedKey } from "../../analysis/uniqueness/repeatedKeys.ts";
@@ -88,11 +89,17 @@ function entryOf(split: Split, name: string, { cell: { field, keys } }: WriteEff
 }
 
 /** Returns undefined unless the runtime can compute the key from the message or forward `name`. */
-export function awaitedEntry({ receiver }: Split, name: string, { field, key }: Parking): AwaitedEntry | undefined {
+export function awaitedEntry(
+  { receiver, slices }: Split,
+  name: string,
+  { field, key }: Parking,
+): AwaitedEntry | undefined {
   const handler = findHandler(receiver.role, name);
   if (handler === undefined || !isKeyTerm(key) || !isRouteTerm(key)) return undefined;
   const isComputable = key.kind !== "pure" || findRoutingProblem(handler, key) === undefined;
-  return isComputable ? { field, key: [toKeySegment(key)] } : undefined;
+  const slice = slices.find((forward) => forward.name === name)?.slice;
+  const isAvailable = slice === undefined || keyReachesForward(handler, { ...slice, region: slice.region.span }, key);
+  return isComputable && isAvailable ? { field, key: [toKeySegment(key)] } : undefined;
 }
 
 /** Returns the key that identifies the activation, as the receiver sees it, for each forward that has one. */

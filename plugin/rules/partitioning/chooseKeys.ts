@@ -231,11 +231,21 @@ function solveGroup(step: PartitioningStep, problem: KeyProblem, group: KeyGroup
   };
 }
 
+/** Keeps the policies by which every forward can be routed. If there is none, all remain, and yield the blockers. */
+function withinScope(step: PartitioningStep, policies: readonly KeyPolicy[]): readonly KeyPolicy[] {
+  const routes = ({ keys }: KeyPolicy, forward: Forward): boolean => {
+    const key = lookUp(keys, forward.name);
+    return key === undefined || findOutOfScope(step, forward, [key]).length === 0;
+  };
+  const routable = policies.filter((policy) => step.fragments.every((forward) => routes(policy, forward)));
+  return routable.length === 0 ? policies : routable;
+}
+
 /** Chooses the policy with the most key values. If every policy has few, combines them all into a tuple. */
 function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
   const ordered = group.handlers.some((name) => isOrdered(findHandler(step.role, name)));
   const legal = ordered ? group.policies.filter(({ keys }) => bySender(step, keys)) : group.policies;
-  const best = legal.toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
+  const best = withinScope(step, legal).toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
   if (first === undefined) return { policies: [], blockers: mainBlocker(step, group) };
   const routesAlike = (a: KeyPolicy, b: KeyPolicy): boolean =>

@@ -306,6 +306,11 @@ export function analyseClasses(
     const known = subject.precision === "precise" && cached?.role.isSummary === true ? undefined : cached;
     return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
   });
+  const imports = importsOf(
+    roles.flatMap(({ node, external }) => (external ? [] : [node.getSourceFile().compilerNode])),
+    program,
+    root,
+  );
   const analysis = (areComponents ? analyseComponents : analyse)(
     desugared,
     {
@@ -325,11 +330,12 @@ export function analyseClasses(
         const node = own.get(name);
         return node && desugared.classSlot(node);
       },
-      imports: importsOf(
-        roles.flatMap(({ node, external }) => (external ? [] : [node.getSourceFile().compilerNode])),
-        program,
-        root,
-      ),
+      imports: areComponents
+        ? withComponents(
+            imports,
+            declared.map(({ span }) => span.file),
+          )
+        : imports,
       exports: exportsOf(
         callsExports ? desugared.modules.flatMap(({ span }) => desugared.nodeOf(span) ?? []) : [],
         checker,
@@ -500,6 +506,21 @@ function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
       namesakes.some(({ optional }) => optional),
     );
   });
+}
+
+/**
+ * Orders the files of generated components after the author's. A component applies its role's decorators again, and so
+ * repeats their changes to other modules, as in `names.push(name)`. The analysis of the role has shown that neither a
+ * decorator nor a handler reads such a registry. An unordered change would make every class with that decorator opaque.
+ */
+function withComponents({ common, loads }: Imports, generated: readonly string[]): Imports {
+  return {
+    common: new Set([...common, ...generated]),
+    loads: (path, other) =>
+      generated.includes(path) || generated.includes(other)
+        ? generated.indexOf(path) > generated.indexOf(other)
+        : loads(path, other),
+  };
 }
 
 function importsOf(roleFiles: readonly ts.SourceFile[], program: ts.Program, root: string): Imports {

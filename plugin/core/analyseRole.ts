@@ -1,14 +1,15 @@
-/** Constructs one role, and repeats its handlers until the heap stops changing. */
+/** Constructs one role, runs its handlers for each round of `fixpoint.ts`, and describes the result. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
 import { causeOf } from "../model/effect.ts";
-import { memberOfField, type Field } from "../model/protocol.ts";
+import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
 import { escape } from "./memory/publish.ts";
-import { isEmptyCollection, isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
+import { isEmptyCollection, isOfModule, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
+import { converge, hasOpaqueHandler, strayContinuation, type Hypotheses, type Round } from "./fixpoint.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
@@ -16,18 +17,17 @@ import { forgetWritten } from "./interpreter/forgetting.ts";
 import { constructRole } from "./initialisation/initialHeap.ts";
 import {
   arePeriodic,
-  findHiddenState,
   fireTimers,
   timerHandlers,
   timersWithDurableState,
   type TimerHandler,
 } from "./interpreter/initialTimers.ts";
 import { reply } from "./interpreter/asynchronous.ts";
-import { areAlike, resultsOf, shareWrite } from "./interpreter/results.ts";
+import { resultsOf } from "./interpreter/results.ts";
 import { runStoredFunctions } from "./interpreter/storedFunctions.ts";
 import type { Code, Instruction } from "./ir/ir.ts";
 import { Activation, type Instance, type World } from "./memory/activation.ts";
-import { assumedKeyProperties, assumeKeyProperties, dropUnestablished } from "./memory/keyProperties.ts";
+import { assumedKeyProperties, assumeKeyProperties } from "./memory/keyProperties.ts";
 import { effort } from "./memory/precision.ts";
 import { contentsOf, observe } from "./memory/observe.ts";
 import { accountForUntracked, escapedModuleObject, noteFailing } from "./memory/state.ts";
@@ -35,7 +35,7 @@ import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
 import { timerKey } from "./operations/rivenCalls.ts";
-import { demote, ownedBy, partsOfHelper } from "./memory/helpers.ts";
+import { ownedBy, partsOfHelper } from "./memory/helpers.ts";
 import { classNamesOf } from "./domain/classes.ts";
 import {
   closuresWithDurableState,
@@ -62,7 +62,7 @@ import type {
 } from "./declarations.ts";
 
 /** The heap is finite and only grows, so this bound is only a safeguard. */
-const MAX_ROUNDS = 64;
+const MAX_PASSES = 64;
 
 /** Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a rewrite changes. */
 const COMPARED_CONSTANT = "a comparison of the state with a constant by identity; instead, compare a property";
@@ -140,41 +140,31 @@ export function prepare(
   const own = [...(root?.properties ?? [])].filter(([name]) => !name.includes("."));
   const assumed = assumeKeyProperties(new Map([...own, ...parts]), addDeclared);
 
-  let declared = role.handlers.flatMap((handler) => handler.variants ?? handler);
-
-  let isPeriodic = role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS);
-
+  const hypotheses: Hypotheses = {
+    heap,
+    instance,
+    role,
+    initialFields: [...own, ...parts],
+    keyedMaps: assumed,
+    declared: role.handlers.flatMap((handler) => handler.variants ?? handler),
+    isPeriodic: role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS),
+  };
   const explored = new Set<string>();
   const suspects = new Set<Instruction>();
 
-  /**
-   * Makes a durable field that no handler writes the home of its restored objects that change. An earlier version may have stored
-   * them, and no cell would list a write through an alias. Returns true if that is new.
-   */
-  function locateRestored(): boolean {
-    const homeless = [...own, ...parts]
-      .filter(([name]) => !instance.state.has(name) && instance.helpers?.has(name) !== true)
-      .filter(([name]) => role.fields.some((field) => field.isDurable && field.name === memberOfField(name)))
-      .flatMap(([name, { objects }]) => [...reachable(objects)].map((object) => ({ name, object })))
-      .filter(({ name, object }) => object.origin === "restored" && isWritten(object) && !object.homes.includes(name));
-    for (const { name, object } of homeless) object.homes.push(name);
-    return homeless.length > 0;
-  }
-
-  function converge(): AnalysedRole {
-    const timers = timerHandlers(instance, isPeriodic).filter(({ name }) => role.runs?.includes(name) ?? true);
-    const all = [...declared, ...timers.map(declareTimer)];
+  /** Repeats the handlers until the heap stops changing, and returns the last activation of each. */
+  function runUntilStable(all: readonly HandlerDeclaration[]): ReadonlyMap<HandlerDeclaration, Activation> {
     const runs = new Map<HandlerDeclaration, { readonly run: Activation; readonly version: number }>();
     // A handler's first run mostly discovers which fields are state, so it records no trace.
     for (const handler of all.filter(({ name }) => !explored.has(name))) {
       explored.add(handler.name);
       activate(world, instance, role, stored, handler, definitions, false);
     }
-    for (let stale: readonly HandlerDeclaration[] = all, round = 0; stale.length > 0; round += 1) {
+    for (let stale: readonly HandlerDeclaration[] = all, pass = 0; stale.length > 0; pass += 1) {
       for (const handler of stale) {
         const { version } = heap;
         const run =
-          round < MAX_ROUNDS
+          pass < MAX_PASSES
             ? activate(world, instance, role, stored, handler, definitions, true)
             : abandon(
                 new Activation(world, instance, "handler", handler.name, handler.span),
@@ -183,32 +173,27 @@ export function prepare(
               );
         runs.set(handler, { run, version });
       }
-      stale = round < MAX_ROUNDS ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
+      stale = pass < MAX_PASSES ? all.filter((handler) => runs.get(handler)?.version !== heap.version) : [];
     }
-    if (dropUnestablished(heap, instance, assumed) || locateRestored()) return converge();
-    // A generated component keeps the branches that only other components take.
-    if (role.state === undefined)
-      distrustSkippedState(
-        [...runs.values()].map(({ run }) => run),
-        suspects,
-      );
-    const handlers = new Map([...runs].map(([{ name, replies }, { run }]) => [name, resultsOf(run, replies)]));
-    const alike = role.handlers.filter(({ variants = [], moved = [] }) => {
-      const results = variants.map(({ name }) => handlers.get(name));
-      return areAlike(results) || shareWrite(results, moved);
+    return new Map([...runs].map(([handler, { run }]) => [handler, run]));
+  }
+
+  function runRound(): Round {
+    const timers = timerHandlers(instance, hypotheses.isPeriodic).filter(
+      ({ name }) => role.runs?.includes(name) ?? true,
+    );
+    const runs = runUntilStable([...hypotheses.declared, ...timers.map(declareTimer)]);
+    const handlers = lazy(() => {
+      // A generated component keeps the branches that only other components take.
+      if (role.state === undefined) distrustSkippedState([...runs.values()], suspects);
+      return new Map([...runs].map(([{ name, replies }, run]) => [name, resultsOf(run, replies)]));
     });
-    if (alike.length > 0) {
-      const kept = new Set([...declared, ...alike]);
-      declared = role.handlers.flatMap((one) => (kept.has(one) ? one : (one.variants ?? [])));
-      return converge();
-    }
-    const isOpaque = [...handlers.values()].some(({ opaque }) => opaque.length > 0);
+    return { timers, handlers, fields: lazy(() => describeFields(hasOpaqueHandler({ handlers }))) };
+  }
+
+  function describeFields(isOpaque: boolean): AnalysedRole["fields"] {
     const helpers = [...(instance.helpers ?? [])];
-    if (isOpaque && helpers.length > 0) {
-      for (const [name] of helpers) demote({ heap, instance }, name);
-      return converge();
-    }
-    const fields = new Map([
+    return new Map([
       ...role.fields.map(
         ({ name, timers }) =>
           [name, describeField(name, root?.properties.get(name) ?? NOTHING, timers, isOpaque)] as const,
@@ -217,26 +202,15 @@ export function prepare(
         .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
         .map(([name, type]) => [name, describeField(name, type, () => [], false)] as const),
     ]);
-    // Opaque code may write any field, so the other handlers must list their reads of all fields.
-    const unlisted = [...fields].filter(
-      ([name, { is }]) => isOpaque && is.kind === "state" && !instance.state.has(name),
-    );
-    for (const [name] of unlisted) instance.state.add(name);
-    const hasBecomeOpaque = isOpaque && instance.isOpaque !== true;
-    instance.isOpaque ||= isOpaque;
-    if (unlisted.length > 0 || hasBecomeOpaque) return converge();
-    // Every component and partition runs the constructor, so each would run a continuation that is no handler.
-    // An opaque handler keeps all state in one component anyway, and has turned the helpers into ordinary objects.
-    const started = instance.starts ?? (isOpaque ? undefined : findHiddenState(instance, durable));
-    if (
-      isPeriodic &&
-      timers.length > 0 &&
-      role.runs === undefined &&
-      !(started === undefined && arePeriodic(instance))
-    ) {
-      isPeriodic = false;
-      return converge();
-    }
+  }
+
+  function describeRole(round: Round): AnalysedRole {
+    const { timers } = round;
+    const handlers = round.handlers();
+    const fields = round.fields();
+    const isOpaque = hasOpaqueHandler(round);
+    const helpers = [...(instance.helpers ?? [])];
+    const started = strayContinuation(instance, round);
     const used = [...instance.moduleObjects].flatMap(([object, span]) =>
       object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
         ? []
@@ -325,7 +299,12 @@ export function prepare(
     };
   }
 
-  return converge;
+  return () => describeRole(converge(hypotheses, runRound));
+}
+
+function lazy<T>(compute: () => T): () => T {
+  let result: T | undefined;
+  return () => (result ??= compute());
 }
 
 function declareTimer(timer: TimerHandler): HandlerDeclaration {

@@ -1,0 +1,20 @@
+import type { Code } from "../../plugin/core/ir/ir.ts";
+import { printCode } from "../../plugin/core/ir/print.ts";
+import { instructionsOf } from "../../plugin/core/ir/uses.ts";
+import { desugarProgram } from "../../plugin/frontend/desugar/desugarProgram.ts";
+import type { OpenProject } from "../../plugin/frontend/project/project.ts";
+import { printPlace } from "../../plugin/model/span.ts";
+
+/** Prints each function of a protocol that has this name or, without a name, each module. */
+export function listIr({ project, sources, root }: OpenProject, name?: string): readonly string[] {
+  const entries = sources.map(({ compilerNode }) => compilerNode);
+  const { modules } = desugarProgram(project.getProgram().compilerObject, entries, root);
+  const selected = name === undefined ? modules : modules.flatMap(functionsIn).filter((code) => code.name === name);
+  return selected.map((code) => `// ${printPlace(code.span)}\n${printCode(code)}`);
+}
+
+function functionsIn({ region }: Code): readonly Code[] {
+  return instructionsOf(region).flatMap((step) =>
+    step.op === "closure" ? [step.code(), ...functionsIn(step.code())] : [],
+  );
+}

@@ -1,5 +1,6 @@
 /** Constructs one role, runs its handlers for each round of `fixpoint.ts`, and describes the result. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
+import { isSameReason, withDefaultFix, type Reason } from "../model/reason.ts";
 import { causeOf } from "../model/effect.ts";
 import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -65,9 +66,11 @@ import type {
 const MAX_PASSES = 64;
 
 /** Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a rewrite changes. */
-const COMPARED_CONSTANT = "a comparison of the state with a constant by identity; instead, compare a property";
-const COMPARED_UNDECLARED =
-  "a comparison or a key whose value comes from an undeclared property, and so may be any object; instead, declare that property in the type of the payload or the result, which may be a union. If only some members of a union have it, give it the optional type `undefined` in the others";
+const COMPARED_CONSTANT = { what: "a comparison of the state with a constant by identity", fix: "compare a property" };
+const COMPARED_UNDECLARED = {
+  what: "a comparison or a key whose value comes from an undeclared property, and so may be any object",
+  fix: "declare that property in the type of the payload or the result, which may be a union. If only some members of a union have it, give it the optional type `undefined` in the others",
+};
 
 export function prepare(
   world: World,
@@ -97,8 +100,10 @@ export function prepare(
     .filter(({ isSink }) => isSink !== true);
   // The heap has no terms, so it cannot tell which of its values depend on an input.
   const input = construction.events.find(({ kind }) => kind === "input");
-  const why =
-    "a constructor that reads the clock or draws, and keeps such a value in a collection or stores an object twice; instead, give the initial entries fixed values, or read or draw this value in an `@OnStart()` method";
+  const why = {
+    what: "a constructor that reads the clock or draws, and keeps such a value in a collection or stores an object twice",
+    fix: "give the initial entries fixed values, or read or draw this value in an `@OnStart()` method",
+  };
   const untracked =
     input && construction.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
@@ -363,7 +368,10 @@ function activate(
   const { root } = instance;
   if (root === undefined) {
     const { why, span } = instance.unconstructed ?? {
-      why: "a constructor that may return another object, or that always throws; instead, let the constructor only initialise `this`, because the system creates each node",
+      why: {
+        what: "a constructor that may return another object, or that always throws",
+        fix: "let the constructor only initialise `this`, because the system creates each node",
+      },
       span: role.span,
     };
     return abandon(run, role, why, span);
@@ -406,7 +414,7 @@ function activate(
 }
 
 /** Lets an activation do anything, also with what the role's code shares with other roles. */
-function abandon(run: Activation, { slot }: RoleDeclaration, why: string, span = run.span): Activation {
+function abandon(run: Activation, { slot }: RoleDeclaration, why: Reason, span = run.span): Activation {
   const own = run.world.globals.get(slot)?.value ?? run.never;
   escape(run, [own], [], { why, span, reported: false, keepsClasses: true, createsRoles: true });
   run.giveUp(why, span);
@@ -437,10 +445,10 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
     const { opaque, inexact, effects, throws, inputs = [] } = resultsOf(run);
     const problems = [
       ...opaque,
-      ...inexact.map((one) =>
-        run.events.some((event) => event.kind === "zone" && event.why === one.why)
-          ? { ...one, why: `${one.why}; instead, use a UTC method, or one that ignores the locale` }
-          : one,
+      ...inexact.map((construct) =>
+        run.events.some((event) => event.kind === "zone" && isSameReason(event.why, construct.why))
+          ? { ...construct, why: withDefaultFix(construct.why, "use a UTC method, or one that ignores the locale") }
+          : construct,
       ),
       ...inputs.map(({ name, span }) => ({ why: `\`${name}()\` differs between two messages with one key`, span })),
       ...effects.map(({ span }) => ({ why: "a key only computes a value: it sends and changes nothing", span })),
@@ -449,7 +457,10 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
         ? []
         : [
             {
-              why: "the compiler cannot show that the result is a string, a number, a bigint or a boolean; instead, use only columns of primitive types, and convert the result with `String`",
+              why: {
+                what: "the compiler cannot show that the result is a string, a number, a bigint or a boolean",
+                fix: "use only columns of primitive types, and convert the result with `String`",
+              },
               span: code.span,
             },
           ]),

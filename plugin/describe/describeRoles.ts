@@ -1,4 +1,5 @@
 /** Describes the roles of a protocol as plain JSON, which `riven explain` prints or renders as text. */
+import { printReason, type Reason } from "../model/reason.ts";
 import { printEffect, usesDrawn, printSend, type Access, type HandlerBody, type WriteEffect } from "../model/effect.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
@@ -67,8 +68,8 @@ export function describeField({ name, type, is, durable }: Field): FieldDescript
 
 export function describeHandler(handler: Handler, name: DisplayName): HandlerDescription {
   const { body } = handler;
-  const problems = (list: readonly { readonly why: string; readonly span: Span }[]): readonly string[] =>
-    distinct(list.map(({ why, span }) => `${why} (${place(span, name)})`));
+  const problems = (list: readonly { readonly why: Reason; readonly span: Span }[]): readonly string[] =>
+    distinct(list.map(({ why, span }) => `${printReason(why)} (${place(span, name)})`));
   return {
     name: handler.name,
     signature: printSignature(handler),

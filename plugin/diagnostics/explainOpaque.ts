@@ -1,4 +1,5 @@
 /** The words that all diagnostics about opaque code share, so that each gives the same cause and the same fix. */
+import { reasonParts } from "../model/reason.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
 import { overlap } from "../model/span.ts";
 import type { Related } from "./diagnostic.ts";
@@ -13,9 +14,9 @@ export interface OpaqueExplanation {
   readonly related: readonly Related[];
 }
 
-/** Separates a reason from the fix with which it may end, and points at a cause that lies elsewhere. */
+/** Words a reason and its fix, and points at a cause that lies elsewhere. */
 export function explainOpaque({ why, cause }: Pick<OpaqueConstruct, "why" | "cause">): OpaqueExplanation {
-  const [construct = why, fix = GENERAL_FIX] = why.split("; instead, ");
+  const { what: construct, fix = GENERAL_FIX } = reasonParts(why);
   // The values that a constructor leaves in the fields enter the heap at no place in the source.
   return {
     construct,

@@ -2,6 +2,7 @@
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { explainOpaque, rootCauses } from "../diagnostics/explainOpaque.ts";
+import { isSameReason, reasonParts } from "../model/reason.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
 import { overlap, type Span } from "../model/span.ts";
@@ -26,13 +27,13 @@ export function warnOfOpaqueRoles(
         ...construct,
       })),
     )
-    .filter(({ why }) => !breaksLanguage || why.startsWith("`"));
+    .filter(({ why }) => !breaksLanguage || reasonParts(why).what.startsWith("`"));
   const reported = found.filter(({ span, cause = span }) =>
     errors.some((error) => overlap(error, span) || overlap(error, cause)),
   );
   return found.flatMap((opaque) => {
     const { role, isDurable, why, span } = opaque;
-    if (reported.some((one) => one.why === why || overlap(one.span, span))) return [];
+    if (reported.some((earlier) => isSameReason(earlier.why, why) || overlap(earlier.span, span))) return [];
     reported.push(opaque);
     const { construct, fix, related } = explainOpaque(opaque);
     const scenario = [

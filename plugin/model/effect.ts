@@ -3,6 +3,7 @@
  * paper's rules: a field or an in-flight message is a relation, configuration and pure functions are extensional, a
  * negative membership test is negation, and sizes and loops over state are aggregation.
  */
+import { hasKind, type Reason } from "./reason.ts";
 import { contains, isSameSpan, type Span } from "./span.ts";
 import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinter } from "./term.ts";
 
@@ -29,23 +30,26 @@ export interface Access {
 }
 
 /** The reason for which an access to one object counts as an access to every field that may hold it. */
-export const ALIASED = "an object that is mutable and may be reachable in two ways";
+export const ALIASED: Reason = { kind: "aliased", what: "an object that is mutable and may be reachable in two ways" };
 
 /** The reason why a handler with a continuation is inexact. */
-export const CONTINUATION = "a promise or a timer, whose code may run after other messages";
+export const CONTINUATION: Reason = {
+  kind: "continuation",
+  what: "a promise or a timer, whose code may run after other messages",
+};
 
 /** The reason why an `@Ask` handler is inexact: its reply is not among its effects. */
-export const REPLY = "the reply of an `@Ask` handler";
+export const REPLY: Reason = { kind: "reply", what: "the reply of an `@Ask` handler" };
 
 /** The reason why a body with `try` is a summary. */
-export const TRY = "a `try` statement, whose effects depend on where it throws";
+export const TRY: Reason = { kind: "try", what: "a `try` statement, whose effects depend on where it throws" };
 
 /** The reason for which a read counts as a write: each instance would take a value of its own. */
-export const DRAWN = "a value that the constructor takes from the clock or draws";
+export const DRAWN: Reason = { kind: "drawn", what: "a value that the constructor takes from the clock or draws" };
 
 /** Tests whether the write at a span only stands for the use of such a value. */
 export function usesDrawn({ inexact }: HandlerBody, write: Span): boolean {
-  return inexact.some(({ why, span }) => why === DRAWN && isSameSpan(span, write));
+  return inexact.some(({ why, span }) => hasKind(why, "drawn") && isSameSpan(span, write));
 }
 
 /** A call of the clock or of a random source. */
@@ -150,7 +154,7 @@ export type Effect = WriteEffect | SendEffect | AppendEffect | TimerEffect;
 export interface OpaqueConstruct {
   /** The construct uses one of Node's own promises or timers, so it fails even without a rewrite. */
   readonly isNative?: true;
-  readonly why: string;
+  readonly why: Reason;
   readonly span: Span;
   /** The code that made a value unknown, if `span` only uses that value. */
   readonly cause?: Span;

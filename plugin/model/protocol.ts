@@ -1,6 +1,7 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
 import type { Omitted } from "../../decorators/schema.ts";
 import { regionsIn, type HandlerBody } from "./effect.ts";
+import type { Reason } from "./reason.ts";
 import { contains, type Span } from "./span.ts";
 import { memoise, type Primitive, type Term } from "./term.ts";
 
@@ -191,7 +192,7 @@ export interface Role {
    * Nonempty if the class itself is outside the supported language, for example because a base class was not found.
    * Such a role runs, but cannot be rewritten.
    */
-  readonly opaque: readonly { readonly why: string; readonly span: Span }[];
+  readonly opaque: readonly { readonly why: Reason; readonly span: Span }[];
   /** The role is large, and its handlers are only summarised: they are inexact, and have no regions. */
   readonly isSummary?: true;
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */

@@ -5,6 +5,7 @@
 import { comprehensionOf, type Comprehension } from "./comprehension.ts";
 import { loose, printApplication, printLiteral, tight, type Printed } from "./printApplication.ts";
 import { shortName } from "./pureForm.ts";
+import { printReason, type Reason } from "./reason.ts";
 import type { Span } from "./span.ts";
 
 /** The types whose values are compared by value rather than by identity. */
@@ -87,7 +88,7 @@ export type Term =
       readonly kind: "opaque";
       readonly id: number;
       readonly inputs: readonly Term[] | undefined;
-      readonly why: string;
+      readonly why: Reason;
       readonly span: Span;
       /** Set if the term is exactly the result of one call of the clock or of a random source. It then has no `inputs`. */
       readonly input?: Input;
@@ -431,7 +432,9 @@ function signatureOf(term: Term, print: TermPrinter): string {
       return printRecord(term, print);
     case "opaque":
       if (term.input !== undefined) return `${term.input.name}()`;
-      return term.inputs === undefined ? `unknown (${term.why})` : `mix(${term.inputs.map(print).join(", ")})`;
+      return term.inputs === undefined
+        ? `unknown (${printReason(term.why)})`
+        : `mix(${term.inputs.map(print).join(", ")})`;
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { printReason } from "../model/reason.ts";
 import { opaqueDecorators, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 
@@ -13,7 +14,7 @@ export function refuseForeignDecorators(role: Role, plan: RequestedPlan): readon
     createDiagnostic("RVN160", `cannot rewrite \`${role.name}\`, which has an opaque decorator`, span, {
       related: [{ message: `the plan rewrites \`${role.name}\` here`, span: plan.span }],
       scenario: [
-        `the compiler cannot analyse ${why}.`,
+        `the compiler cannot analyse ${printReason(why)}.`,
         "a decorator can hold state, such as a call counter, that each component would then have separately.",
       ],
     }),

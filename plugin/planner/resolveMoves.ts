@@ -5,6 +5,7 @@ import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
+import { printReason } from "../model/reason.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
 import { findHandler, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedMove } from "../model/requestedPlan.ts";
@@ -177,7 +178,9 @@ function resolveSend(
       {
         help,
         scenario:
-          unknown === undefined ? [] : [`the analysis may miss sends, because it does not follow ${unknown.why}.`],
+          unknown === undefined
+            ? []
+            : [`the analysis may miss sends, because it does not follow ${printReason(unknown.why)}.`],
         related: [
           { message: `\`${from}\` is declared here`, span: handler.nameSpan },
           ...(unknown === undefined ? [] : [{ message: "this code is opaque", span: unknown.span }]),

@@ -1,6 +1,6 @@
 /** Infers which mutable state each handler reads and writes. */
+import { hasKind } from "../../model/reason.ts";
 import {
-  ALIASED,
   usesDrawn,
   timerCell,
   type Access,
@@ -86,7 +86,8 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     ...body.effects.flatMap((effect) => inferEffectFootprint(effect).reads),
   ];
   const isAliased = ({ cell, span }: StateAccess): boolean =>
-    cell.keys.length === 0 && body.inexact.some((one) => one.why === ALIASED && isSameSpan(one.span, span));
+    cell.keys.length === 0 &&
+    body.inexact.some((construct) => hasKind(construct.why, "aliased") && isSameSpan(construct.span, span));
   const accesses = [
     ...distinct(reads).map(({ cell, span }) => ({ handler: handler.name, cell, write: undefined, span })),
     ...[...writes, ...firings(role, handler)].map(({ cell, operation, span }) => ({

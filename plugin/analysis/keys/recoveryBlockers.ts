@@ -5,6 +5,7 @@
  * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
  * iterations: no local variable, no early exit, and no exception, which would roll back all of them.
  */
+import { printReason, type Reason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
 import { exactly, type Exact } from "../../model/exact.ts";
@@ -25,7 +26,7 @@ export interface RecoveryBlocker {
 
 export type RecoveryProblem =
   /** The handler's guards and regions are unreliable. */
-  | { readonly kind: "opaque"; readonly why: string }
+  | { readonly kind: "opaque"; readonly why: Reason }
   /** The handler leaves a callback behind, which is no effect of one iteration. */
   | { readonly kind: "continues" }
   | { readonly kind: "input"; readonly name: string }
@@ -149,7 +150,7 @@ function crossIterationReasons(term: Term, own: Cell): readonly string[] {
     return loop === undefined ? (isOwnKey(one) ? [] : subterms(one)) : [loop.of];
   };
   return termsWithin(term, inside).flatMap((one) => {
-    if (one.kind === "opaque") return [one.why];
+    if (one.kind === "opaque") return [printReason(one.why)];
     if (isOwnKey(one)) return one.of.cell === own ? [] : ["the entry belongs to another loop"];
     return one.kind === "read" && isWhole(one.cell) ? [`it reads all of \`${one.cell.field}\``] : [];
   });

@@ -1,4 +1,5 @@
 /** The reasons why a component's result may depend on the order or repetition of its messages. */
+import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 
@@ -70,7 +71,7 @@ export type OrderBlocker =
   | (Place & { readonly kind: "timer"; readonly other: undefined })
   /** A value differs between executions, as a random number does. */
   | (Place & { readonly kind: "random"; readonly other: undefined })
-  | (Place & { readonly kind: "opaque"; readonly why: string; readonly other: undefined });
+  | (Place & { readonly kind: "opaque"; readonly why: Reason; readonly other: undefined });
 
 /** The entry that a parked message waits for. The handler has no effect without it. */
 export interface Parking {

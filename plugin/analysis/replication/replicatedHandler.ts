@@ -2,6 +2,7 @@
  * Decides whether every partition can run a handler on its own entries. The handler must update all replicas
  * identically and each entry independently, and each of its sends must be classifiable as a `ReplicatedSend`.
  */
+import type { Reason } from "../../model/reason.ts";
 import { sequentially, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
@@ -49,7 +50,7 @@ export type ReplicationProblem =
   | { readonly kind: "journal" | "timer"; readonly effect: Effect }
   /** Two sends of the same message need different treatments. */
   | { readonly kind: "two-ways"; readonly effect: SendEffect; readonly other: SendEffect }
-  | { readonly kind: "opaque"; readonly why: string }
+  | { readonly kind: "opaque"; readonly why: Reason }
   | { readonly kind: "input"; readonly input: Input }
   | { readonly kind: "fifo" };
 

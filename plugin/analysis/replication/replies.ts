@@ -1,4 +1,5 @@
 /** Decides how the partitions that run an `@Ask` handler answer it together. The argument is in `rules/partitioning/sealing.ts`. */
+import type { Reason } from "../../model/reason.ts";
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
 import { comprehensionOf, sortOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
@@ -14,7 +15,7 @@ export type ReplyProblem =
   /** The reply is neither a list nor a count of entries. */
   | { readonly kind: "reply-aggregates" }
   /** The reply lists entries, but the analysis cannot tell that each element depends on one entry only. */
-  | { readonly kind: "reply-unclear"; readonly why: string }
+  | { readonly kind: "reply-unclear"; readonly why: Reason }
   /** The asker would see the order in which the partitions' entries are merged. */
   | { readonly kind: "reply-order"; readonly sortBlocker: Seal["sortBlocker"] }
   /** The handler has effects, which a reply that exceeds the size limit would have to undo on all partitions. */

@@ -13,6 +13,7 @@
  * does, whichever comes first. The order decides only which exception ends it, and which iterations have run by then. Neither is
  * observable: the handler is exact, so no `catch` and no asker receives the exception, and the rollback discards every iteration.
  */
+import type { Reason } from "../../model/reason.ts";
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactly, sequentially, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
@@ -44,7 +45,7 @@ export interface OrderDependence {
   /** The field that inherited the order. Undefined if the handler observes the column itself. */
   readonly field: string | undefined;
   /** The construct that makes the handler only a summary, if that is why it may observe the order. */
-  readonly why?: string;
+  readonly why?: Reason;
 }
 
 /** A collection whose order the rewrite changes: the column, or a field that inherited its order. */

@@ -1,4 +1,5 @@
 /** Facts about the author's classes, which the heap knows by their prototypes. */
+import type { Reason } from "../../model/reason.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { HeapObject } from "./heap.ts";
 import { ABSENT, NOTHING } from "./types.ts";
@@ -105,12 +106,14 @@ export function classNamesOf({ prototype }: HeapObject): readonly string[] {
 }
 
 /** Describes a method of an array or a string that code uses as a value, which happens if parsed JSON has a property of that name. */
-export function describeBuiltInMethod(object: Local | HeapObject): string | undefined {
+export function describeBuiltInMethod(object: Local | HeapObject): Reason | undefined {
   const callee = "log" in object ? undefined : object.callee;
   const [, name] =
     (callee?.kind === "library" && /^(?:Array|String)\.prototype\.(?!constructor$)(\w+)$/.exec(callee.name)) || [];
   return (
-    name &&
-    `the method \`${name}\` of an array or a string, which a value of the type \`any\` may be; instead, read the property from a copy, such as \`{ ...JSON.parse(text) }\``
+    name && {
+      what: `the method \`${name}\` of an array or a string, which a value of the type \`any\` may be`,
+      fix: "read the property from a copy, such as `{ ...JSON.parse(text) }`",
+    }
   );
 }

@@ -99,7 +99,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
         heap.object(key, "foreign", origin, (object) => {
           const fix =
             "pass settings as plain values, import the class that implements it in a module of the protocol other than `run.ts`, give an injected function a default (`now = Date.now`), wrap a logger in `sink`, store data in `@Durable()` fields, reach a service through an external role";
-          const why = `a value of type \`${schema.type}\`, which is not plain data; instead, ${fix}`;
+          const why = { what: `a value of type \`${schema.type}\`, which is not plain data`, fix };
           object.escape = { why, span, reported: false };
         }),
       );

@@ -1,4 +1,5 @@
 /** Builds terms. Equal pure terms are one object, and each read, element and opaque term is a new one. */
+import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { subterms, type Cell, type Input, type Primitive, type Term } from "../../model/term.ts";
 import type { Constant } from "../ir/ir.ts";
@@ -191,7 +192,7 @@ export class Terms {
    * Returns a new term for a deterministic function that terms cannot express. It depends on `inputs` and, because such a
    * list is easily too short, on all operands of the running instruction.
    */
-  opaque(why: string, inputs: readonly Term[]): Term {
+  opaque(why: Reason, inputs: readonly Term[]): Term {
     const leaves = this.tracksDependences
       ? this.leaves([...inputs, ...(this.operands?.() ?? [])], (term) => !this.#pending.has(term))
       : [];
@@ -199,7 +200,7 @@ export class Terms {
   }
 
   /** Returns a new term for a value that may depend on anything. */
-  unknown(why: string): Term {
+  unknown(why: Reason): Term {
     return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span });
   }
 
@@ -209,7 +210,7 @@ export class Terms {
     return this.#register({ kind: "opaque", id: this.#facts.size, inputs: undefined, why, span: this.span, input });
   }
 
-  pending(why: string): Pending {
+  pending(why: Reason): Pending {
     const term = this.#register<Pending>({ kind: "opaque", id: this.#facts.size, inputs: [], why, span: this.span });
     this.#pending.add(term);
     return term;

@@ -1,5 +1,6 @@
 /** Evaluates the modules and a role's constructor, and turns what they leave behind into the initial heap. */
 import type { Definitions, NamedSchema } from "../../../decorators/schema.ts";
+import { isSameReason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything, type Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
@@ -226,7 +227,9 @@ export function constructRole(
     const declared = world.globals.get(role.slot)?.value;
     // Unanalysed code in a base class makes the instance unknown.
     const unknown = [root, other].find((one) => one?.escape !== undefined)?.escape;
-    const first = run.events.find((event) => event.kind === "opaque" && event.construct.why === unknown?.why);
+    const first = run.events.find(
+      (event) => event.kind === "opaque" && isSameReason(unknown?.why, event.construct.why),
+    );
     const ofClass = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;
     instance.unconstructed =
       (ofClass && { ...ofClass, ...ofClass.causedBy }) ??

@@ -168,8 +168,10 @@ function activationOf(world: World, { id }: Pick<HeapObject, "id">, span: Span):
 /** Treats a function as unanalysed code, which may change its receivers and whatever it mentions. */
 function distrust(world: World, object: HeapObject, owners: readonly HeapObject[], span: Span): void {
   const run = activationOf(world, object, span);
-  const why =
-    "an exported function that is too long to analyse; instead, turn the constant lists and records that this function uses, directly or not, into fields or into functions that return them";
+  const why = {
+    what: "an exported function that is too long to analyse",
+    fix: "turn the constant lists and records that this function uses, directly or not, into fields or into functions that return them",
+  };
   escape(run, [argument(run, { bits: 0, objects: [object, ...owners] })], [], {
     why,
     span,

@@ -1,5 +1,6 @@
 /** Calls of `async` functions and of resolvers, and the replies to requests. */
 import { ERROR_CODES } from "../../../decorators/schema.ts";
+import type { Reason } from "../../model/reason.ts";
 import { CONTINUATION, REPLY } from "../../model/effect.ts";
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
@@ -71,10 +72,16 @@ export function resolvedAtOnce(
   return awaitValue(run, value);
 }
 
-export function startedBy(phase: "module" | "constructor"): string {
+export function startedBy(phase: "module" | "constructor"): Reason {
   return phase === "module"
-    ? "a timer or an async function that the module starts; instead, start it in the constructor of the role, or in an `@OnStart()` method"
-    : "a microtask or an async function that the constructor starts; instead, start it in an `@OnStart()` method";
+    ? {
+        what: "a timer or an async function that the module starts",
+        fix: "start it in the constructor of the role, or in an `@OnStart()` method",
+      }
+    : {
+        what: "a microtask or an async function that the constructor starts",
+        fix: "start it in an `@OnStart()` method",
+      };
 }
 
 /** Calls a function that `new Promise` has passed to its executor. */

@@ -1,4 +1,5 @@
 /** Calls and `new`, by the kind of the callee. */
+import { reasonParts } from "../../model/reason.ts";
 import type { Callee, HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
@@ -128,7 +129,7 @@ function withoutTrust(run: Activation, execute: () => Value): Value {
   const result = execute();
   for (const event of run.events.slice(events)) {
     if (event.kind !== "opaque") continue;
-    const why = event.construct.why.replace(/(?:; instead, .*)?$/, `; instead, ${WRAP_INSIDE}`);
+    const why = { ...reasonParts(event.construct.why), fix: WRAP_INSIDE };
     Object.assign(event, { construct: { ...event.construct, why } });
   }
   return result;

@@ -2,6 +2,7 @@
  * Enters functions. A function is inlined at each call. A recursive call, and a function that has been inlined very often, use one
  * generic execution instead, whose arguments cover those of all the calls.
  */
+import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf, samePath } from "../domain/choices.ts";
@@ -91,7 +92,7 @@ export function enter(
   const count = (counts.get(code) ?? 0) + 1;
   counts.set(code, count);
   // A call that is not followed may run its own code, and any method or closure that its operands lead to.
-  const skip = (why: string, span = run.span): Data => {
+  const skip = (why: Reason, span = run.span): Data => {
     const callee = run.local("function", run.site("function", "skipped"));
     callee.object.closure = closure;
     escape(run, [callee, receiver, ...allArguments(args)], [], { why, span, reported: run.phase === "handler" });

@@ -1,5 +1,5 @@
 /** Executes instructions abstractly. */
-import { CONTINUATION } from "../../model/effect.ts";
+import { hasKind, isSameReason } from "../../model/reason.ts";
 import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -136,7 +136,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
       : bitsOf(result) & PRIMITIVE
         ? unanalysed(
             run,
-            "a constructor that may return another object; instead, let the constructor only initialise `this`",
+            { what: "a constructor that may return another object", fix: "let the constructor only initialise `this`" },
             [self, result],
           )
         : result;
@@ -200,7 +200,10 @@ export class CostlyExport extends Error {}
 function stop(run: Activation): void {
   const { span, world } = run;
   const cause = {
-    why: "a call that runs this much code; instead, look for a recursion, such as a class that wraps its own interface",
+    why: {
+      what: "a call that runs this much code",
+      fix: "look for a recursion, such as a class that wraps its own interface",
+    },
     span,
     reported: false,
   };
@@ -326,7 +329,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       // A decorator may replace its class with any other.
       if (run.phase !== "module" || site.decorated !== undefined) return unknown;
       const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
-      const causedBy = parts.flatMap((one) => one.escape ?? []).find((one) => one.why !== why);
+      const causedBy = parts.flatMap((part) => part.escape ?? []).find((cause) => !isSameReason(cause.why, why));
       return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, ownsPrototype: true, causedBy });
     }
     case "alloc":
@@ -485,7 +488,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const site = {
         why: run.frame.isModel
           ? "this method throws for some arguments"
-          : run.events.some((one) => one.kind === "inexact" && one.construct.why === CONTINUATION)
+          : run.events.some((event) => event.kind === "inexact" && hasKind(event.construct.why, "continuation"))
             ? "this throws"
             : "this throws, which undoes the whole activation",
         span: run.span,

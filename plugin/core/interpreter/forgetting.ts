@@ -23,8 +23,10 @@ export interface Forget {
   readonly body: Span;
 }
 
-const OUTSIDE_ENTRY =
-  "a condition of `@Forget` that reads a helper or another field, whose changes do not evaluate it; instead, keep what it tests in the entry";
+const OUTSIDE_ENTRY = {
+  what: "a condition of `@Forget` that reads a helper or another field, whose changes do not evaluate it",
+  fix: "keep what it tests in the entry",
+};
 
 export function forgetWritten(run: Activation, self: Data, { field, code, span, body }: Forget): void {
   const { terms } = run;

@@ -50,7 +50,10 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   const binding = bindingOf(run, frame, slot);
   if (binding !== undefined) run.noteRead(binding);
   if (slot.global !== undefined && slot.mutable && run.phase !== "module") {
-    const why = `the module variable ${slot.name}: every node in the process shares it; instead, declare it with \`const\` if it never changes, and otherwise make it a field`;
+    const why = {
+      what: `the module variable ${slot.name}: every node in the process shares it`,
+      fix: "declare it with `const` if it never changes, and otherwise make it a field",
+    };
     hide(run, binding, { why, span: run.span, reported: run.phase === "handler" });
     return run.giveUp(why);
   }
@@ -87,8 +90,8 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
   else if (binding === undefined || (binding.value === undefined && !initializes)) {
     unanalysed(run, `the variable ${slot.name}, before it has a value`, [value]);
   } else if (binding.settled === true) {
-    const help = slot.global === undefined ? "" : `; instead, ${MODULE_VARIABLE_HELP}`;
-    const why = `an assignment to ${slot.name}, which outlives the activation and is no field${help}`;
+    const fix = slot.global === undefined ? undefined : MODULE_VARIABLE_HELP;
+    const why = { what: `an assignment to ${slot.name}, which outlives the activation and is no field`, fix };
     if (slot.global !== undefined || run.instance.root === undefined) noteModified(run, binding);
     if (binding.escape === undefined && !run.speculates) {
       binding.escape = { why, span: run.span, reported: false };

@@ -54,8 +54,10 @@ export function findUncounted(run: Activation, timers: readonly InitialTimer[]):
   const unknown = events.find(({ kind }) => kind === "opaque");
   // Without known timers no number can shift, and a divided node does not start if the code of a module sets one after all.
   if (unknown !== undefined && unanalysedCodeUses(run, startsTimer, timers.length > 0)) {
-    const why =
-      "a constructor that runs unanalysed code that may start a timer; instead, start the timer in an `@OnStart()` method";
+    const why = {
+      what: "a constructor that runs unanalysed code that may start a timer",
+      fix: "start the timer in an `@OnStart()` method",
+    };
     return { why, span: unknown.span };
   }
   // One execution of a function stands for several calls.
@@ -66,8 +68,10 @@ export function findUncounted(run: Activation, timers: readonly InitialTimer[]):
       isByChance === true ||
       guard.conjuncts.some(({ term, iteration }) => iteration !== undefined || dependsOnAnything(term)),
   );
-  const why =
-    "a timer that the constructor starts in a loop, in a recursion or by chance; instead, start it in an `@OnStart()` method";
+  const why = {
+    what: "a timer that the constructor starts in a loop, in a recursion or by chance",
+    fix: "start it in an `@OnStart()` method",
+  };
   return found && { why, span: found.span };
 }
 
@@ -107,7 +111,10 @@ export function fireTimers(
     // The rules expect an exact handler to lose its writes when it throws.
     if (thrown !== undefined)
       run.inexact(
-        "an exception in the callback of a timer, which undoes nothing; instead, rule the exception out, as `table[key]?.until` does for an entry that may be missing",
+        {
+          what: "an exception in the callback of a timer, which undoes nothing",
+          fix: "rule the exception out, as `table[key]?.until` does for an entry that may be missing",
+        },
         thrown.span,
       );
     if (!isOneCall(run.events)) run.inexact(CONTINUATION);
@@ -150,8 +157,10 @@ export function findHiddenState(instance: Instance, durable: readonly string[]):
   const isState = (object: HeapObject): boolean =>
     object.origin === "constructor" && object.kind !== "timeout" && (object.helper !== undefined || isWritten(object));
   const found = instance.timers?.find((timer) => capturedByTimer(timer, isInPlace).some(isState));
-  const why =
-    "a timer of the constructor that has captured an object that changes, or that a restart replaces; instead, start the timer in the role, and reach the object through `this`";
+  const why = {
+    what: "a timer of the constructor that has captured an object that changes, or that a restart replaces",
+    fix: "start the timer in the role, and reach the object through `this`",
+  };
   return found && { why, span: found.span };
 }
 

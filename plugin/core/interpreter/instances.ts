@@ -82,7 +82,7 @@ export function privateMembers(instance: Instance, span: Span): readonly OpaqueC
   return [...objectsByField(instance)]
     .filter(([, objects]) => objects.some(hasPrivate))
     .map(([field]) => ({
-      why: `an instance with a \`#\` member in \`${field}\`; instead, declare it \`private\``,
+      why: { what: `an instance with a \`#\` member in \`${field}\``, fix: "declare it `private`" },
       span,
     }));
 }
@@ -125,8 +125,11 @@ export function undeclaredFields(
     .map(({ name, span }) => ({
       // The key of a `#` member also names the place of its class.
       why: name.includes(PRIVATE_MEMBER)
-        ? "a `#` member of the role; instead, use the `private` modifier"
-        : `the property \`${name}\`, which is not a declared field; instead, declare it in the class under an identifier`,
+        ? { what: "a `#` member of the role", fix: "use the `private` modifier" }
+        : {
+            what: `the property \`${name}\`, which is not a declared field`,
+            fix: "declare it in the class under an identifier",
+          },
       span,
     }));
 }

@@ -68,7 +68,10 @@ export class LoggedClasses {
         )
         .flatMap(classNamesOf)
         .map((name) => ({
-          why: `an instance of \`${name}\` in \`${field}\`, whose class recovery may not find; instead, list it in \`@Durable\``,
+          why: {
+            what: `an instance of \`${name}\` in \`${field}\`, whose class recovery may not find`,
+            fix: "list it in `@Durable`",
+          },
           span,
         }));
     });

@@ -1,4 +1,5 @@
 /** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
+import { printReason, type Reason } from "../../model/reason.ts";
 import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -292,7 +293,10 @@ export function callTrusted(
   // The author's word holds for the original, but the function may read the name of the class, which differs in a component.
   if (!isFollowed && leadsToRole(run, [inner, ...allArguments(args)]))
     run.instance.leaked ??= {
-      why: "a `pure` function that cannot be analysed and can reach the role; instead, pass it only the values that it needs",
+      why: {
+        what: "a `pure` function that cannot be analysed and can reach the role",
+        fix: "pass it only the values that it needs",
+      },
       span: run.span,
     };
   const isAnalysed = isFollowed && run.reachable;
@@ -311,7 +315,7 @@ export function callTrusted(
     : [];
   const outcomes = isFollowed && run.phase === "handler" ? [result, ...thrown].filter((one) => !isPrimitive(one)) : [];
   const code = outcomes.map((one) => codeOf(run, one)).find((one) => one !== undefined);
-  if (code !== undefined) return unanalysed(run, `${code} in the result of a \`pure\` function`, outcomes);
+  if (code !== undefined) return unanalysed(run, `${printReason(code)} in the result of a \`pure\` function`, outcomes);
   const errors = thrown.map((one) => summarise(run, one));
   const type = !isAnalysed
     ? declared
@@ -328,7 +332,10 @@ export function callTrusted(
   if (allArguments(args).some(hasFunction))
     return unanalysed(
       run,
-      "a function that is passed to a `pure` function; instead, move the callback into the function that `pure` wraps, and pass only data",
+      {
+        what: "a function that is passed to a `pure` function",
+        fix: "move the callback into the function that `pure` wraps, and pass only data",
+      },
       allArguments(args),
     );
   const terms = termsOf();
@@ -360,7 +367,7 @@ export function callTrusted(
 }
 
 /** Names a local function or iterator that a value holds, also as a getter or a method. */
-function codeOf(run: Activation, value: Value): string | undefined {
+function codeOf(run: Activation, value: Value): Reason | undefined {
   const contents = run.probe(() => contentsOf(run, value));
   const locals = [...contents.locals].filter(({ kind }) => kind === "function" || kind === "iterator");
   return codeWithin({ ...contents, locals: new Set(locals), objects: new Set() });

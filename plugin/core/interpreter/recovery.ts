@@ -139,22 +139,28 @@ function lostContent(object: HeapObject, field: string, role: Span): OpaqueConst
     };
   if (refusedAt !== undefined)
     return {
-      why: `a write to a frozen object in ${field}, which a restart may make writable; instead, store a copy`,
+      why: { what: `a write to a frozen object in ${field}, which a restart may make writable`, fix: "store a copy" },
       span: refusedAt,
     };
   if (viewedAt !== undefined && isWritten(object))
     return {
-      why: `changing bytes in ${field} that may overlap, which a restart separates; instead, store a copy`,
+      why: { what: `changing bytes in ${field} that may overlap, which a restart separates`, fix: "store a copy" },
       span: viewedAt,
     };
   if (namedAt !== undefined)
     return {
-      why: `a write by name to a value in ${field} that may be an array, which a restart would drop; instead, declare the type of that value`,
+      why: {
+        what: `a write by name to a value in ${field} that may be an array, which a restart would drop`,
+        fix: "declare the type of that value",
+      },
       span: namedAt,
     };
   return keepsProperties(object)
     ? undefined
-    : { why: `an object in ${field} with properties that a restart drops; instead, store plain data`, span: role };
+    : {
+        why: { what: `an object in ${field} with properties that a restart drops`, fix: "store plain data" },
+        span: role,
+      };
 }
 
 /** Tests whether the log either stores all properties of an object, or refuses the object. */

@@ -13,8 +13,10 @@ import { instructionsOf, regionsOf, slotsOf } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, CoveredCall } from "../memory/activation.ts";
 
-const SKIPPED =
-  "a use of the state in code that seems unreachable from the handlers; instead, remove the code if no handler needs it. If one does, look for an `any` value on the way, which Riven takes for plain data, and give it the type of its class";
+const SKIPPED = {
+  what: "a use of the state in code that seems unreachable from the handlers",
+  fix: "remove the code if no handler needs it. If one does, look for an `any` value on the way, which Riven takes for plain data, and give it the type of its class",
+};
 
 /**
  * @param runs The last activation of each handler of one role.

@@ -28,7 +28,7 @@ interface Field {
   readonly isData: () => boolean;
 }
 
-const HELP = "instead, let it use only constants and `this`, and look the object up by its key";
+const HELP = "let it use only constants and `this`, and look the object up by its key";
 
 /** A cell holds this many arguments. */
 const MAX_ARGUMENTS = 8;
@@ -93,7 +93,7 @@ export function runStoredFunctions(run: Activation, fields: readonly Field[]): v
     for (const one of kept)
       if (one.origin === "restored" || one.origin === "handler") run.heap.markWritten(one, undefined);
     noteFunction(run, object, kept);
-    run.giveUp(`a stored function that has captured a variable or an object that may change; ${HELP}`);
+    run.giveUp({ what: "a stored function that has captured a variable or an object that may change", fix: HELP });
   }
   for (const object of run.keptFunctions) noteFunction(run, object);
   noteKeptWrappers(run, fields);
@@ -122,7 +122,10 @@ function execute(run: Activation, { object, cell, stored }: StoredFunction): voi
     // The runtime repeats a draw until it fits the key of the running handler, which is the caller.
     if (event.kind === "input" && event.input.source === "random")
       run.giveUp(
-        "a draw in a stored function; instead, draw in the handler that stores or calls the function, and pass the value on",
+        {
+          what: "a draw in a stored function",
+          fix: "draw in the handler that stores or calls the function, and pass the value on",
+        },
         event.span,
       );
   }
@@ -133,7 +136,10 @@ function passed(run: Activation, value: Value): Type {
   const type = publish(run, value, undefined);
   return isSteady(run, type, false)
     ? type
-    : run.giveUp("a stored function that receives or returns an object that may change; instead, pass a copy or a key");
+    : run.giveUp({
+        what: "a stored function that receives or returns an object that may change",
+        fix: "pass a copy or a key",
+      });
 }
 
 /** @param hasCells Promises and timers are permitted, because the runtime undoes their changes. */

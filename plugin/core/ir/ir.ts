@@ -5,6 +5,7 @@
  * An instruction has the semantics of the strict-mode JavaScript in its comment. Any instruction may throw, to the nearest
  * `try` or out of the activation, unless the analysis proves otherwise.
  */
+import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 
 /** A temporary of one function. It is assigned once, and is visible to the rest of its region and the regions inside. */
@@ -174,7 +175,7 @@ type Call =
   | {
       readonly op: "opaque";
       readonly to: Temp;
-      readonly why: string;
+      readonly why: Reason;
       readonly values: readonly Temp[];
       readonly mentions: readonly Slot[];
       /** The members of the library that the construct names. @defaultValue none */

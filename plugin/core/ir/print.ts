@@ -1,4 +1,5 @@
 /** Prints the IR for contributors. `%3` is a temporary, `L1` is a label, and any other name is a slot. */
+import { printReason } from "../../model/reason.ts";
 import type { Arguments, Code, Constant, Instruction, Region, Temp } from "./ir.ts";
 
 /** Prints a function, with the functions that it creates. */
@@ -67,7 +68,7 @@ function instructionLines(step: Instruction): readonly string[] {
     case "throw":
       return [line(temp(step.value))];
     case "opaque":
-      return [line(printConstant(step.why), list(step.values), ...step.mentions.map(({ name }) => name))];
+      return [line(printConstant(printReason(step.why)), list(step.values), ...step.mentions.map(({ name }) => name))];
     case "block":
       return regionLines(line(`L${step.label}`), step.region);
     case "if": {

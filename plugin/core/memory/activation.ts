@@ -1,4 +1,5 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
+import { printReason, reasonParts, type Reason } from "../../model/reason.ts";
 import { causeOf, type OpaqueConstruct, type Reply, type ThrowSite } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -60,7 +61,7 @@ export interface World {
   /** The classes of the roles. Each is analysed on its own, so passing one to unanalysed code exposes nothing. */
   readonly roles: readonly Slot[];
   /** The decorators that wrap their methods or, with `why`, are opaque. All others have no effect on their classes. */
-  decorators: readonly { readonly span: Span; readonly why?: string }[];
+  decorators: readonly { readonly span: Span; readonly why?: Reason }[];
   /** Orders the creation and the use of variables and objects. */
   clock: number;
   /** Returns the declared result type of the function that a call of `pure` or `injective` yields. */
@@ -383,18 +384,18 @@ export class Activation {
    * @param causes The values that decide whether it throws.
    */
   mayThrow(
-    why: string,
+    why: Reason,
     unless?: Term,
     span = this.span,
     causes = unless === undefined ? this.operands() : [unless],
   ): void {
-    const site = { ...withFix(why), span, ...(unless && { unless }), ...(causes && { causes }) };
+    const site = { ...describeThrow(why), span, ...(unless && { unless }), ...(causes && { causes }) };
     this.record({ kind: "throw", site, guard: this.guard, explicit: false }, span);
   }
 
   /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
-  mayThrowAnyway(why: string, span = this.span): void {
-    this.record({ kind: "throw", site: { ...withFix(why), span }, guard: this.guard, explicit: false }, span);
+  mayThrowAnyway(why: Reason, span = this.span): void {
+    this.record({ kind: "throw", site: { ...describeThrow(why), span }, guard: this.guard, explicit: false }, span);
   }
 
   /** Notes a loop that may not end in a function that senders may evaluate. */
@@ -404,7 +405,7 @@ export class Activation {
   }
 
   /** Ends a path on which an operation certainly throws. */
-  fail(why: string): Data {
+  fail(why: Reason): Data {
     this.mayThrow(why);
     this.exit(undefined, this.never, this.span);
     return this.never;
@@ -416,7 +417,7 @@ export class Activation {
   }
 
   /** Records that the effects are only a summary. `why` is a noun phrase. */
-  inexact(why: string, span = this.span, sequential?: Sequential, cause = span): void {
+  inexact(why: Reason, span = this.span, sequential?: Sequential, cause = span): void {
     if (!this.isKnownInexact) this.#inexactAt = this.events.length;
     this.record({
       kind: "inexact",
@@ -431,14 +432,14 @@ export class Activation {
   }
 
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
-  giveUp(why: string, span = this.span, { cause = span }: { cause?: Span | undefined } = {}): Data {
+  giveUp(why: Reason, span = this.span, { cause = span }: { cause?: Span | undefined } = {}): Data {
     this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
     return this.meetUnknown(why, span, cause, { isBuiltIn: true });
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
   meetUnknown(
-    why: string,
+    why: Reason,
     span = this.span,
     cause = span,
     { isBuiltIn, hidesNoClass, isNative, isReflected = false }: Partial<Escape> = {},
@@ -456,7 +457,7 @@ export class Activation {
 
   foreign(escape: Escape): Data {
     const { span, why, reported, isReflected = false } = escape;
-    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, isReflected, escape.ownsPrototype])} ${why}`;
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, isReflected, escape.ownsPrototype])} ${printReason(why)}`;
     const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
     return this.data(this.terms.unknown(why), pointerTo(object));
   }
@@ -590,8 +591,7 @@ export function iterationsOf(scope: Iteration | undefined): { readonly iteration
   return scope === undefined ? {} : { iterations: [...(iterationsOf(scope.parent).iterations ?? []), scope.number] };
 }
 
-/** Separates the reason for an exception from the fix with which it may end, as the reason for opaque code may. */
-function withFix(reason: string): Pick<ThrowSite, "why" | "fix"> {
-  const [why = reason, fix] = reason.split("; instead, ");
-  return { why, ...(fix !== undefined && { fix }) };
+function describeThrow(reason: Reason): Pick<ThrowSite, "why" | "fix"> {
+  const { what, fix } = reasonParts(reason);
+  return { why: what, ...(fix !== undefined && { fix }) };
 }

@@ -1,4 +1,5 @@
 /** The events that an activation records. */
+import type { Reason } from "../../model/reason.ts";
 import type { Access, Effect, OpaqueConstruct, ThrowSite, ValueFacts } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Input, Term } from "../../model/term.ts";
@@ -69,7 +70,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
   /** A result depends on the time zone or the locale of the node. With a `why`, the handler is inexact unless it only logs that result. */
-  | { readonly kind: "zone"; readonly why?: string }
+  | { readonly kind: "zone"; readonly why?: Reason }
   /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
   | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */

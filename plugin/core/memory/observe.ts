@@ -1,4 +1,5 @@
 /** Describes a value as data: by a term for its content, and by the kinds of values inside it. */
+import type { Reason } from "../../model/reason.ts";
 import type { ValueFacts } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -371,12 +372,15 @@ export function encodingFailure({ locals, objects, mayBeCyclic }: Contents): str
 }
 
 /** Names an object whose conversion to a primitive could run code of the program. */
-export function codeWithin({ locals, objects }: Contents): string | undefined {
+export function codeWithin({ locals, objects }: Contents): Reason | undefined {
   const runsCode = (object: Local | HeapObject): boolean =>
     object.kind === "function" || object.kind === "accessor" || object.kind === "iterator" || hasConversion(object);
   const found = [...locals, ...objects].find(runsCode);
   if (found !== undefined && "flags" in found && found.flags.has("untyped") && found.flags.has("borrowed"))
-    return "a value that may be a function, because the result type of a `pure` function is generic, `any` or `unknown`; instead, declare that result with concrete types";
+    return {
+      what: "a value that may be a function, because the result type of a `pure` function is generic, `any` or `unknown`",
+      fix: "declare that result with concrete types",
+    };
   return found && (describeBuiltInMethod(found) ?? DESCRIPTIONS[found.kind] ?? "an instance of a class");
 }
 

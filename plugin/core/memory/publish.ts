@@ -166,9 +166,10 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
     });
   }
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
-    return run.giveUp(
-      "a `Ref`, a timer or a journal in the state; instead, store the `id` of a node, and find the node with `peers(…).at(id)`",
-    );
+    return run.giveUp({
+      what: "a `Ref`, a timer or a journal in the state",
+      fix: "store the `id` of a node, and find the node with `peers(…).at(id)`",
+    });
   }
   const isRepeated =
     loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));
@@ -178,8 +179,10 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   return type;
 }
 
-const HANDED_OUT =
-  "a callback that an exported function may store or pass to the application; instead, remove the `export`, or wrap the function that uses the object in `pure`";
+const HANDED_OUT = {
+  what: "a callback that an exported function may store or pass to the application",
+  fix: "remove the `export`, or wrap the function that uses the object in `pure`",
+};
 
 function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined): Type {
   const { run, mode, seen } = walk;
@@ -197,9 +200,10 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       [],
       { why: run.coverage === undefined ? "a stored function" : HANDED_OUT, span: run.span, reported: true },
     );
-    return run.giveUp(
-      `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion; instead, store data or an instance of a class. An arrow function can be stored unless its creation is inside a loop or a recursion, also one of a caller. To await the reply of another node, call an \`@Ask\` handler`,
-    );
+    return run.giveUp({
+      what: `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,
+      fix: "store data or an instance of a class. An arrow function can be stored unless its creation is inside a loop or a recursion, also one of a caller. To await the reply of another node, call an `@Ask` handler",
+    });
   }
   run.noteRead(stored);
   // The heap already describes the object. A second reference to it is no second reference to its parts.
@@ -235,7 +239,10 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       run.published.has(site) && site.callee?.kind === "closure" && site.callee.closure !== object.closure;
     if (isAnother || object.scope !== undefined)
       run.heap.markEscaped(site, {
-        why: "a stored function that one expression has created several times; instead, store the data that it captures, and call a method with that",
+        why: {
+          what: "a stored function that one expression has created several times",
+          fix: "store the data that it captures, and call a method with that",
+        },
         span: object.closure.code().span.file === LIBRARY_FILE ? run.span : object.closure.code().span,
         reported: false,
       });

@@ -5,6 +5,7 @@
  * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
  * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
+import { consequence, hasKind, type Reason } from "../../model/reason.ts";
 import { DRAWN, ALIASED, type WriteOperation } from "../../model/effect.ts";
 import { memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -265,9 +266,9 @@ function drawnFields({ heap, instance }: Activation): HeapObject {
 }
 
 /** Names the cause too, because it is usually far from the use. */
-export function escapedModuleObject({ why }: Escape): string {
-  const subject = "a module object that may be modified";
-  return why.startsWith(subject) ? why : `${subject}, because of ${why}`;
+export function escapedModuleObject({ why }: Escape): Reason {
+  const kind = "escaped-module-object";
+  return hasKind(why, kind) ? why : { ...consequence("a module object that may be modified, because of", why), kind };
 }
 
 /** Handles a use of a value that unanalysed code has produced or may change. */
@@ -286,7 +287,7 @@ export function touch(
   objects: readonly HeapObject[],
   writes: boolean,
   span = run.span,
-  why = UNTRACKED,
+  why: Reason = UNTRACKED,
   sequential?: Sequential,
   via?: Place,
 ): void {
@@ -313,14 +314,14 @@ export function update(run: Activation, container: Data, { key, name, operation,
   if (isReceived) run.giveUp(frozen.every(isUndeclared) ? UNDECLARED_PART : "a change to a received message");
   // In a clone, an argument or restored state, such a value is not frozen, and the heap does not know what else holds it.
   else if (objects.some(isUndeclared))
-    run.giveUp("a change to a value that no type declares, which may be shared; instead, declare its property");
+    run.giveUp({ what: "a change to a value that no type declares, which may be shared", fix: "declare its property" });
   // The undeclared parts of a `pure` function's result have the description of those of a message, but are not frozen.
   const mayBeUndeclared = isReceived && !run.speculates && frozen.some(({ flags }) => flags.has("untyped"));
   for (const object of mayBeUndeclared ? heap.all() : [])
     if (object.flags.has("loaded") && object.flags.has("open"))
       heap.markEscaped(object, { why: "a write to an undeclared property", span: run.span, reported: false });
   if (objects.some(({ flags }) => flags.has("borrowed")))
-    run.giveUp("a change to the result of a `pure` function, which may be shared; instead, change a copy");
+    run.giveUp({ what: "a change to the result of a `pure` function, which may be shared", fix: "change a copy" });
   noteFrozenWrite(run, container);
   for (const object of objects) {
     const isModuleState = object.origin === "library" || (object.origin === "module" && phase !== "module");
@@ -339,9 +340,10 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const path = pathTo(run, { objects, place }, key);
   const aliased = objects.filter((object) => isAliased(run, object) && isWritten(object));
   if (aliased.some(({ kind }) => kind === "bytes"))
-    run.inexact(
-      "a change to a typed array, which may share its bytes with another; instead, replace the array, or store a `number[]`",
-    );
+    run.inexact({
+      what: "a change to a typed array, which may share its bytes with another",
+      fix: "replace the array, or store a `number[]`",
+    });
   if (aliased.length > 0) touch(run, aliased, true, run.span, ALIASED, undefined, place);
   detachedAt(run, place, true);
   writeCell(run, path, operation, term);
@@ -369,7 +371,10 @@ function isUndeclared({ flags }: HeapObject): boolean {
   return flags.has("undeclared");
 }
 
-const UNDECLARED_PART = "a change inside a caught error or an undeclared property of a message; instead, change a copy";
+const UNDECLARED_PART = {
+  what: "a change inside a caught error or an undeclared property of a message",
+  fix: "change a copy",
+};
 
 function noteFrozenWrite(run: Activation, container: Data): void {
   const { place, objects } = container;

@@ -137,8 +137,8 @@ const URL_PARTS: ReadonlySet<string> = new Set(
 export function changeInstance(run: Activation, one: Case, term: Term): Value {
   const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
   if (one.kind === "local" || one.place !== undefined || !one.objects.every(isOwn)) {
-    const why = "a change to a date or a URL that may belong to the state, a message or a module";
-    return unanalysed(run, `${why}; instead, change a copy, as in \`new Date(date)\``, [one]);
+    const what = "a change to a date or a URL that may belong to the state, a message or a module";
+    return unanalysed(run, { what, fix: "change a copy, as in `new Date(date)`" }, [one]);
   }
   if (one.objects.length > 0) update(run, one, { operation: "set", term });
   return run.undefined;
@@ -181,7 +181,10 @@ export function remove(run: Activation, object: Value, key: Value): Value {
     if (kind !== "record" && kind !== "array")
       return unanalysed(
         run,
-        "`delete` on a value that may be a map, a set, a date or bytes, as one of the type `any` may; instead, copy the record with a spread first",
+        {
+          what: "`delete` on a value that may be a map, a set, a date or bytes, as one of the type `any` may",
+          fix: "copy the record with a spread first",
+        },
         [one],
       );
     if (one.kind === "local") {

@@ -59,7 +59,10 @@ function unlessThenable(run: Activation, one: Case): Value {
   return mayBeMethod || run.steps > steps
     ? unanalysed(
         run,
-        "an object that may have a `then` method, which an `await` or the reply of an `@Ask` handler would call; instead, return the object in a record, as in `{ value }`, or, for the result of a `pure` function, declare `then?: undefined` in its type",
+        {
+          what: "an object that may have a `then` method, which an `await` or the reply of an `@Ask` handler would call",
+          fix: "return the object in a record, as in `{ value }`, or, for the result of a `pure` function, declare `then?: undefined` in its type",
+        },
         [one],
       )
     : one;

@@ -1,4 +1,5 @@
 /** The methods of the author's classes that the library calls while it converts, serialises or prints an object. */
+import type { Reason } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { computesText, hasComputedName, prototypesOf } from "../domain/classes.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -16,7 +17,7 @@ export const CONVERSIONS: readonly string[] = [...TO_PRIMITIVE, "toJSON"];
 /** `converts` is set if a method may have run. `code` names an object whose code the analysis could not follow. */
 export interface Conversion {
   readonly converts: boolean;
-  readonly code?: string;
+  readonly code?: Reason;
 }
 
 /** The methods that are running. One that converts an instance of its own class is not followed. */
@@ -119,7 +120,7 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
   if (method.kind !== "function" || running.has(method)) return false;
   const [mark, { terms, discards, awaits }] = [run.mark(), run];
   const why = "a conversion that calls a method of a class";
-  const hidden: string[] = [];
+  const hidden: Reason[] = [];
   run.inexact(why);
   run.mayThrowAnyway("a conversion may throw");
   running.add(method);
@@ -163,6 +164,6 @@ export function withDateText(run: Activation, objects: Iterable<HeapObject>, ter
   if (![...objects].some(isDate)) return term;
   run.record({ kind: "zone" });
   return run.phase === "module"
-    ? run.meetUnknown(`${DATE_TEXT}; instead, use \`toISOString\``).term
+    ? run.meetUnknown({ what: DATE_TEXT, fix: "use `toISOString`" }).term
     : run.terms.opaque(DATE_TEXT, [term]);
 }

@@ -3,6 +3,7 @@
  * decorator is understood only if it would do the same there: it must not use its class, or anything that changes while the
  * modules load. It may return a new function in place of a method.
  */
+import { consequence, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
 import type { Escape } from "../domain/heap.ts";
@@ -29,7 +30,7 @@ interface Application {
   readonly wraps: boolean;
   /** The function that evaluates the expression after `@`. */
   readonly evaluate: Value;
-  readonly problem: string | undefined;
+  readonly problem: Reason | undefined;
   /** The older objects and variables that it has read, each with its version before the application. */
   readonly read: ReadonlyMap<Local | Binding, unknown>;
   readonly changed: readonly Local[];
@@ -64,7 +65,10 @@ function registerCallbacks(run: Activation, args: readonly Value[]): void {
   };
   if (run.probe(() => args.every(holdsData))) return;
   const cause = {
-    why: "a callback that a decorator gives to its package; instead, wrap the decorator in `inert` if that callback changes nothing",
+    why: {
+      what: "a callback that a decorator gives to its package",
+      fix: "wrap the decorator in `inert` if that callback changes nothing",
+    },
     span: run.span,
     reported: false,
     keepsClasses: true,
@@ -195,7 +199,7 @@ export function decorate(run: Activation, args: Given): Value {
     define(run, owner, key, final, true);
   }
   if (problem !== undefined) {
-    const cause = { why: `a decorator that contains ${problem}`, span, reported: false };
+    const cause = { why: consequence("a decorator that contains", problem), span, reported: false };
     // The result runs out of sight, and the decorated class leads to its base class.
     const bases = owners.flatMap(({ prototype: base }) => (typeof base === "object" ? [base] : []));
     escape(run, [result, ...(descriptor ? [descriptor] : []), ...bases], [], cause);
@@ -248,7 +252,7 @@ function findProblem(
   events: readonly Event[],
   { born }: Mark,
   owners: readonly Local[],
-): string | undefined {
+): Reason | undefined {
   for (const event of events) {
     if (event.kind === "opaque") return event.construct.why;
     if (event.kind === "touch" || (event.kind === "assign" && event.binding.born < born))
@@ -270,7 +274,7 @@ function findProblem(
 }
 
 /** Lists the applications of a pass over the modules, each with the reason why it is opaque. */
-function classify(run: Activation): readonly (Application & { readonly why: string | undefined })[] {
+function classify(run: Activation): readonly (Application & { readonly why: Reason | undefined })[] {
   const all = applications.get(run) ?? [];
   const registries = new Set<Local | Binding>(all.flatMap(({ changed }) => changed));
   return all.map((one) => {
@@ -278,7 +282,7 @@ function classify(run: Activation): readonly (Application & { readonly why: stri
       ([subject, version]) => registries.has(subject) || versionOf(subject) !== version,
     );
     const reason = one.problem ?? (isStale ? "a use of something that changes while the modules load" : undefined);
-    return { ...one, why: reason && `a decorator that contains ${reason}` };
+    return { ...one, why: reason && consequence("a decorator that contains", reason) };
   });
 }
 

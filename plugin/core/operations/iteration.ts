@@ -2,6 +2,7 @@
  * Iterates over collections. A loop over a list that an earlier loop has built is fused with that loop: it ranges over the
  * original collection, under the conditions on which the element was added.
  */
+import { consequence } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -44,8 +45,10 @@ import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load } from "./properties.ts";
 import { variantsOf } from "../memory/variants.ts";
 
-const NO_COLLECTION =
-  "a value that may be no collection; instead, declare its type where it is created, stored or received, because Riven does not believe a cast";
+const NO_COLLECTION = {
+  what: "a value that may be no collection",
+  fix: "declare its type where it is created, stored or received, because Riven does not believe a cast",
+};
 
 /** What a loop needs to know about a collection. */
 export interface Source {
@@ -293,7 +296,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   if (view?.mode !== "own" && !isIterable) {
     if (view !== undefined || (kind !== undefined && !lacksIterator(one))) {
       const [what = NO_COLLECTION] = objectsOf(run, one).map(describeBuiltInMethod);
-      return unknownSource(run, unanalysed(run, `a loop over ${what}`, [one]));
+      return unknownSource(run, unanalysed(run, consequence("a loop over", what), [one]));
     }
     run.fail("the value may not be iterable, and then this throws");
     return undefined;

@@ -76,8 +76,10 @@ export function callLibrary(
   }
 }
 
-const WRAPPING =
-  "a conversion to an object, which `Object.assign` applies if its target may be a primitive, as the result of `JSON.parse` may; instead, use a spread";
+const WRAPPING = {
+  what: "a conversion to an object, which `Object.assign` applies if its target may be a primitive, as the result of `JSON.parse` may",
+  fix: "use a spread",
+};
 
 function callPrimitive(
   run: Activation,
@@ -235,7 +237,10 @@ function callPrimitive(
       if (prototype !== undefined && shadowsErrorProperty(run, prototype))
         return unanalysed(
           run,
-          "an error class that defines `message`, `cause` or `stack`, or computes its `name`; instead, assign that property in the constructor",
+          {
+            what: "an error class that defines `message`, `cause` or `stack`, or computes its `name`",
+            fix: "assign that property in the constructor",
+          },
           allArguments(args),
         );
       const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
@@ -273,8 +278,10 @@ function printOperand(run: Activation, value: Value): Value {
       (one) => !PRINTABLE.has(one.kind) || mayHaveStack(one) || hasComputedName(one),
     )
   ) {
-    const why =
-      "an assertion that would print a getter, an error, an iterator or a `Ref`; instead, assert a condition, as in `assert(a === b)`";
+    const why = {
+      what: "an assertion that would print a getter, an error, an iterator or a `Ref`",
+      fix: "assert a condition, as in `assert(a === b)`",
+    };
     return unanalysed(run, why, [value]);
   }
   observe(run, value);

@@ -64,8 +64,10 @@ const ALTERNATIVES: ReadonlyMap<string, string> = new Map([
 
 const WRAP_FUNCTION =
   "move the whole call into `pure((x: Data) => …)` if it is deterministic, has no effects and never throws, wrap a logger or a metric in `sink`, draw an id with `randomUUID` of `node:crypto`, or model I/O as an external role";
-const IMPORTED_JSON =
-  "the content of a JSON module; instead, import it in `run.ts` and pass it to the constructor, or make it a constant of a TypeScript module";
+const IMPORTED_JSON = {
+  what: "the content of a JSON module",
+  fix: "import it in `run.ts` and pass it to the constructor, or make it a constant of a TypeScript module",
+};
 const WRAP_DECORATOR = "wrap the decorator in `inert` if it only records metadata";
 
 /** Returns the value of a name from outside the program. */
@@ -79,14 +81,22 @@ export function libraryValue(run: Activation, given: string): Data {
     .replace(/#(?:default)?$/, "")
     .replace(/^.*#/, "")
     .replace(".prototype.", ".");
-  const instead = ALTERNATIVES.get(own);
   const why = name.includes(".json#")
     ? IMPORTED_JSON
     : name.includes("#")
-      ? `\`${own}\`, whose code is not part of this project; instead, ${run.afterDecorator === undefined ? WRAP_FUNCTION : WRAP_DECORATOR}`
+      ? {
+          what: `\`${own}\`, whose code is not part of this project`,
+          fix: run.afterDecorator === undefined ? WRAP_FUNCTION : WRAP_DECORATOR,
+        }
       : own.startsWith("TypedArray.")
-        ? `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array; instead, declare the type of the field or the payload that holds the value, or call the member on \`[...value]\`, and store that copy if it changes`
-        : `\`${own}\`, which is not known to be a function of the message and the state${instead === undefined ? "" : `; instead, ${instead}`}`;
+        ? {
+            what: `the member \`${own.slice(own.indexOf(".") + 1)}\` of a value of the type \`any\` or \`unknown\`, which may be a typed array`,
+            fix: "declare the type of the field or the payload that holds the value, or call the member on `[...value]`, and store that copy if it changes",
+          }
+        : {
+            what: `\`${own}\`, which is not known to be a function of the message and the state`,
+            fix: ALTERNATIVES.get(own),
+          };
   const cause: Escape = { why, span: run.span, reported: false, ...(!name.includes("#") && { isBuiltIn: true }) };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });

@@ -1,4 +1,5 @@
 /** Tests, conversions and the operators of the language. */
+import { consequence, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
@@ -40,7 +41,7 @@ export function checkKnown(run: Activation, value: Value): void {
 }
 
 /** Gives up on a construct that may do anything with these values. `cause` is another place that the diagnostic blames. */
-export function unanalysed(run: Activation, why: string, values: readonly Value[], cause?: Span): Data {
+export function unanalysed(run: Activation, why: Reason, values: readonly Value[], cause?: Span): Data {
   escape(run, values, [], { why, span: run.span, reported: run.phase === "handler" });
   return run.giveUp(why, run.span, { cause });
 }
@@ -91,7 +92,7 @@ export function operand(run: Activation, given: Value, isNumeric = false): Data 
   const term =
     code === undefined
       ? withDateText(run, printed, operandTerm(run, value, true))
-      : unanalysed(run, `a conversion of ${code}`, [value]).term;
+      : unanalysed(run, consequence("a conversion of", code), [value]).term;
   // A record may have its own `toString` property, or no prototype.
   const others = [...contents.objects].filter(({ prototype, flags }) => prototype !== "Date" || flags.has("exotic"));
   if ([...contents.locals, ...others].some(({ kind }) => kind !== "array" && kind !== "bytes")) {

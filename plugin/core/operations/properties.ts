@@ -1,4 +1,5 @@
 /** Finds, loads and tests properties. */
+import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod, hasComputedName, prototypesOf } from "../domain/classes.ts";
@@ -80,19 +81,25 @@ function isIndexed(one: Case): boolean {
   return kind === undefined || kind === "array" || kind === "bytes" || kind === "instance";
 }
 
-const NO_RECORD =
-  "a computed property name on a value that may be no record; instead, declare a dictionary as a `Record`, not as `any`, or convert " +
-  "the index of an array with `Number(…)`. If one property holds values of several kinds, give each kind a property of its own";
+const NO_RECORD = {
+  what: "a computed property name on a value that may be no record",
+  fix: "declare a dictionary as a `Record`, not as `any`, or convert the index of an array with `Number(…)`. If one property holds values of several kinds, give each kind a property of its own",
+};
 
-const UNTYPED =
-  "a computed property name on a value whose type is `any`, `unknown` or a type parameter, whatever a cast says; instead, declare " +
-  "a dictionary as a `Record` where it enters the role, or convert the index of an array with `Number(…)`";
+const UNTYPED = {
+  what: "a computed property name on a value whose type is `any`, `unknown` or a type parameter, whatever a cast says",
+  fix: "declare a dictionary as a `Record` where it enters the role, or convert the index of an array with `Number(…)`",
+};
 
-const COMPUTED_MEMBER =
-  "a computed member of a `Map` or a `Set`; instead, call each method by its name, in a branch of its own";
+const COMPUTED_MEMBER = {
+  what: "a computed member of a `Map` or a `Set`",
+  fix: "call each method by its name, in a branch of its own",
+};
 
-const MISSING_INDEX =
-  "a write at an index that may be `undefined` or `null`, whatever its type says; instead, convert the index with `Number(…)`";
+const MISSING_INDEX = {
+  what: "a write at an index that may be `undefined` or `null`, whatever its type says",
+  fix: "convert the index with `Number(…)`",
+};
 
 /** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
 function propertyKey(run: Activation, container: Case, given: Value, writes: boolean): Data {
@@ -356,7 +363,7 @@ export function find(run: Activation, one: Case, key: Data): Value {
     const method = describeBuiltInMethod(first);
     if (method === undefined) return libraryValue(run, `${own}${own.endsWith("#") ? "" : "."}${name ?? ""}`);
     return name === undefined || name in Function.prototype
-      ? unanalysed(run, `a property of ${method}`, [])
+      ? unanalysed(run, consequence("a property of", method), [])
       : run.undefined;
   }
   if (first.callee?.kind === "send") return run.giveUp("a message that is used as a value");

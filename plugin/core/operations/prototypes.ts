@@ -18,8 +18,10 @@ import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
 import { checkWritable } from "./properties.ts";
 
-const WHY =
-  "a change of a prototype; instead, remove the call, which an error class needs only if it is compiled to ES5";
+const WHY = {
+  what: "a change of a prototype",
+  fix: "remove the call, which an error class needs only if it is compiled to ES5",
+};
 
 export function setPrototype(run: Activation, object: Value, prototype: Value): Value {
   if (objectsOf(run, object).some((one) => one.kind === "foreign" && !hidesNoClass(one)))

@@ -1,4 +1,5 @@
 /** Calls of the library's pure members. */
+import { consequence, withDefaultFix } from "../../model/reason.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -64,9 +65,8 @@ export function callPure(
   const code = conversions.find((one) => one.code !== undefined)?.code;
   const patterns = contents.flatMap((one) => [...one.objects].filter(({ regexp }) => regexp !== undefined));
   if (code !== undefined) {
-    const instead = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
-    const fix = instead === undefined ? "" : `; instead, ${instead}`;
-    return unanalysed(run, `\`${short}\` applied to ${code}${fix}`, operands);
+    const fix = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
+    return unanalysed(run, withDefaultFix(consequence(`\`${short}\` applied to`, code), fix), operands);
   }
   // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their receiver.
   const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
@@ -110,21 +110,22 @@ export function callPure(
   if (local !== undefined && (run.phase !== "handler" || run.speculates))
     return unanalysed(
       run,
-      `${local}; instead, use a UTC method or the locale "en", or call it in a handler and outside \`pure\``,
+      { what: local, fix: `use a UTC method or the locale "en", or call it in a handler and outside \`pure\`` },
       operands,
     );
   if (isParsed) {
     // The author's word covers the text. The date stays known, so that a use of its local time still contradicts that word.
     if (run.speculates)
-      run.meetUnknown(
-        `${PARSED_DATE}; instead, let the \`pure\` function use only its arguments and the UTC methods of that date`,
-      );
+      run.meetUnknown({
+        what: PARSED_DATE,
+        fix: "let the `pure` function use only its arguments and the UTC methods of that date",
+      });
     else if (run.phase === "handler")
       run.record({
         kind: "zone",
-        why: `${PARSED_DATE}; instead, pass the time as a number, or parse it in a \`pure\` function`,
+        why: { what: PARSED_DATE, fix: "pass the time as a number, or parse it in a `pure` function" },
       });
-    else return unanalysed(run, `${PARSED_DATE}; instead, write it with the suffix \`Z\`, or as a number`, operands);
+    else return unanalysed(run, { what: PARSED_DATE, fix: "write it with the suffix `Z`, or as a number" }, operands);
   }
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   if ((row.rewinds ?? row.stateful) && patterns.some(({ flags }) => flags.has("frozen")))

@@ -81,13 +81,15 @@ function targetOf(
   return { destination: isEach ? { kind: "all", field, others } : { kind: "one", field, id }, roles: [handle.role] };
 }
 
-const TOO_DEEP =
-  "the value may be too deep to encode, because `JSON.parse`, a `pure` function, a loop, a recursion or a chain of clones has built a part of it; " +
-  "instead, replace that code by `structuredClone` if it only copies. Otherwise keep the part as JSON text, and let the receiver parse it";
+const TOO_DEEP = {
+  what: "the value may be too deep to encode, because `JSON.parse`, a `pure` function, a loop, a recursion or a chain of clones has built a part of it",
+  fix: "replace that code by `structuredClone` if it only copies. Otherwise keep the part as JSON text, and let the receiver parse it",
+};
 
-const UNCHECKED =
-  "the result of a `pure` function may have undeclared properties, which may be too deep to encode; " +
-  "instead, copy its declared properties by name into a new record";
+const UNCHECKED = {
+  what: "the result of a `pure` function may have undeclared properties, which may be too deep to encode",
+  fix: "copy its declared properties by name into a new record",
+};
 
 /** Reads a value as the codec does. */
 export function encoded(run: Activation, value: Value): Term {
@@ -102,9 +104,10 @@ export function encoded(run: Activation, value: Value): Term {
   }
   const failure = encodingFailure(contents);
   if (failure !== undefined)
-    run.mayThrow(
-      `the value may contain ${failure}, which messages cannot encode; instead, build the value from plain data only`,
-    );
+    run.mayThrow({
+      what: `the value may contain ${failure}, which messages cannot encode`,
+      fix: "build the value from plain data only",
+    });
   else {
     const partsWith = (selects: (object: HeapObject) => boolean): readonly Span[] =>
       partsHolding(run, value, selects, run.span);
@@ -161,7 +164,10 @@ export function callRiven(
     case "pure":
     case "injective": {
       if (run.phase === "handler")
-        return run.giveUp(`\`${primitiveName}\` inside a handler; instead, call it once, at the top of a module`);
+        return run.giveUp({
+          what: `\`${primitiveName}\` inside a handler`,
+          fix: "call it once, at the top of a module",
+        });
       // Terms name the function by its site, which in a loop stands for several.
       if (run.scope !== undefined) return unanalysed(run, `\`${primitiveName}\` inside a loop`, [arg(0)]);
       const site = run.site("function");
@@ -203,9 +209,10 @@ function bind(
   argument: Value,
 ): Value {
   if (run.phase !== "constructor" || run.scope !== undefined)
-    return run.giveUp(
-      `${kind}() outside a field initialiser, which throws once the node has been constructed; instead, keep the result of ${kind}() in a readonly field`,
-    );
+    return run.giveUp({
+      what: `${kind}() outside a field initialiser, which throws once the node has been constructed`,
+      fix: `keep the result of ${kind}() in a readonly field`,
+    });
   const site = run.site("handle");
   if (kind === "self" || kind === "journal" || kind === "timers") site.handle = { kind };
   else {

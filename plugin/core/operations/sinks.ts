@@ -1,4 +1,5 @@
 /** The console, and the objects behind `sink`. Nothing that they receive is part of the history. */
+import { consequence, type Reason } from "../../model/reason.ts";
 import { mapLeaves } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { BIGINT, NOTHING, STRING } from "../domain/types.ts";
@@ -22,7 +23,7 @@ export function createSink(run: Activation, name: string, args: Given): Value {
   if (run.phase === "handler")
     return unanalysed(
       run,
-      "`sink` inside a handler; instead, call it once, for a field or at the top of a module",
+      { what: "`sink` inside a handler", fix: "call it once, for a field or at the top of a module" },
       allArguments(args),
     );
   const why = "an object that is also reachable from a sink";
@@ -50,7 +51,7 @@ export function callSink(run: Activation, name: string, args: Given): Value {
     if (name !== SINK && lacksText)
       run.mayThrow("printing an error throws if its name, its message or its stack has no text");
     if (code === undefined) observe(run, value);
-    else unanalysed(run, `a log of ${code}`, [value]);
+    else unanalysed(run, consequence("a log of", code), [value]);
   }
   if (name === SINK) {
     if (allArguments(args).some((value) => isCallback(run, value))) run.world.violations.droppedCallbacks.add(run.span);
@@ -67,7 +68,7 @@ function isCallback(run: Activation, value: Value): boolean {
 }
 
 /** Runs the code that printing may run, and names any that the analysis cannot follow. Options may hold callbacks, and ask for all getters. */
-function print(run: Activation, contents: Contents, hasOptions: boolean): string | undefined {
+function print(run: Activation, contents: Contents, hasOptions: boolean): Reason | undefined {
   if (!runPrintedGetters(run, contents, hasOptions)) return "an instance whose getter the console may run";
   return runConversions(run, contents, CONVERSIONS, !hasOptions).code;
 }

@@ -17,6 +17,7 @@ import { isByPath, listLoads, modulesBehind } from "../../frontend/project/loads
 import { modulesReached, type ModuleReference } from "../../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { withTexts } from "../../frontend/project/withTexts.ts";
+import { printReason } from "../../model/reason.ts";
 import type { Rewrite } from "../../model/component.ts";
 import type { Protocol, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -120,7 +121,7 @@ export function compileHotPath(open: OpenProject, { protocol, rewrite, files, fo
 function findBlocker(role: Role): Blocker | undefined {
   const { opaque, handlers, foreignDecorators, omitted, nameSpan } = role;
   const [unknown] = [...opaque, ...handlers.flatMap(({ body }) => body?.opaque ?? [])];
-  if (unknown !== undefined) return { what: unknown.why, span: unknown.span };
+  if (unknown !== undefined) return { what: printReason(unknown.why), span: unknown.span };
   if (omitted !== undefined) return { what: "code that the application may pass to its constructor", span: nameSpan };
   const [continues] = handlers.flatMap(({ body }) => body?.continues ?? []);
   if (continues !== undefined) return { what: "a continuation", span: continues };

@@ -12,6 +12,7 @@ import type {
   Temp,
   UnaryOperator,
 } from "../../core/ir/ir.ts";
+import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import type { Bindings } from "./bindings.ts";
 import type { Mentions } from "./mentions.ts";
@@ -156,7 +157,7 @@ export class Builder {
     return this.compute(node, { op: "closure", code: () => unit.code(node) });
   }
 
-  opaque(node: ts.Node, why: string, values: readonly Temp[] = [], mentions = this.unit.mentions.free(node)): Temp {
+  opaque(node: ts.Node, why: Reason, values: readonly Temp[] = [], mentions = this.unit.mentions.free(node)): Temp {
     const libraries = this.unit.mentions.libraries(node);
     const details = {
       ...(libraries.length > 0 && { libraries }),

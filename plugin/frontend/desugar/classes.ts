@@ -1,5 +1,6 @@
 /** Class definitions and constructors. */
 import { ts } from "ts-morph";
+import type { Reason } from "../../model/reason.ts";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
@@ -63,11 +64,11 @@ export function defineClass(b: Builder, node: ts.ClassLikeDeclaration): Temp {
   return result;
 }
 
-function describeUnsupported(member: ts.ClassElement): string | undefined {
+function describeUnsupported(member: ts.ClassElement): Reason | undefined {
   if (hasModifier(member, ts.SyntaxKind.AccessorKeyword)) return "an `accessor` field";
   // The console, assertions and the write-ahead log all read the name of an instance's class.
   const computesName = ts.isGetAccessor(member) && isStatic(member) && (literalKey(member.name) ?? "name") === "name";
-  return computesName ? "a getter for the name of a class; instead, give the getter another name" : undefined;
+  return computesName ? { what: "a getter for the name of a class", fix: "give the getter another name" } : undefined;
 }
 
 /** Tests whether fields have the semantics of JavaScript, rather than being assignments in the constructor. */

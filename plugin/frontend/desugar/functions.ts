@@ -1,5 +1,6 @@
 /** Functions and their parameters. */
 import { ts } from "ts-morph";
+import type { Reason } from "../../model/reason.ts";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
@@ -61,8 +62,8 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
   return { ...head, parameters, rest, label: RETURN, region };
 }
 
-function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): string | undefined {
-  if (node.asteriskToken !== undefined) return "a generator function; instead, collect the values in an array";
+function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): Reason | undefined {
+  if (node.asteriskToken !== undefined) return { what: "a generator function", fix: "collect the values in an array" };
   if (b.unit.mentions.inside(node).includes(b.bindings.hidden(node, "arguments"))) {
     return "a function that uses `arguments` or `eval`";
   }

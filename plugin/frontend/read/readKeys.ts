@@ -3,6 +3,7 @@ import { Node, type ArrowFunction, type Expression, type FunctionExpression } fr
 import type { OpenProject } from "../project/project.ts";
 import { analyseProject } from "./analyseRoles.ts";
 import { isPrintable, unexportedIn } from "../../analysis/dependencies/printableKey.ts";
+import { reasonParts } from "../../model/reason.ts";
 import {
   requestedColumn,
   type RequestedComponent,
@@ -99,7 +100,7 @@ function readFunction(
     if (reportsTypeError(key, open, report)) return undefined;
     const isInKey = contains(spanOf(key, open.root), problem.span);
     const related = isInKey ? [] : [{ message: "the plan's key runs that code", at: key }];
-    const [label = "", fix] = problem.why.split("; instead, ");
+    const { what: label, fix } = reasonParts(problem.why);
     report("RVN410", "senders cannot evaluate this key", problem.span, {
       label,
       help:

@@ -8,6 +8,7 @@ import { isRouteTerm, keySegmentOf, toKeySegment, type KeyTerm } from "../../ana
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { rootCauses } from "../../diagnostics/explainOpaque.ts";
+import { isSameReason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { KeySegment, RoutingKey } from "../../model/component.ts";
 import { findStateField } from "../../model/protocol.ts";
@@ -127,9 +128,9 @@ function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagn
 /**
  * Tests whether two opaque constructs have one cause: one contains the other, or a handler repeats the same construct.
  */
-function isSameConstruct(one: HandlerConstruct, other: HandlerConstruct): boolean {
-  if (overlap(one.span, other.span)) return true;
-  return one.handler === other.handler && one.why === other.why;
+function isSameConstruct(first: HandlerConstruct, other: HandlerConstruct): boolean {
+  if (overlap(first.span, other.span)) return true;
+  return first.handler === other.handler && isSameReason(first.why, other.why);
 }
 
 type HandlerConstruct = KeyAnalysis["opaque"][number];

@@ -5,6 +5,7 @@ import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.
 import { openInMemory } from "../../support/openInMemory.ts";
 import type { OpenProject } from "../../../plugin/frontend/project/project.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
+import { printReason } from "../../../plugin/model/reason.ts";
 import type { Role } from "../../../plugin/model/protocol.ts";
 import type { RunOptions } from "../../support/core/interpreter.ts";
 import { checkFootprints } from "./checks/checkFootprints.ts";
@@ -122,7 +123,7 @@ function countPrecision({ opaque, handlers }: Role, count: Count): void {
   for (const { body } of handlers.filter(({ name }) => name.startsWith("on"))) {
     const [why] = [...opaque, ...(body?.opaque ?? [])];
     count(`handlers ${why !== undefined ? "opaque" : body?.inexact.length === 0 ? "exact" : "inexact"}`);
-    if (why !== undefined) count(`opaque: ${why.why.replace(/`[^`]*`/g, "…")}`);
+    if (why !== undefined) count(`opaque: ${printReason(why.why).replace(/`[^`]*`/g, "…")}`);
   }
 }
 

@@ -1,3 +1,4 @@
+import { printReason } from "../../../plugin/model/reason.ts";
 import type { HandlerBody } from "../../../plugin/model/effect.ts";
 import { printEffect } from "../../../plugin/model/effect.ts";
 import { printCell, termSignature } from "../../../plugin/model/term.ts";
@@ -45,8 +46,8 @@ export function analysed(body: string, top = "", handler = "h"): readonly string
   return [
     ...found.effects.map((effect) => printEffect(effect, termSignature).trim()),
     ...found.reads.map((access) => `reads ${printCell(access.cell, termSignature)}`),
-    ...found.opaque.map((one) => `opaque: ${one.why}`),
-    ...found.inexact.map((one) => `inexact: ${one.why}`),
+    ...found.opaque.map(({ why }) => `opaque: ${printReason(why)}`),
+    ...found.inexact.map(({ why }) => `inexact: ${printReason(why)}`),
     ...found.throws.map((one) => `may throw: ${one.why}`),
   ];
 }

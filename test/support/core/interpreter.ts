@@ -4,6 +4,7 @@
  *
  * A closure captures only the slots that its `Code.mentions` lists, so an omission there halts the run.
  */
+import { printReason } from "../../../plugin/model/reason.ts";
 import type { Arguments, Code, Instruction, Label, Program, Region, Slot, Temp } from "../../../plugin/core/ir/ir.ts";
 import { findRow, ROWS } from "../../../plugin/core/library/table.ts";
 import { BINARY, UNARY } from "./operators.ts";
@@ -290,7 +291,7 @@ class Interpreter {
       case "await":
         throw new Halt("The reference interpreter cannot suspend.");
       case "opaque":
-        throw new Halt(`The program contains ${step.why}.`);
+        throw new Halt(`The program contains ${printReason(step.why)}.`);
     }
   }
 }

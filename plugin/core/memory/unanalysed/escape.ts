@@ -1,4 +1,5 @@
 /** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
+import { consequence, isSameReason } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
@@ -11,11 +12,15 @@ import { exposedParts, type Describe } from "./readOnlyUses.ts";
 import { isClassOrPrototype } from "./reflection.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
-export const ROLE_CLASS =
-  "the class of the role itself, whose components are other classes; instead, name the class, or write its name as a string";
+export const ROLE_CLASS = {
+  what: "the class of the role itself, whose components are other classes",
+  fix: "name the class, or write its name as a string",
+};
 
-export const ROLE_NAME =
-  "the name of the role's class, whose components have other names; instead, write the name as a string, or only log it";
+export const ROLE_NAME = {
+  what: "the name of the role's class, whose components have other names",
+  fix: "write the name as a string, or only log it",
+};
 
 export function isRoleName({ kind, escape: cause }: HeapObject): boolean {
   return kind === "foreign" && cause?.ofRole === "name";
@@ -136,7 +141,7 @@ function changeableClasses(run: Activation, { objects }: Type, cause: Escape): r
   if (cause.keepsClasses === true) return [];
   const received = [...reachable(objects)];
   // An unknown method of an escaped instance has the cause of that escape. It stems from code that holds the instance already.
-  const isHeld = ({ escape: own }: HeapObject): boolean => own?.why === cause.why;
+  const isHeld = ({ escape: own }: HeapObject): boolean => isSameReason(own?.why, cause.why);
   const heirs = received.filter((one) => !isHeld(one) && !isRunningRole(run, one));
   const chain = new Set(cause.keepsPrototypes === true ? [] : heirs);
   for (const { prototype } of chain)
@@ -158,7 +163,7 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
     // A handler that leaks a handle is opaque itself.
     if (run.phase === "constructor" && handle?.kind !== "self")
       run.instance.leaked ??= {
-        why: `code that may reach a \`Ref\`, a timer or a journal: ${cause.why}`,
+        why: consequence("code that may reach a `Ref`, a timer or a journal:", cause.why),
         span: cause.span,
       };
     return;

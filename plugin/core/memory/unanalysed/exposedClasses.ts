@@ -9,6 +9,7 @@
  * Any other write to an unknown object costs a released function only the methods that the write may name.
  * The other static members are unknown as soon as the class is exposed; see `escapeOf`. All notes only grow, so their order is irrelevant.
  */
+import { consequence, printReason } from "../../../model/reason.ts";
 import { printPlace, type Span } from "../../../model/span.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject, type Name } from "../../domain/heap.ts";
@@ -66,7 +67,12 @@ function noteUse(run: Activation, subject: HeapObject | "any class", use: Use): 
     for (const name of membersWrittenBy("Object")) noteWrite(run, name, use.span);
   const own = notesOf(run);
   const known = own.uses.get(subject) ?? new Map<string, Use>();
-  const key = JSON.stringify([use.kind, use.name, use.isPrototype, use.kind === "release" && use.cause.why]);
+  const key = JSON.stringify([
+    use.kind,
+    use.name,
+    use.isPrototype,
+    use.kind === "release" && printReason(use.cause.why),
+  ]);
   if (known.has(key)) return;
   own.uses.set(subject, known.set(key, use));
   own.settledAt = undefined;
@@ -96,7 +102,9 @@ function reasonFor({ cause, span }: Use, write?: Span): Escape {
       ? `code that may change a class at ${printPlace(span)}`
       : `code that passes on a class at ${printPlace(span)}, and may replace one of its functions at ${printPlace(write)}`;
   const why =
-    span === cause.span && write === undefined ? cause.why : `${use}, which is unanalysed because of ${cause.why}`;
+    span === cause.span && write === undefined
+      ? cause.why
+      : consequence(`${use}, which is unanalysed because of`, cause.why);
   return { why, span: cause.span, reported: false };
 }
 
@@ -140,12 +148,12 @@ function replace({ heap }: Activation, object: HeapObject, method: string, cause
 export function noteForwarded(run: Activation, values: readonly Value[], receiver: Escape): void {
   if (run.speculates || receiver.keepsClasses === true || receiver.isCaller === true) return;
   const own = notesOf(run);
-  const key = receiver.isBuiltIn === true ? receiver.why : undefined;
+  const key = receiver.isBuiltIn === true ? printReason(receiver.why) : undefined;
   const known = own.sources.get(key) ?? new Set();
   for (const { kind, escape } of reachable(sitesOf(run, values))) {
     // A package has held its own results before.
-    if (kind !== "foreign" || escape?.isBuiltIn !== true || known.has(escape.why)) continue;
-    own.sources.set(key, known.add(escape.why));
+    if (kind !== "foreign" || escape?.isBuiltIn !== true || known.has(printReason(escape.why))) continue;
+    own.sources.set(key, known.add(printReason(escape.why)));
     own.settledAt = undefined;
   }
   settleClasses(run);
@@ -308,7 +316,7 @@ export function settleClasses(run: Activation): void {
     for (const one of subject === "any class" ? own.exposed : [subject])
       for (const use of subject !== "any class" || one.properties.has("prototype") ? uses.values() : []) {
         apply(one, use);
-        if (use.kind !== "release" || use.isPrototype === true || !forwarded.has(use.cause.why)) continue;
+        if (use.kind !== "release" || use.isPrototype === true || !forwarded.has(printReason(use.cause.why))) continue;
         for (const part of reachable([one])) if (isClassOrPrototype(part)) heap.markEscaped(part, reasonFor(use));
       }
   // A method or an accessor that unanalysed code has given to a base class receives the heir as its `this`.

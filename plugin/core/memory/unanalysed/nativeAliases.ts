@@ -14,7 +14,10 @@ function schedules(name: string): boolean {
 }
 
 export function nativeAlias(run: Activation, name: string): Data {
-  const why = `\`${name}\` under another name, which bypasses the node's inputs and scheduler; instead, name \`${name}\` where it is used, or in an arrow function`;
+  const why = {
+    what: `\`${name}\` under another name, which bypasses the node's inputs and scheduler`,
+    fix: `name \`${name}\` where it is used, or in an arrow function`,
+  };
   return run.foreign({ why, span: run.span, reported: false, ...(schedules(name) && { isNative: true }) });
 }
 
@@ -22,7 +25,10 @@ export function nativeAlias(run: Activation, name: string): Data {
 export function keptByModule(run: Activation, object: HeapObject): readonly HeapObject[] {
   const { callee } = object;
   if (object.kind === "promise") {
-    const why = "a promise that a module has created, which no handler can await; instead, create it in the role";
+    const why = {
+      what: "a promise that a module has created, which no handler can await",
+      fix: "create it in the role",
+    };
     run.heap.markEscaped(object, { why, span: object.createdAt ?? run.span, reported: false, isNative: true });
   }
   return callee?.kind === "library" && (schedules(callee.name) || callee.name === "Date")

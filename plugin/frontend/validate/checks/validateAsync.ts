@@ -1,4 +1,5 @@
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
+import { printReason } from "../../../model/reason.ts";
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
@@ -28,7 +29,7 @@ export const validateAsync: Validator = (check) => {
   checkForeignPromises(check);
   checkCompletionCallbacks(check);
   const native = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque.filter(({ isNative }) => isNative));
-  for (const one of new Map(native.toReversed().map((use) => [use.why, use])).values()) {
+  for (const one of new Map(native.toReversed().map((use) => [printReason(use.why), use])).values()) {
     const { construct, fix, related } = explainOpaque(one);
     check.report("RVN101", `a role cannot use ${construct}`, one.span, {
       label: "this would run code outside the node",

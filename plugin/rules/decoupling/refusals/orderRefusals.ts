@@ -5,6 +5,7 @@ import type { Divergence } from "../../../analysis/reordering/findDivergence.ts"
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { printReason } from "../../../model/reason.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import { type Term, sameTerm } from "../../../model/term.ts";
@@ -258,7 +259,7 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         code: "RVN212",
         summary: "the moved code is opaque",
         label: "this may depend on the order of messages",
-        note: `the compiler cannot analyse ${blocker.why}. Reordered forwards could change its result in \`${component}\`.`,
+        note: `the compiler cannot analyse ${printReason(blocker.why)}. Reordered forwards could change its result in \`${component}\`.`,
         help: "rewrite this code so that the compiler can analyse it",
       };
   }

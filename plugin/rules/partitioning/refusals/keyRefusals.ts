@@ -10,6 +10,7 @@ import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
+import { isSameReason, printReason } from "../../../model/reason.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
 import { findColumn, findHandler, findStateField, findTimer, startsEmpty, type Role } from "../../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
@@ -45,7 +46,7 @@ export function explainInitialInput({ handler, span }: StateAccess): Refusal {
     code: "RVN301",
     summary: `\`${handler}\` uses an input of the constructor`,
     span,
-    label: `this is ${DRAWN}`,
+    label: `this is ${printReason(DRAWN)}`,
     scenario: ["each partition would run the constructor, and could obtain its own value, where the original has one."],
     help: "pass the value to the constructor in a parameter without a default, or keep the handlers that use it in an unpartitioned component.",
   };
@@ -57,7 +58,7 @@ export function refuseOpaquePartitioning(
 ): Diagnostic {
   const { construct, fix, related } = explainOpaque(opaque);
   // Every handler's footprint repeats the opaque constructs of its role, so the handler may not be at fault.
-  const isOfRole = step.role.opaque.some((one) => one.why === opaque.why && isSameSpan(one.span, span));
+  const isOfRole = step.role.opaque.some((own) => isSameReason(own.why, opaque.why) && isSameSpan(own.span, span));
   const user = isOfRole ? "a handler" : `\`${handler}\``;
   const refusal: Refusal = {
     code: "RVN315",

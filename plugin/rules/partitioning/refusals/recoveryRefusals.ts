@@ -1,4 +1,5 @@
 /** Refusals for a recovery handler that cannot run separately on each partition. */
+import { printReason } from "../../../model/reason.ts";
 import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/keys/recoveryBlockers.ts";
 import { verbOf } from "../../wording.ts";
 import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
@@ -23,7 +24,7 @@ function describe(reason: RecoveryProblem): {
   switch (reason.kind) {
     case "opaque":
       return {
-        label: `Riven cannot analyse ${reason.why}`,
+        label: `Riven cannot analyse ${printReason(reason.why)}`,
         consequence: "Riven cannot show that this code treats each entry independently.",
         help: "rewrite this code so that the compiler can analyse it",
       };

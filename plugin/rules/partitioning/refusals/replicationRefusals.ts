@@ -2,6 +2,7 @@
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
+import { printReason, reasonParts, type ReasonKind } from "../../../model/reason.ts";
 import { printTerm } from "../../../model/term.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { isWhole, shapeOf } from "../../../analysis/replication/partitionedState.ts";
@@ -21,7 +22,6 @@ import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts"
 import { explainOrderedSend } from "./partitionedFifo.ts";
 import { explainRecovery } from "./recoveryRefusals.ts";
 import { describeInitialEntries, labelThrow, refuse, type Refusal } from "./refusal.ts";
-import { ALIASED, CONTINUATION, TRY } from "../../../model/effect.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { isSameSpan } from "../../../model/span.ts";
 import { verbOf } from "../../wording.ts";
@@ -60,9 +60,9 @@ function explainArray(
       };
 }
 
-const HINTS: ReadonlyMap<string, string> = new Map([
-  [CONTINUATION, "; if it calls `async` methods that wait for nothing, `await` each call at once"],
-  [TRY, "; a `try` may stay if its block sends nothing, uses no timer, and has no operation that may throw"],
+const HINTS: ReadonlyMap<ReasonKind | undefined, string> = new Map([
+  ["continuation", "; if it calls `async` methods that wait for nothing, `await` each call at once"],
+  ["try", "; a `try` may stay if its block sends nothing, uses no timer, and has no operation that may throw"],
 ]);
 
 /** An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication. */
@@ -83,11 +83,11 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     return refuseOpaquePartitioning(step, unclear);
   if (access.isDrawn === true) return refuse(step, explainInitialInput(access));
   const { field } = access.cell;
+  const { kind, what, fix } = reasonParts(unclear.why);
   const general =
-    unclear.why === ALIASED
+    kind === "aliased"
       ? "store a copy, such as `{ ...entry }`, in every place that moves an object to another key or field"
-      : `rewrite the marked part of \`${handler.name}\`${HINTS.get(unclear.why) ?? ""}`;
-  const [why, fix = general] = unclear.why.split("; instead, ");
+      : `rewrite the marked part of \`${handler.name}\`${HINTS.get(kind) ?? ""}`;
   const isReplica = division.replicas.has(field);
   return refuse(step, {
     code: isReplica ? "RVN301" : "RVN302",
@@ -97,10 +97,10 @@ function refuseUnclearReplication(step: PartitioningStep, division: Division, un
     related: [{ message: `Riven cannot analyse this part of \`${handler.name}\` exactly`, span: unclear.span }],
     scenario: [
       access.handler === handler.name
-        ? `running a handler on every partition requires an exact analysis, but that code has ${why ?? ""}.`
-        : `Riven must then analyse \`${handler.name}\` exactly too, but that code has ${why ?? ""}.`,
+        ? `running a handler on every partition requires an exact analysis, but that code has ${what}.`
+        : `Riven must then analyse \`${handler.name}\` exactly too, but that code has ${what}.`,
     ],
-    help: `use \`${field}\` only under the key of the message, or ${fix}.`,
+    help: `use \`${field}\` only under the key of the message, or ${fix ?? general}.`,
   });
 }
 
@@ -187,7 +187,7 @@ function explainReplication(
       return {
         code: "RVN332",
         summary: `\`${handler}\` may not treat each entry independently`,
-        label: `the list of these entries depends on ${reason.why}`,
+        label: `the list of these entries depends on ${printReason(reason.why)}`,
         scenario: [
           everywhere,
           "if an element depended on another entry, a partition without that entry would return another result.",

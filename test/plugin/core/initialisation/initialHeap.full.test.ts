@@ -1,3 +1,4 @@
+import { printReason } from "../../../../plugin/model/reason.ts";
 import { findRole } from "../../../../plugin/model/protocol.ts";
 import { checkFixture } from "../../../support/fixtures.ts";
 import { serverFixture } from "../../../support/serverFixture.ts";
@@ -8,7 +9,7 @@ const SEEN = "private readonly seen = new Set<string>();";
 function blockersOf(body: string, top = ""): readonly string[] {
   const role = findRole(protocolOf(body, top), "Node");
   return [role?.opaque, ...(role?.handlers ?? []).map(({ body: one }) => one?.opaque)].flatMap((all = []) =>
-    all.map(({ why }) => why),
+    all.map(({ why }) => printReason(why)),
   );
 }
 

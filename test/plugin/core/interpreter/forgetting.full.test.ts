@@ -1,4 +1,5 @@
 /** `@Forget` on a field is a deletion at the end of each handler that writes an entry of it. */
+import { printReason } from "../../../../plugin/model/reason.ts";
 import { bodyOf, analysed } from "../analysed.ts";
 
 const FIELDS = `
@@ -80,5 +81,5 @@ it.each([
     @On() close(): void { this.store.isClosed = true; }
     @On() h(m: { id: string; done: boolean }): void { this.jobs.set(m.id, { store: this.store, done: m.done }); }`;
   const top = "class Store { isClosed = false; } interface Job { store: Store; done: boolean }";
-  expect(bodyOf(members, top).opaque.map(({ why }) => why)).toEqual(expected);
+  expect(bodyOf(members, top).opaque.map(({ why }) => printReason(why))).toEqual(expected);
 });

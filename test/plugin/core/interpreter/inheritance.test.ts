@@ -1,3 +1,4 @@
+import { printReason } from "../../../../plugin/model/reason.ts";
 import { printEffect } from "../../../../plugin/model/effect.ts";
 import { termSignature } from "../../../../plugin/model/term.ts";
 import { findHandler, findRole, type Role } from "../../../../plugin/model/protocol.ts";
@@ -20,7 +21,7 @@ function effectsOf(role: Role, handler: string): readonly string[] {
   if (body === undefined) throw new Error(`no handler ${handler}`);
   return [
     ...body.effects.map((effect) => printEffect(effect, termSignature).trim()),
-    ...body.opaque.map(({ why }) => `opaque: ${why}`),
+    ...body.opaque.map(({ why }) => `opaque: ${printReason(why)}`),
   ];
 }
 
@@ -96,5 +97,5 @@ test.each([
   ["a built-in base class", "", "extends EventTarget {", "not part of this project"],
 ])("%s prevents rewriting", (_, top, head, why) => {
   const role = roleOf(`${top}\n@Role() export class Server ${head}\n  @On() a(m: { id: string }): void {}\n}`);
-  expect(role.opaque.map((one) => one.why).join()).toContain(why);
+  expect(role.opaque.map((construct) => printReason(construct.why)).join()).toContain(why);
 });

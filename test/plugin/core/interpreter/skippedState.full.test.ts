@@ -1,4 +1,5 @@
 /** The analysis distrusts its own conclusion that no activation reaches a use of the state. */
+import { printReason } from "../../../../plugin/model/reason.ts";
 import { bodyOf } from "../analysed.ts";
 import { codesOf } from "../../../support/serverFixture.ts";
 
@@ -11,7 +12,7 @@ const members = (statements: string): string => `
 
 const reasons = (statements: string, top?: string): string =>
   bodyOf(members(statements), top)
-    .opaque.map(({ why }) => why)
+    .opaque.map(({ why }) => printReason(why))
     .join();
 
 describe("a use of the state that no activation reaches", () => {

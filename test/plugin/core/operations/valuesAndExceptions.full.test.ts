@@ -1,4 +1,5 @@
 /** The analysis finds each value and each exception of an operation, or gives up. */
+import { printReason } from "../../../../plugin/model/reason.ts";
 import { bodyOf } from "../analysed.ts";
 import { codesOf } from "../../../support/serverFixture.ts";
 
@@ -11,7 +12,7 @@ const members = (statements: string): string => `
 
 const reasons = (statements: string, top?: string): string =>
   bodyOf(members(statements), top)
-    .opaque.map(({ why }) => why)
+    .opaque.map(({ why }) => printReason(why))
     .join();
 
 it.each<[name: string, statements: string, top?: string]>([

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { ts } from "ts-morph";
+import { printReason } from "../../../../plugin/model/reason.ts";
 import { LIBRARY_FILE, type Instruction, type Program } from "../../../../plugin/core/ir/ir.ts";
 import { verify } from "../../../../plugin/core/ir/verify.ts";
 import { ROWS } from "../../../../plugin/core/library/table.ts";
@@ -52,7 +53,11 @@ test("a construct without a translation is opaque, and mentions its variables", 
     const program = desugar(`${String(index)}.ts`);
     const [first] = opaquesOf(program);
     const names = [...new Set(first?.mentions)].map(({ name }) => name).sort();
-    expect([source, first?.why, names.join(" ")]).toEqual([source, expect.stringMatching(why), mentions]);
+    expect([source, first && printReason(first.why), names.join(" ")]).toEqual([
+      source,
+      expect.stringMatching(why),
+      mentions,
+    ]);
     expect(program.modules.flatMap(verify)).toEqual([]);
   });
 });

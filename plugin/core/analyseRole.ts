@@ -99,13 +99,13 @@ export function prepare(
     )
     .filter(({ isSink }) => isSink !== true);
   // The heap has no terms, so it cannot tell which of its values depend on an input.
-  const input = construction.events.find(({ kind }) => kind === "input");
+  const input = construction.log.events.find(({ kind }) => kind === "input");
   const why = {
     what: "a constructor that reads the clock or draws, and keeps such a value in a collection or stores an object twice",
     fix: "give the initial entries fixed values, or read or draw this value in an `@OnStart()` method",
   };
   const untracked =
-    input && construction.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
+    input && construction.log.events.some(({ kind }) => kind === "touch") ? [{ why, span: input.span }] : [];
   instance.peers = new Set([...heap.all()].flatMap(({ handle }) => (handle && "role" in handle ? handle.role : [])));
   instance.precision = role.precision;
   const { root } = instance;
@@ -404,7 +404,7 @@ function activate(
   // A view outlives its activation only if that activation stores it.
   for (const [object, span] of run.viewed)
     if (reachable([...run.published]).has(object)) world.heap.markViewed(object, span);
-  run.stack = [];
+  run.context = { ...run.context, stack: [] };
   for (const forget of role.forgets) forgetWritten(run, self, forget);
   for (const { name, isDurable } of role.fields) {
     const what = isDurable ? (unstorableIn(instance, name) ?? stored.refusedIn(name)) : undefined;
@@ -446,7 +446,7 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
     const problems = [
       ...opaque,
       ...inexact.map((construct) =>
-        run.events.some((event) => event.kind === "zone" && isSameReason(event.why, construct.why))
+        run.log.events.some((event) => event.kind === "zone" && isSameReason(event.why, construct.why))
           ? { ...construct, why: withDefaultFix(construct.why, "use a UTC method, or one that ignores the locale") }
           : construct,
       ),
@@ -473,7 +473,11 @@ export function sharedObjects({ heap }: World): readonly HeapObject[] {
   return [...heap.all()].filter((object) => isOfModule(object) || object.origin === "library");
 }
 
-function identitiesIn(world: World, { instance: { root }, events }: Activation, isOpaque: boolean): Identities {
+function identitiesIn(
+  world: World,
+  { instance: { root }, log: { events } }: Activation,
+  isOpaque: boolean,
+): Identities {
   const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
     sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
   return {

@@ -64,9 +64,10 @@ export function initializeModules(world: World, imports: Imports, span: Span): L
     const own = new Activation(world, instance, "module", "", span);
     for (const code of world.program.modules) {
       runCode(own, code);
-      if (own.reachable) completed.push(code.span);
+      if (own.control.reachable) completed.push(code.span);
       // A module that throws stops the process, so the rest may assume that it did not.
-      [own.exits, own.reachable] = [[], true];
+      own.control.exits = [];
+      own.control.reachable = true;
     }
     world.heap.loading = undefined;
     distrustUnorderedChanges(own, imports);
@@ -183,9 +184,9 @@ export function constructRole(
     own.role = { target: target.objects[0], class: constructs };
     const constructed = supervise(own, undefined, () => construct(own, inline, constructs, args, target));
     spreadEscapes(own);
-    for (const one of own.events)
+    for (const one of own.log.events)
       if (one.kind === "continues" && (one.timer ?? one.stored) === undefined) calls.add(one.span);
-    const other = own.events.find((event) => event.kind === "continues" && event.timer === undefined);
+    const other = own.log.events.find((event) => event.kind === "continues" && event.timer === undefined);
     instance.starts ??= other && { why: startedBy("constructor"), span: other.span };
     return { run: own, result: constructed };
   });
@@ -227,7 +228,7 @@ export function constructRole(
     const declared = world.globals.get(role.slot)?.value;
     // Unanalysed code in a base class makes the instance unknown.
     const unknown = [root, other].find((one) => one?.escape !== undefined)?.escape;
-    const first = run.events.find(
+    const first = run.log.events.find(
       (event) => event.kind === "opaque" && isSameReason(unknown?.why, event.construct.why),
     );
     const ofClass = declared?.kind === "data" ? declared.objects[0]?.escape : undefined;

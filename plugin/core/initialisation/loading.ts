@@ -28,7 +28,7 @@ interface Change {
   readonly isRecord: boolean;
 }
 
-export function describeLoading({ events, uses, heap, world }: Activation, modules: readonly Span[]): Loading {
+export function describeLoading({ log: { events }, uses, heap, world }: Activation, modules: readonly Span[]): Loading {
   return {
     uses,
     changes: changesIn(events),
@@ -54,7 +54,10 @@ export interface Imports {
  * load the others in any order that their imports allow. A change to another module's object therefore counts only if every
  * process makes it, and if the imports order it against each other use. The object is unknown otherwise.
  */
-export function distrustUnorderedChanges({ world, events, uses }: Activation, { common, loads }: Imports): void {
+export function distrustUnorderedChanges(
+  { world, log: { events }, uses }: Activation,
+  { common, loads }: Imports,
+): void {
   const changes = changesIn(events).filter(({ by, of }) => of !== undefined && of.file !== by.file);
   for (const { by, of = by } of changes) {
     const others = [...usersOf(uses, of), ...changes.filter((one) => one.of === of).map((one) => one.by)];

@@ -222,9 +222,9 @@ function callExport(
     owners === "new"
       ? construct(run, inline, argument(run, pointerTo(object)), args)
       : inline(run, { ...closure, bindings }, self, args, self);
-  run.guard = ALWAYS;
+  run.control.guard = ALWAYS;
   // The heap does not describe what is stored in a module's object, so later calls could reach those values unnoticed.
-  const write = run.events.find(
+  const write = run.log.events.find(
     (one) => one.kind === "touch" && one.writes && one.objects.some(({ origin }) => origin === "module"),
   );
   const stored = argument(run, { bits: 0, objects: [...run.published] });
@@ -237,7 +237,7 @@ function callExport(
     world.heap.version += 1;
   }
   // A function that the call has created cannot be summarised, so it escapes.
-  const received = [result, ...run.exits.map(({ value }) => value), ...run.lent];
+  const received = [result, ...run.control.exits.map(({ value }) => value), ...run.lent];
   return [...received.map((value) => summarise(run, value)), ...parameters].flatMap(({ objects }) => objects);
 }
 

@@ -42,7 +42,7 @@ export function distrustUnreached({ reached, calls }: Coverage): void {
     ];
     const cause = { why: UNREACHED, span: code.span, reported: false, keepsClasses: true } as const;
     const bindings = assigned.flatMap((slot) => bindingOf(call, slot) ?? []);
-    run.guard = ALWAYS;
+    run.control.guard = ALWAYS;
     const spans = [...skipped, ...uncalled].map(({ span }) => span);
     const uses =
       spans.length === 0 ? [] : code.classUses().filter((use) => spans.some((span) => contains(span, use.span)));
@@ -63,7 +63,7 @@ function bindingOf({ run, bindings }: CoveredCall, slot: Slot): Binding | undefi
 /** Lists every value that a variable has had. */
 function valuesOf(call: CoveredCall, slot: Slot): readonly Value[] {
   const binding = bindingOf(call, slot);
-  const earlier = call.run.events.map((one) =>
+  const earlier = call.run.log.events.map((one) =>
     one.kind === "assign" && one.binding === binding ? one.before : undefined,
   );
   return [binding?.value, ...earlier].filter((value) => value !== undefined);

@@ -45,7 +45,7 @@ export function callAsync(
  * even if nothing awaits the promise, as for an `@On` handler.
  */
 function resolveOmitted(run: Activation, result: Value): Value {
-  if (!run.reachable) return result;
+  if (!run.control.reachable) return result;
   // An `async` function adopts a rejected promise only after the handler's synchronous start, so nothing is rolled back.
   run.rejections = run.rejections.filter((one) => !objectsOf(run, result).includes(one.promise));
   checkResolution(run, result);
@@ -94,8 +94,15 @@ export function callResolver(
   if (run.phase !== "handler" && objectsOf(run, value).some(({ kind }) => kind === "promise"))
     return unanalysed(run, `a promise that follows another one from the ${run.phase} on`, [resolver, value]);
   changeCell(run, resolver, [target]);
-  const { guard, stack, span, events } = run;
-  if (rejects) run.rejections.push({ promise: target, guard, stack: [...stack], span, after: events.length });
+  const { control, context, log, span } = run;
+  if (rejects)
+    run.rejections.push({
+      promise: target,
+      guard: control.guard,
+      stack: [...context.stack],
+      span,
+      after: log.events.length,
+    });
   if (rejects) settle(run, target, value, true);
   else resolveWith(run, target, () => value);
   return run.undefined;
@@ -107,32 +114,35 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
     run,
     () => {
       const result = compute();
-      const value = run.reachable ? awaitValue(run, result) : run.never;
-      if (run.reachable) settle(run, target, value, false);
+      const value = run.control.reachable ? awaitValue(run, result) : run.never;
+      if (run.control.reachable) settle(run, target, value, false);
     },
     (caught) => settle(run, target, caught, true),
   );
-  for (const event of run.since(mark)) if (event.kind === "wait") event.until ??= run.effects;
+  for (const event of run.log.since(mark)) if (event.kind === "wait") event.until ??= run.log.effects;
 }
 
 /** Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the handler. */
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
   run.inexact(REPLY, span, "reply");
-  run.rejections = run.rejections.filter((one) => run.reachable && objectsOf(run, result).includes(one.promise));
-  const settled = run.reachable ? awaitValue(run, result) : run.never;
-  const value = run.reachable ? encoded(run, settled) : run.undefined.term;
+  run.rejections = run.rejections.filter(
+    (one) => run.control.reachable && objectsOf(run, result).includes(one.promise),
+  );
+  const settled = run.control.reachable ? awaitValue(run, result) : run.never;
+  const value = run.control.reachable ? encoded(run, settled) : run.undefined.term;
   const mark = run.mark();
-  const errors = run.exits.splice(0);
+  const errors = run.control.exits.splice(0);
   for (const { guard, value: error } of errors.filter((exit) => !isPrimitive(exit.value))) {
     // The asker receives these properties of an error; see `describeError` in the runtime.
     for (const name of ["name", "message", ...ERROR_CODES]) {
-      [run.guard, run.reachable] = [guard, true];
+      run.control.guard = guard;
+      run.control.reachable = true;
       load(run, error, run.constant(name));
     }
   }
-  run.exits.unshift(...errors);
-  const { events } = run;
+  run.control.exits.unshift(...errors);
+  const { events } = run.log;
   // In a loop, a later statement runs before the exception of the next iteration.
   const isInLoop = events.some((one) => one.kind === "throw" && one.guard.conjuncts.some(({ iteration }) => iteration));
   const last = isInLoop ? Infinity : events.findLastIndex(({ kind }) => kind === "throw");

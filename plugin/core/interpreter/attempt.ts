@@ -11,7 +11,7 @@ import { Carried, Widened, type Boundary } from "../memory/widening.ts";
 
 export function attempt(run: Activation, body: () => void, handler: (caught: Value) => void): void {
   const why = TRY;
-  const position = run.events.length;
+  const position = run.log.events.length;
   run.inexact(why);
   const { terms, scope } = run;
   const start = run.mark();
@@ -30,16 +30,16 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
     run,
     completes,
     () => {
-      const { guard } = run;
+      const { guard } = run.control;
       body();
-      const exits = run.exits.splice(start.exits);
-      run.exits.push(...exits.filter(({ target }) => target !== undefined));
-      const events = run.since(start);
+      const exits = run.control.exits.splice(start.exits);
+      run.control.exits.push(...exits.filter(({ target }) => target !== undefined));
+      const events = run.log.since(start);
       isUnknown = events.some(({ kind }) => kind === "opaque");
-      const summary = run.events[position];
+      const summary = run.log.events[position];
       const alwaysCompletes = exits.every(({ target }) => target !== undefined) && !events.some(mayInterrupt);
       if (summary?.kind === "inexact" && alwaysCompletes)
-        run.events[position] = { ...summary, sequential: "try", completes };
+        run.log.events[position] = { ...summary, sequential: "try", completes };
       withGuard(run, guard, () => {
         const values = exits.flatMap(({ target, value }) => (target === undefined ? [value] : []));
         forgetUnfinished(run, start, events, values);

@@ -60,7 +60,8 @@ function eachCallee(
     if (callee !== undefined) {
       // Initialisation describes each object on its own, so the alternatives must not allocate at the same sites.
       const { context } = run;
-      if (run.phase !== "handler" && count++ > 0) run.context = `${context} alternative ${String(count)}`;
+      if (run.phase !== "handler" && count++ > 0)
+        run.context = { ...context, callString: `${context.callString} alternative ${String(count)}` };
       const result = apply(callee, one);
       run.context = context;
       return result;
@@ -127,7 +128,7 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
 function withoutTrust(run: Activation, execute: () => Value): Value {
   const { events } = run.mark();
   const result = execute();
-  for (const event of run.events.slice(events)) {
+  for (const event of run.log.events.slice(events)) {
     if (event.kind !== "opaque") continue;
     const why = { ...reasonParts(event.construct.why), fix: WRAP_INSIDE };
     Object.assign(event, { construct: { ...event.construct, why } });
@@ -196,7 +197,7 @@ function callRow(run: Activation, inline: Inline, name: string, row: Row, receiv
     const isBorrowed = objectsOf(run, receiver).some(
       ({ callee }) => callee?.kind === "library" && callee.row.class === "pure" && callee.name.includes(".prototype."),
     );
-    if (!isBorrowed || !run.reachable) return result;
+    if (!isBorrowed || !run.control.reachable) return result;
     return isPrimitive(result)
       ? run.data(run.terms.opaque("a borrowed method", [peek(run, result)]), primitive(bitsOf(result)))
       : run.giveUp("a borrowed method that returns an object");

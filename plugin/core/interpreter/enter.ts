@@ -127,9 +127,9 @@ export function enter(
   const isInRole = isOfRole && !run.speculates;
   const mayStop = (isLarge && isOfRole) || (isInRole && !isModel && !hasCallback);
   const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;
-  const opaque = outer && run.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
+  const opaque = outer && run.log.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
   if (opaque?.kind === "opaque") return skip(opaque.construct.why, opaque.construct.span);
-  active.push({ closure, instruction: run.instruction, events: run.events.length });
+  active.push({ closure, instruction: run.instruction, events: run.log.events.length });
   const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
   const { steps } = run;
   const result = isGeneric
@@ -159,9 +159,9 @@ function callGeneric(
     (known.isRunning ||
       (known.witness !== undefined &&
         known.loading === run.heap.loading &&
-        run.events.includes(known.witness) &&
+        run.log.events.includes(known.witness) &&
         // Initialisation describes its variables and objects precisely, so a result holds only until one of them changes.
-        (run.phase === "handler" || isQuiet(run.events.slice(run.events.indexOf(known.witness)), known)) &&
+        (run.phase === "handler" || isQuiet(run.log.events.slice(run.log.events.indexOf(known.witness)), known)) &&
         [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants)));
   const generic: Generic = isValid
     ? known
@@ -227,7 +227,9 @@ function callGeneric(
   const { throwsAt: span } = generic;
   if (span !== undefined) {
     const value = generic.thrown.value(run, unknown, run.scope);
-    run.supposing(unknown(), false, () => run.exits.push({ target: undefined, guard: run.guard, value, span }));
+    run.supposing(unknown(), false, () =>
+      run.control.exits.push({ target: undefined, guard: run.control.guard, value, span }),
+    );
   }
   const result = generic.result.value(run, unknown, run.scope);
   // The result has no terms that could show an input of the initialisation.
@@ -273,7 +275,10 @@ function execute(
   run.traces = false;
   while (generic.hasGrown) {
     generic.hasGrown = false;
-    [run.guard, run.reachable, run.discards, run.awaits] = [ALWAYS, true, false, false];
+    run.control.guard = ALWAYS;
+    run.control.reachable = true;
+    run.discards = false;
+    run.awaits = false;
     run.assume(unknown(), false);
     const [receiver = run.undefined, ...args] = generic.operands.map((one) =>
       one instanceof Widened ? one.value(run, unknown, run.scope) : one,
@@ -286,12 +291,15 @@ function execute(
       scope: undefined,
     };
     if (generic.result.add(run, result, boundary)) generic.hasGrown ||= generic.recurs;
-    for (const { value, span, guard } of run.exits.splice(mark.exits).filter((exit) => bitsOf(exit.value) !== 0)) {
-      [run.guard, run.reachable] = [guard, true];
+    for (const { value, span, guard } of run.control.exits
+      .splice(mark.exits)
+      .filter((exit) => bitsOf(exit.value) !== 0)) {
+      run.control.guard = guard;
+      run.control.reachable = true;
       generic.throwsAt ??= span;
       if (generic.thrown.add(run, value, boundary)) generic.hasGrown ||= generic.recurs;
     }
-    if (generic.isQuiet && !isQuiet(run.since(mark), mark)) {
+    if (generic.isQuiet && !isQuiet(run.log.since(mark), mark)) {
       generic.isQuiet = false;
       generic.hasGrown ||= generic.recurs;
     }
@@ -299,13 +307,15 @@ function execute(
     if (generic.hasGrown)
       for (const [key, other] of generics) if (!other.isRunning && other.isProvisional) generics.delete(key);
   }
-  const events = run.since(mark);
+  const events = run.log.since(mark);
   for (const event of events) {
     if (event.kind === "assign" && event.binding.born < mark.born && event.isOuter)
       run.giveUp("a recursive function that assigns a variable outside itself", event.span);
     if (event.kind === "mutate" && event.object.born <= mark.born) run.heap.leaveToHeap(event.object.site);
   }
-  [run.guard, run.reachable, run.traces] = [mark.guard, true, traces];
+  run.control.guard = mark.guard;
+  run.control.reachable = true;
+  run.traces = traces;
   generic.isRunning = false;
   generic.isQuiet &&= isQuiet(events, mark);
   generic.born = mark.born;

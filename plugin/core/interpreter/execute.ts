@@ -20,6 +20,7 @@ import {
 import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
+import type { Event } from "../memory/events.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
 import { nameOf } from "../memory/locals.ts";
 import { repeatWithCounters } from "../memory/loops.ts";
@@ -83,11 +84,11 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
   run.world.executed.add(code.span);
   // A forward cannot replace a statement that a wrapper surrounds.
   if (closure.wraps !== undefined) run.inexact("a decorator that wraps a method", closure.wraps);
-  const [frame, stack, context, span, instruction] = [run.frame, run.stack, run.context, run.span, run.instruction];
-  const { operands, entry, guardedBy } = run;
+  const { context: caller, span, instruction, operands } = run;
+  const { entry } = run.control;
   const { created } = closure;
-  if (created !== undefined && knowsMore(run.terms, run.guard, created.guard, created.terms))
-    run.guardedBy = [...guardedBy, code.span];
+  if (created !== undefined && knowsMore(run.terms, run.control.guard, created.guard, created.terms))
+    run.context = { ...caller, guardedBy: [...caller.guardedBy, code.span] };
   if (run.phase === "constructor" || run.isInitialTimer) noteConstructing(run, code.span);
   const unrolls = isModel && allArguments(args).every((value) => (bitsOf(value) & FUNCTION) === 0);
   const own: Frame = {
@@ -109,7 +110,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
       {
         kind: "call",
         callSite: span,
-        viaLibrary: frame.isModel,
+        viaLibrary: caller.isModel,
         constructs: run.instance.constructing?.has(code.span) === true,
         isOnNode: isNode(run, receiver) && !run.world.borrowed.has(code.span),
       },
@@ -118,16 +119,22 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
     );
   // The sites of a library model always depend on the call, or all lists that `map` returns would be one object.
   const sharesSites = run.isSummary && !isModel;
-  run.context = sharesSites ? `${run.instance.key} (any call)` : `${context} ${String(run.heap.idOf(instruction))}`;
   const mark = run.mark();
-  run.frame = { born: ++run.world.clock, isModel };
-  if (!isModel) run.stack = [...stack, span];
+  run.context = {
+    stack: isModel ? caller.stack : [...caller.stack, span],
+    callString: sharesSites
+      ? `${run.instance.key} (any call)`
+      : `${caller.callString} ${String(run.heap.idOf(instruction))}`,
+    born: ++run.world.clock,
+    isModel,
+    guardedBy: run.context.guardedBy,
+  };
   code.parameters.forEach((slot, i) => own.bindings.set(slot, run.binding(given[i])));
   if (code.rest !== undefined) own.bindings.set(code.rest, run.binding(restFrom(run, args, code.parameters.length)));
   if (code.self !== undefined) own.bindings.set(code.self, run.binding(code.kind === "derived" ? undefined : receiver));
   if (code.target !== undefined) own.bindings.set(code.target, run.binding(target ?? run.undefined));
   let result = block(run, targetOf(own, code.label), () => region(run, own, code.region));
-  if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.reachable) {
+  if ((code.kind === "base" || code.kind === "derived") && code.self !== undefined && run.control.reachable) {
     const self = read(run, own, code.self);
     if (code.kind === "derived" && bitsOf(result) & PRIMITIVE & ~run.undefined.bits)
       run.mayThrowAnyway("the constructor of a subclass throws if it returns a primitive");
@@ -142,8 +149,11 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
         : result;
   }
   if (run.traces && onlyCallsSink(code.region, own.temps)) noteIfInert(run, mark, code.span);
-  [run.frame, run.stack, run.context, run.terms.span, run.instruction] = [frame, stack, context, span, instruction];
-  [run.operands, run.entry, run.guardedBy] = [operands, entry, guardedBy];
+  run.context = caller;
+  run.terms.span = span;
+  run.instruction = instruction;
+  run.operands = operands;
+  run.control.entry = entry;
   const yields = !own.discards && (bitsOf(result) & ~run.undefined.bits) !== 0;
   if (!isModel && run.traces) run.record({ kind: "leave", ...(yields && { yields }) });
   return result;
@@ -158,8 +168,8 @@ export function runCode(run: Activation, code: Code): Value {
 function region(run: Activation, frame: Frame, code: Region): Value {
   const { body, result } = code;
   run.reached.add(code);
-  for (const instruction of body) if (run.reachable) step(run, frame, instruction);
-  return !run.reachable ? run.never : result === undefined ? run.undefined : use(run, frame, result);
+  for (const instruction of body) if (run.control.reachable) step(run, frame, instruction);
+  return !run.control.reachable ? run.never : result === undefined ? run.undefined : use(run, frame, result);
 }
 
 /** Returns undefined if an operand is a closure, because its term omits the variables that it has captured. */
@@ -176,7 +186,7 @@ function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction
  * It omits the objects of the state, whose content only a read can supply.
  */
 function contentOfOperands(run: Activation, frame: Frame, instruction: Instruction): () => readonly Term[] {
-  const { guard } = run;
+  const { guard } = run.control;
   let known: readonly Term[] | undefined;
   const describe = (): readonly Term[] =>
     operandsOf(instruction)
@@ -242,7 +252,7 @@ function mayChangeVisibly({ temps }: Frame, instruction: Instruction): boolean {
 function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
-  if (isUser && run.phase === "module" && run.stack.length === 1) run.heap.loading = instruction.span;
+  if (isUser && run.phase === "module" && run.context.stack.length === 1) run.heap.loading = instruction.span;
   if (!run.speculates) (run.coverage ?? run).reached.add(instruction);
   run.instruction = instruction;
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
@@ -257,7 +267,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
     run.coverage.mayInterrupt?.() === true
   )
     throw new CostlyExport();
-  if (run.steps > MAX_STEPS || run.events.length > MAX_EVENTS) return stop(run);
+  if (run.steps > MAX_STEPS || run.log.events.length > MAX_EVENTS) return stop(run);
   const { operands } = run.terms;
   const execute = (): Value | undefined => {
     const outer = takeAbandoned(run, undefined);
@@ -272,9 +282,9 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
       ? execute()
       : superviseInstruction(run, instruction, (temp) => use(run, frame, temp), execute);
   run.terms.operands = operands;
-  if (value === undefined || !("to" in instruction) || !run.reachable) return;
+  if (value === undefined || !("to" in instruction) || !run.control.reachable) return;
   // Without any value, no execution gets here. A later pass may find one.
-  if (bitsOf(value) === 0) run.reachable = false;
+  if (bitsOf(value) === 0) run.control.reachable = false;
   observer?.(run, instruction, isUnused(frame, instruction.to) ? undefined : value);
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
@@ -314,7 +324,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "closure": {
       const reference = run.local("function", run.site("function"));
       const { site } = reference.object;
-      const created = { guard: run.guard, terms: run.terms.count };
+      const created = { guard: run.control.guard, terms: run.terms.count };
       reference.object.closure = {
         code: instruction.code,
         bindings: new Map(frame.bindings),
@@ -435,8 +445,8 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       settleClasses(run);
       noteUnanalysed(run, [instruction]);
       // A function that is opaque as a whole is reported where it is called.
-      const isWhole = instruction.span.start === frame.code.span.start && run.stack.length > 1;
-      return run.giveUp(instruction.why, isWhole ? run.stack.at(-1) : run.span);
+      const isWhole = instruction.span.start === frame.code.span.start && run.context.stack.length > 1;
+      return run.giveUp(instruction.why, isWhole ? run.context.stack.at(-1) : run.span);
     }
     case "block":
       return block(run, targetOf(frame, instruction.label), () => region(run, frame, instruction.region));
@@ -453,10 +463,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     }
     case "loop": {
       // Senders may evaluate a module's function to route a message, and must not hang.
-      if (!instruction.terminates && run.inFunction && !run.frame.isModel) run.mayThrow("this loop may never end");
+      if (!instruction.terminates && run.inFunction && !run.context.isModel) run.mayThrow("this loop may never end");
       if (!instruction.terminates) {
         run.record({ kind: "progress", born: 0, objects: [] });
-        if (!run.frame.isModel) run.endless += 1;
+        if (!run.context.isModel) run.endless += 1;
       }
       const { span } = run;
       return repeatWithCounters(run, { target: targetOf(frame, instruction.label), span }, frame.bindings, () => {
@@ -465,7 +475,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         if (
           instruction.terminates &&
           run.inFunction &&
-          !run.frame.isModel &&
+          !run.context.isModel &&
           growsMeasuredList(run, frame, instruction.region, mark)
         )
           withGuard(run, mark.guard, () => run.mayNotEnd(span));
@@ -486,19 +496,24 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       );
     case "throw": {
       const site = {
-        why: run.frame.isModel
+        why: run.context.isModel
           ? "this method throws for some arguments"
-          : run.events.some((event) => event.kind === "inexact" && hasKind(event.construct.why, "continuation"))
+          : run.log.events.some((event) => event.kind === "inexact" && hasKind(event.construct.why, "continuation"))
             ? "this throws"
             : "this throws, which undoes the whole activation",
         span: run.span,
       };
-      run.record({ kind: "throw", site: { ...site, causes: [] }, guard: run.guard, explicit: !run.frame.isModel });
+      run.record({
+        kind: "throw",
+        site: { ...site, causes: [] },
+        guard: run.control.guard,
+        explicit: !run.context.isModel,
+      });
       return run.exit(undefined, value(instruction.value), run.span);
     }
     case "statement": {
       const mark = run.mark();
-      run.entry = run.guard;
+      run.control.entry = run.control.guard;
       enterTrace(
         run,
         instruction.span,
@@ -535,7 +550,7 @@ function growsMeasuredList(run: Activation, frame: Frame, loop: Region, mark: Ma
     one.op === "load" && termOf(one.key) === run.terms.literal("length") ? (frame.temps[one.object] ?? []) : [],
   );
   const mayBeRecord = lists.some((list) => objectsOf(run, list).some(({ kind }) => kind === "record"));
-  return mayBeRecord || mayGrow(run, lists, run.since(mark));
+  return mayBeRecord || mayGrow(run, lists, run.log.since(mark));
 }
 
 function template(run: Activation, texts: readonly string[], holes: readonly Term[]): Value {
@@ -585,13 +600,13 @@ function each(
   const isSpread = instruction.region.body.length === 1 && instruction.region.body[0]?.op === "append";
   const items = isSpread || frame.unrolls ? knownElements(run, iterable) : undefined;
   if (items === undefined || items.length > MAX_UNROLLED) return forEach(run, iterable, target, body);
-  for (const item of items) if (run.reachable) block(run, target, () => body(item));
+  for (const item of items) if (run.control.reachable) block(run, target, () => body(item));
 }
 
 function enterTrace(
   run: Activation,
   span: Span,
-  trace: Extract<Activation["events"][number], { kind: "enter" }>["trace"],
+  trace: Extract<Event, { kind: "enter" }>["trace"],
   slots: readonly Slot[],
   frame: Frame,
   later?: readonly Slot[],

@@ -32,7 +32,7 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
   const { terms } = run;
   const entries = new Map<Term, Guard[]>();
   terms.span = span;
-  for (const event of run.events.slice()) {
+  for (const event of run.log.events.slice()) {
     if (event.kind !== "effect" || event.action.kind !== "write" || event.action.cell.field !== field) continue;
     const { cell, operation } = event.action;
     const [key] = cell.keys;
@@ -45,10 +45,12 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
   }
   for (const [key, guards] of entries) {
     for (const guard of guards) {
-      [run.guard, run.reachable, terms.span] = [ALWAYS, true, span];
+      run.control.guard = ALWAYS;
+      run.control.reachable = true;
+      terms.span = span;
       const container = load(run, self, run.constant(field));
       if (container.kind !== "data") continue;
-      run.guard = guard;
+      run.control.guard = guard;
       const type = present(
         container.objects.map((object) => run.heap.lookup(object, undefined)).reduce(union, NOTHING),
       );
@@ -63,11 +65,11 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
         ]),
       );
       // The condition moves with its field, and has no statement from which an input could be hoisted.
-      for (const event of run.since(mark))
+      for (const event of run.log.since(mark))
         if (event.kind === "input") run.giveUp(`\`${event.input.name}()\` in the condition of \`@Forget\``, event.span);
-      if (run.since(mark).some((one) => one.kind === "read" && leavesEntry(run, self, field, one.access.cell)))
+      if (run.log.since(mark).some((one) => one.kind === "read" && leavesEntry(run, self, field, one.access.cell)))
         run.giveUp(OUTSIDE_ENTRY, body);
-      if (run.since(mark).some(({ kind }) => kind === "throw"))
+      if (run.log.since(mark).some(({ kind }) => kind === "throw"))
         noteFailing(run, field, "the condition of `@Forget` may throw for the entry");
       if (!isReachable(run) || run.decide(test) === false) continue;
       if (run.decide(test) === undefined) run.assume(test, false, body);

@@ -100,7 +100,7 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
     unanalysed(run, why, [value]);
   } else if (initializes && binding.value === undefined) {
     if (run.phase === "handler") binding.declared = binding.guard;
-    [binding.guard, binding.createdAt] = [run.guard, run.heap.loading];
+    [binding.guard, binding.createdAt] = [run.control.guard, run.heap.loading];
     run.assign(binding, value, false);
   } else {
     checkInitialised(run, binding);

@@ -11,8 +11,8 @@ import type { Event } from "../memory/events.ts";
 
 /** Records the statement that began at a mark, if it is an `InertStatement`. */
 export function noteIfInert(run: Activation, mark: Mark, span: Span): void {
-  if (!run.reachable || run.exits.length > mark.exits) return;
-  const events = run.since(mark);
+  if (!run.control.reachable || run.control.exits.length > mark.exits) return;
+  const events = run.log.since(mark);
   if (!events.some(({ kind }) => kind === "sink" || kind === "effect")) return;
   if (!events.every((event) => isContained(event, mark))) return;
   // The access that proves an entry present may move to another component, so such a read must see the real state.
@@ -25,11 +25,11 @@ export function noteIfInert(run: Activation, mark: Mark, span: Span): void {
 /** Makes an activation inexact if anything but a log may depend on the node's time zone or locale. */
 export function noteZones(run: Activation): void {
   const logged = new Set(
-    run.events.flatMap((one) =>
+    run.log.events.flatMap((one) =>
       one.kind === "inert" && one.events.every(({ kind }) => kind !== "effect") ? one.events : [],
     ),
   );
-  for (const event of run.events.filter((one) => one.kind === "zone"))
+  for (const event of run.log.events.filter((one) => one.kind === "zone"))
     if (event.why !== undefined && !logged.has(event)) run.inexact(event.why, event.span);
 }
 

@@ -40,7 +40,7 @@ export interface TimerHandler {
  * @param keep Describes a value by the heap alone.
  */
 export function collectTimers(run: Activation, keep: (value: Value, name: string) => Value): readonly InitialTimer[] {
-  return run.events
+  return run.log.events
     .flatMap((event) => (event.kind === "continues" ? (event.timer ?? []) : []))
     .map((timer, i) => ({
       ...timer,
@@ -50,7 +50,7 @@ export function collectTimers(run: Activation, keep: (value: Value, name: string
 
 /** Finds a timer that may stand for several, that only some processes of a node start, or that unanalysed code may start. The timers then have no numbers. */
 export function findUncounted(run: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
-  const { events } = run;
+  const { events } = run.log;
   const unknown = events.find(({ kind }) => kind === "opaque");
   // Without known timers no number can shift, and a divided node does not start if the code of a module sets one after all.
   if (unknown !== undefined && unanalysedCodeUses(run, startsTimer, timers.length > 0)) {
@@ -107,7 +107,7 @@ export function fireTimers(
   const [only, other] = timers;
   if (name !== ALL_INITIAL_TIMERS && only !== undefined && other === undefined) {
     fire(only);
-    const thrown = run.events.find(({ kind }) => kind === "throw") ?? run.exits[0];
+    const thrown = run.log.events.find(({ kind }) => kind === "throw") ?? run.control.exits[0];
     // The rules expect an exact handler to lose its writes when it throws.
     if (thrown !== undefined)
       run.inexact(
@@ -117,7 +117,7 @@ export function fireTimers(
         },
         thrown.span,
       );
-    if (!isOneCall(run.events)) run.inexact(CONTINUATION);
+    if (!isOneCall(run.log.events)) run.inexact(CONTINUATION);
     return run.undefined;
   }
   if (name === ALL_INITIAL_TIMERS) suspend(run);

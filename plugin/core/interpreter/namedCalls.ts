@@ -57,8 +57,8 @@ function asFunction(
   args: readonly Term[],
   { mayGive = 0, ...known }: Definition,
 ): Value {
-  const inner = run.events.splice(mark.events);
-  run.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
+  const inner = run.log.events.splice(mark.events);
+  run.log.events.push(...inner.filter(({ kind }) => kind !== "inexact" && kind !== "touch" && kind !== "lose"));
   const summary = isPrimitive(result) ? { bits: bitsOf(result), objects: [] } : summarise(run, result);
   const type = finished(run, summary);
   return run.data(callTerm(run, name, args, { ...known, ...resultKind(type, mayGive) }), type);
@@ -85,12 +85,12 @@ type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
 
 /** Finds the first place where a call throws or, contrary to a function of its arguments, does anything else. */
 function failureIn(run: Activation, mark: Mark): Span | undefined {
-  return run.since(mark).find((event) => event.kind === "throw" || !isQuiet([event], mark))?.span;
+  return run.log.since(mark).find((event) => event.kind === "throw" || !isQuiet([event], mark))?.span;
 }
 
 /** Describes a call that began at a mark, and that has assumed nothing. */
 function definitionOf(run: Activation, mark: Mark, result: Value, args: readonly Term[]): Definition {
-  const isExact = run.since(mark).every(({ kind }) => kind !== "inexact");
+  const isExact = run.log.since(mark).every(({ kind }) => kind !== "inexact");
   const means = isExact
     ? meaning(
         run.probe(() => peek(run, result)),
@@ -127,7 +127,8 @@ function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: r
     return run.data(term, primitive(wholeKinds(bitsOf(arg) | unguardedBits(run, term))));
   });
   const [mark, { isUnguarded, speculates, traces, inFunction, steps, endless }] = [run.mark(), run];
-  Object.assign(run, { guard: ALWAYS, isUnguarded: true, speculates: true, traces: false, inFunction: true });
+  run.control.guard = ALWAYS;
+  Object.assign(run, { isUnguarded: true, speculates: true, traces: false, inFunction: true });
   const found = call(widened, mark);
   Object.assign(run, { isUnguarded, speculates, traces, inFunction, steps, endless });
   run.rewind(mark);
@@ -141,14 +142,14 @@ function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: r
 function partialCall(run: Activation, mark: Mark, terms: readonly Term[]): Definition {
   const isProtected =
     !mark.guard.facts.isEmpty ||
-    run.events.slice(0, mark.events).some(({ kind }) => kind === "throw") ||
+    run.log.events.slice(0, mark.events).some(({ kind }) => kind === "throw") ||
     terms.some((term) => (unguardedBits(run, term) & NULLISH) !== 0);
   return isProtected ? { failsAt: run.span } : { partialAt: run.span };
 }
 
 /** Tests whether some code, begun at a mark and at a count of endless loops, may not end. */
 function mayHang(run: Activation, mark: Mark, endless: number): boolean {
-  return run.endless > endless || run.since(mark).some(({ kind }) => kind === "opaque");
+  return run.endless > endless || run.log.since(mark).some(({ kind }) => kind === "opaque");
 }
 
 /**
@@ -163,14 +164,14 @@ function sendersCall(
 ): { readonly isPartial: boolean; readonly mayGive: number } {
   // Inside a repetition, the arguments have all their values already.
   const isGeneral =
-    run.isUnguarded || (run.guard.facts.isEmpty && !allArguments(args).some((arg) => isNarrow(run, arg)));
+    run.isUnguarded || (run.control.guard.facts.isEmpty && !allArguments(args).some((arg) => isNarrow(run, arg)));
   return withoutGuard(run, "spread" in args ? [] : args, (any, mark) => {
     const [given, { endless }] = ["spread" in args ? args : any, run];
     const isDeclared = areDeclared(run, declaredAt, given);
     if (isDeclared && isGeneral) return { isPartial: false, mayGive: 0 };
     const result = call(given);
-    const isAnalysed = run.since(mark).every(({ kind }) => kind !== "opaque");
-    const isPartial = !isDeclared && (mayHang(run, mark, endless) || !isQuiet(run.since(mark), mark));
+    const isAnalysed = run.log.since(mark).every(({ kind }) => kind !== "opaque");
+    const isPartial = !isDeclared && (mayHang(run, mark, endless) || !isQuiet(run.log.since(mark), mark));
     return { isPartial, mayGive: isAnalysed ? bitsOf(result) : 0 };
   });
 }
@@ -211,8 +212,8 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
   run.inFunction = true;
   const result = enter(run, inline, closure, run.undefined, args);
   run.inFunction = before;
-  const events = run.since(mark);
-  if (!isFunction || !run.reachable || run.phase === "module" || !isQuiet(events, mark)) return result;
+  const events = run.log.since(mark);
+  if (!isFunction || !run.control.reachable || run.phase === "module" || !isQuiet(events, mark)) return result;
   const isExact = events.every(({ kind }) => kind !== "inexact");
   const isNew =
     !isPrimitive(result) &&
@@ -288,7 +289,7 @@ export function callTrusted(
   [run.speculates, run.traces] = [true, false];
   const result = callInner(args);
   [run.speculates, run.traces] = [speculates, traces];
-  const events = run.since(mark);
+  const events = run.log.since(mark);
   const isFollowed = events.every(({ kind }) => kind !== "opaque");
   // The author's word holds for the original, but the function may read the name of the class, which differs in a component.
   if (!isFollowed && leadsToRole(run, [inner, ...allArguments(args)]))
@@ -299,19 +300,21 @@ export function callTrusted(
       },
       span: run.span,
     };
-  const isAnalysed = isFollowed && run.reachable;
+  const isAnalysed = isFollowed && run.control.reachable;
   const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
   // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
   const seen = events.filter(
     ({ kind }) => kind !== "opaque" && (isAnalysed || !hasState || (kind !== "read" && kind !== "touch")),
   );
   if (!isQuiet(seen, mark) || (isAnalysed && hasState)) {
-    run.events.push(...run.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit));
+    run.log.events.push(
+      ...run.log.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit),
+    );
     return result;
   }
   // The author's word does not cover code that runs after the call, and the summary of the result cannot describe it.
   const thrown = isFollowed
-    ? run.exits.slice(mark.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
+    ? run.control.exits.slice(mark.exits).flatMap((exit) => (exit.target === undefined ? exit.value : []))
     : [];
   const outcomes = isFollowed && run.phase === "handler" ? [result, ...thrown].filter((one) => !isPrimitive(one)) : [];
   const code = outcomes.map((one) => codeOf(run, one)).find((one) => one !== undefined);
@@ -343,7 +346,9 @@ export function callTrusted(
   for (const error of errors) {
     const unknown = (): Term => run.terms.opaque("an exception of a `pure` function", terms);
     const [value, { span }] = [run.data(unknown(), error), run];
-    run.supposing(unknown(), false, () => run.exits.push({ target: undefined, guard: run.guard, value, span }));
+    run.supposing(unknown(), false, () =>
+      run.control.exits.push({ target: undefined, guard: run.control.guard, value, span }),
+    );
   }
   const { isPartial, mayGive } = sendersCall(run, declaredAt, args, callInner);
   const limits = isPartial ? partialCall(run, mark, terms) : {};

@@ -32,7 +32,7 @@ export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
 
 /** @param replies The activation is that of an `@Ask` handler. */
 export function resultsOf(run: Activation, replies = false): Analysed {
-  const { events } = run;
+  const { events } = run.log;
   if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
   noteZones(run);
   const staleCheck = findStaleCheck(run);
@@ -116,7 +116,10 @@ export function resultsOf(run: Activation, replies = false): Analysed {
   };
 }
 
-function sequenceOf({ events, reply }: Activation, accesses: ReadonlyMap<Cell, Access>): HandlerBody["sequence"] {
+function sequenceOf(
+  { log: { events }, reply }: Activation,
+  accesses: ReadonlyMap<Cell, Access>,
+): HandlerBody["sequence"] {
   const has = (kind: Sequential): boolean => events.some((one) => one.kind === "inexact" && one.sequential === kind);
   const isAsync = has("async");
   if (!isAsync && !has("timer") && !has("alias") && !has("try") && reply === undefined) return undefined;
@@ -146,7 +149,7 @@ function isUnobservable(event: Event): boolean {
  * Lists the members of the role from which an object is reachable that the activation changes without a unique path. Timers do not
  * count: a replicated handler neither creates one nor takes one from another entry, so each timer belongs to one key.
  */
-function untrackedWrites({ events, instance: { root } }: Activation): readonly UntrackedWrite[] {
+function untrackedWrites({ log: { events }, instance: { root } }: Activation): readonly UntrackedWrite[] {
   const touches = events.flatMap((event) => (event.kind === "touch" && event.writes ? [event] : []));
   if (root === undefined || touches.length === 0) return [];
   return [...root.properties].flatMap(([member, type]) => {
@@ -292,7 +295,7 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
 }
 
 /** Finds the writes that the callbacks of timers make. A callback is executed inside the call that starts its timer. */
-function timedWrites({ events }: Activation): NonNullable<HandlerBody["timedWrites"]> {
+function timedWrites({ log: { events } }: Activation): NonNullable<HandlerBody["timedWrites"]> {
   const timers: Span[] = [];
   return events.flatMap((event) => {
     if (event.kind === "continues" && event.stored === undefined) timers.push(event.span);

@@ -53,7 +53,7 @@ export function callStored(run: Activation, cell: HeapObject, args: Given): Valu
   }
   run.mayThrowAnyway("a stored function may throw");
   const returns = (): Value => {
-    run.reachable = !isEmpty(cell.elements);
+    run.control.reachable = !isEmpty(cell.elements);
     return held(run, cell.elements);
   };
   if (isEmpty(cell.keys)) return returns();
@@ -65,9 +65,10 @@ export function callStored(run: Activation, cell: HeapObject, args: Given): Valu
 
 /** Executes the functions that an activation has stored, including those that they store in turn. */
 export function runStoredFunctions(run: Activation, fields: readonly Field[]): void {
-  const { guard, reachable, exits, context } = run;
+  const { guard, reachable, exits } = run.control;
+  const { callString } = run.context;
   const done = new Map<Local, { readonly span: Span; readonly cell: HeapObject }>();
-  for (const event of run.events) {
+  for (const event of run.log.events) {
     if (event.kind !== "continues" || event.stored === undefined || done.has(event.stored.object)) continue;
     const { object, cell } = event.stored;
     run.terms.span = event.span;
@@ -77,16 +78,14 @@ export function runStoredFunctions(run: Activation, fields: readonly Field[]): v
       break;
     }
     done.set(object, { span: event.span, cell });
-    [run.stack, run.context, run.instruction, run.exits] = [
-      event.stack,
-      `stored ${String(object.site.id)}`,
-      object.site,
-      [],
-    ];
+    run.context = { ...run.context, stack: event.stack, callString: `stored ${String(object.site.id)}` };
+    run.instruction = object.site;
+    run.control.exits = [];
     execute(run, event.stored);
   }
   for (const [object, { span, cell }] of done) {
-    [run.guard, run.terms.span] = [object.guard, span];
+    run.control.guard = object.guard;
+    run.terms.span = span;
     if (!capturesState(run, object)) continue;
     // The function may keep its arguments in what it has captured, where its creator may change them.
     const kept = ownedBy(run.instance, cell.properties.get(OFFERED)?.objects ?? []);
@@ -98,7 +97,10 @@ export function runStoredFunctions(run: Activation, fields: readonly Field[]): v
   for (const object of run.keptFunctions) noteFunction(run, object);
   noteKeptWrappers(run, fields);
   run.storesFunctions = false;
-  [run.guard, run.reachable, run.exits, run.context] = [guard, reachable, exits, context];
+  run.control.guard = guard;
+  run.control.reachable = reachable;
+  run.control.exits = exits;
+  run.context = { ...run.context, callString };
 }
 
 const MAX_COPIES = 16;
@@ -107,7 +109,8 @@ function execute(run: Activation, { object, cell, stored }: StoredFunction): voi
   if (isWritten(stored)) run.giveUp("a stored function whose properties change");
   const mark = run.mark();
   // The function may have been stored on several paths, and all of them follow its creation.
-  [run.guard, run.reachable] = [object.guard, true];
+  run.control.guard = object.guard;
+  run.control.reachable = true;
   const args = POSITIONS.map((name) => held(run, loaded(cell.properties.get(name) ?? primitive(ABSENT))));
   attempt(
     run,
@@ -118,7 +121,7 @@ function execute(run: Activation, { object, cell, stored }: StoredFunction): voi
     },
     (caught) => run.heap.addKeys(cell, passed(run, caught)),
   );
-  for (const event of run.since(mark)) {
+  for (const event of run.log.since(mark)) {
     // The runtime repeats a draw until it fits the key of the running handler, which is the caller.
     if (event.kind === "input" && event.input.source === "random")
       run.giveUp(

@@ -12,7 +12,8 @@ import type { Instruction, Temp } from "../ir/ir.ts";
 import { operandsOf } from "../ir/verify.ts";
 import type { Primitive } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
-import type { Activation, Exit, Mark } from "../memory/activation.ts";
+import type { Activation, Mark } from "../memory/activation.ts";
+import type { Exit } from "../memory/control.ts";
 import { subjectsOf, type Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
 import { contentsOf, peek } from "../memory/observe.ts";
@@ -65,16 +66,19 @@ export function supervise<T extends Value | undefined>(
   met.set(run, all);
   const [mark, first, firstExit] = [run.mark(), all.unknowns.length, all.exits.length];
   const result = execute();
-  all.unknowns.push(...(unknownsIn?.(run.since(mark)) ?? []), ...(result === undefined ? [] : unknownsOf(run, result)));
+  all.unknowns.push(
+    ...(unknownsIn?.(run.log.since(mark)) ?? []),
+    ...(result === undefined ? [] : unknownsOf(run, result)),
+  );
   // The code between an uncertain exit and its target runs in some processes only.
-  const pending = run.exits.slice(mark.exits);
+  const pending = run.control.exits.slice(mark.exits);
   const hasJoined = all.exits.slice(firstExit).some((exit) => !pending.includes(exit));
   if (all.unknowns.length === first || (unknownsIn === undefined && !hasJoined)) return result;
   const unknowns = [...new Set(all.unknowns.splice(first))];
   all.unknowns.push(...unknowns);
   all.exits.splice(firstExit, Infinity, ...pending);
   distrustChanges(run, mark, unknowns);
-  return result === undefined || !run.reachable ? result : distrusted(run, result, unknowns);
+  return result === undefined || !run.control.reachable ? result : distrusted(run, result, unknowns);
 }
 
 /** These yield the same thing in every process, whatever they receive. */
@@ -177,7 +181,7 @@ function distrusted(run: Activation, value: Value, unknowns: readonly Term[]): V
 
 function distrustChanges(run: Activation, mark: Mark, unknowns: readonly Term[]): void {
   const done = new Set<object>();
-  for (const event of run.since(mark)) {
+  for (const event of run.log.since(mark)) {
     const timer = event.kind === "continues" ? event.timer : undefined;
     if (timer !== undefined && beyond(run.terms, timer.guard, mark.guard).length > 0) timer.isByChance = true;
     if ("object" in event && event.object.born > mark.born) continue;

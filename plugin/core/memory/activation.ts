@@ -12,6 +12,8 @@ import { bitsOfConstant, NOTHING, pointerTo, primitive, type Type } from "../dom
 import type { Binding, Data, Entry, Local, Place, Reference, Value } from "../domain/values.ts";
 import type { Code, Constant, Instruction, Program, Region, Slot } from "../ir/ir.ts";
 import type { Variant } from "../../model/protocol.ts";
+import type { CallContext, Control } from "./control.ts";
+import { EventLog, type LogMark } from "./eventLog.ts";
 import type { Precision } from "./precision.ts";
 import type { InitialTimer, Distributive, Action, Sequential, Event, Rejection } from "./events.ts";
 
@@ -128,14 +130,6 @@ export interface Instance {
   readonly moduleObjects: Map<HeapObject, Span>;
 }
 
-/** A `br` or `throw` that has not reached its target yet. A throw has no target. */
-export interface Exit {
-  readonly target: object | undefined;
-  readonly guard: Guard;
-  readonly value: Value;
-  readonly span: Span;
-}
-
 /** The code that some activations have executed. */
 export interface Coverage {
   readonly reached: Set<Instruction>;
@@ -155,9 +149,7 @@ export interface CoveredCall {
   readonly bindings: ReadonlyMap<Slot, Binding>;
 }
 
-export interface Mark {
-  readonly events: number;
-  readonly effects: number;
+export interface Mark extends LogMark {
   readonly exits: number;
   readonly born: number;
   readonly guard: Guard;
@@ -168,36 +160,22 @@ const DEPENDENCE_BUDGET = 200_000;
 export class Activation {
   readonly heap: Heap;
   readonly terms: Terms;
-  readonly events: Event[] = [];
+  readonly log = new EventLog();
+  readonly control: Control = { guard: ALWAYS, entry: ALWAYS, reachable: true, exits: [] };
+  context: CallContext;
   /** The code that has run, and the calls of the author's functions. */
   readonly reached = new Set<Instruction | Region>();
   readonly calls: CoveredCall[] = [];
-  /** The `replace` events, which every access to the state searches. */
-  readonly replacements: Extract<Event, { readonly kind: "replace" }>[] = [];
-  exits: Exit[] = [];
-  guard: Guard = ALWAYS;
-  /** False after an exit, until control flow joins again. */
-  reachable = true;
-  effects = 0;
   /** Numbers loop variables and iterations. */
   loops = 0;
   steps = 0;
   readonly budget: DependenceBudget;
-  /** The call sites in user code, outermost first. */
-  stack: readonly Span[] = [];
-  /** Identifies the call string and the instruction, for allocation sites. */
-  context: string;
+  /** With the call string, identifies the current allocation site. */
   instruction: object = this;
   /** The clock at the start of the current instruction of user code, or 0 if that instruction builds a literal. */
   began = 0;
-  /** The time at which the innermost call began, and whether it runs a library model. */
-  frame = { born: 0, isModel: false };
   /** Returns the operands of the current instruction, or undefined if more than they decide its outcome. */
   operands: () => readonly Term[] | undefined = () => undefined;
-  /** The guard at the beginning of the innermost statement. */
-  entry: Guard = ALWAYS;
-  /** The running callbacks that know more than the code that created them; see `Access.guardedBy`. */
-  guardedBy: readonly Span[] = [];
   /** Set if the analysis has given up on the current instruction. */
   abandoned: Escape | undefined;
   /** The values that an exported function has passed to its caller's code. */
@@ -250,10 +228,9 @@ export class Activation {
   #probes = false;
   /** The outcome of an `@Ask` handler. */
   reply: Omit<Reply, "reads"> | undefined;
-  #inexactAt = 0;
-  /** The heap objects that initialisation has stored so far. */
   /** The time of `World.clock` at which the activation began. */
   readonly startedAt: number;
+  /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
   /** The byte arrays of which the activation has created a view. */
   readonly viewed = new Map<HeapObject, Span>();
@@ -283,7 +260,7 @@ export class Activation {
     // Initialisation needs the dependences to tell which values differ between processes.
     this.terms.budget = this.budget = { left: phase === "handler" ? DEPENDENCE_BUDGET : Infinity };
     if (this.isSummary) this.summarise();
-    this.context = `${instance.key} ${name}`;
+    this.context = { stack: [], callString: `${instance.key} ${name}`, born: 0, isModel: false, guardedBy: [] };
     this.undefined = this.constant(undefined);
     this.never = this.data(this.undefined.term, NOTHING);
   }
@@ -329,7 +306,7 @@ export class Activation {
   }
 
   refine(value: Value, bits?: number): Value {
-    return refine(this.terms, this.guard, value, bits);
+    return refine(this.terms, this.control.guard, value, bits);
   }
 
   choose(test: Term, yes: Value, no: Value): Value {
@@ -345,19 +322,19 @@ export class Activation {
   }
 
   assume(test: Term, negated: boolean, span = this.span): void {
-    this.guard = assume(this.terms, this.guard, conjunct(this.terms, test, negated, span));
+    this.control.guard = assume(this.terms, this.control.guard, conjunct(this.terms, test, negated, span));
   }
 
   decide(test: Term): boolean | undefined {
-    return decide(this.terms, this.guard, test);
+    return decide(this.terms, this.control.guard, test);
   }
 
   /** Evaluates `body` under one more condition, without affecting the control flow. */
   supposing<T>(test: Term, negated: boolean, body: () => T): T {
-    const before = this.guard;
+    const before = this.control.guard;
     this.assume(test, negated);
     const result = body();
-    this.guard = before;
+    this.control.guard = before;
     return result;
   }
 
@@ -370,13 +347,13 @@ export class Activation {
     event: T,
     span = this.span,
   ): T & Pick<Event, "stack" | "span"> {
-    const located = Object.assign(event, { stack: this.stack, span });
-    this.events.push(located);
+    const located = Object.assign(event, { stack: this.context.stack, span });
+    this.log.events.push(located);
     return located;
   }
 
   perform(action: Action): void {
-    this.record({ kind: "effect", id: this.effects++, action, guard: this.guard, scope: this.scope });
+    this.record({ kind: "effect", id: this.log.effects++, action, guard: this.control.guard, scope: this.scope });
   }
 
   /**
@@ -390,12 +367,15 @@ export class Activation {
     causes = unless === undefined ? this.operands() : [unless],
   ): void {
     const site = { ...describeThrow(why), span, ...(unless && { unless }), ...(causes && { causes }) };
-    this.record({ kind: "throw", site, guard: this.guard, explicit: false }, span);
+    this.record({ kind: "throw", site, guard: this.control.guard, explicit: false }, span);
   }
 
   /** Notes an exception that more than the operands decide, such as a fact that the heap holds for all paths. */
   mayThrowAnyway(why: Reason, span = this.span): void {
-    this.record({ kind: "throw", site: { ...describeThrow(why), span }, guard: this.guard, explicit: false }, span);
+    this.record(
+      { kind: "throw", site: { ...describeThrow(why), span }, guard: this.control.guard, explicit: false },
+      span,
+    );
   }
 
   /** Notes a loop that may not end in a function that senders may evaluate. */
@@ -412,23 +392,18 @@ export class Activation {
   }
 
   exit(target: object | undefined, value: Value, span: Span): void {
-    this.exits.push({ target, guard: this.guard, value, span });
-    this.reachable = false;
+    this.control.exits.push({ target, guard: this.control.guard, value, span });
+    this.control.reachable = false;
   }
 
   /** Records that the effects are only a summary. `why` is a noun phrase. */
   inexact(why: Reason, span = this.span, sequential?: Sequential, cause = span): void {
-    if (!this.isKnownInexact) this.#inexactAt = this.events.length;
+    this.log.expectInexact();
     this.record({
       kind: "inexact",
       construct: { why, span, ...causeOf(span, cause) },
       ...(sequential && { sequential }),
     });
-  }
-
-  /** If true, the activation is inexact, and a search of its events for further precision is wasted. */
-  get isKnownInexact(): boolean {
-    return this.events[this.#inexactAt]?.kind === "inexact";
   }
 
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
@@ -465,7 +440,7 @@ export class Activation {
   /** Returns the heap object for the current instruction and call string. */
   site(kind: ObjectKind, tag = "", initialize?: (object: HeapObject) => void): HeapObject {
     return this.heap.object(
-      `${this.context} ${String(this.heap.idOf(this.instruction))} ${kind} ${tag}`,
+      `${this.context.callString} ${String(this.heap.idOf(this.instruction))} ${kind} ${tag}`,
       kind,
       this.phase,
       initialize,
@@ -480,10 +455,10 @@ export class Activation {
       site,
       prototype,
       log: [],
-      guard: this.guard,
+      guard: this.control.guard,
       scope: this.scope,
       born: stored.born,
-      creation: [...this.stack, this.span],
+      creation: [...this.context.stack, this.span],
       read: 0,
       stored,
     };
@@ -494,7 +469,7 @@ export class Activation {
   }
 
   binding(value?: Value): Binding {
-    return { value, guard: this.guard, born: ++this.world.clock, read: 0, createdAt: this.heap.loading };
+    return { value, guard: this.control.guard, born: ++this.world.clock, read: 0, createdAt: this.heap.loading };
   }
 
   /** Assigns a variable on the paths on which the current guard holds. */
@@ -505,16 +480,18 @@ export class Activation {
       binding,
       before,
       value,
-      guard: this.guard,
-      isOuter: isVariable && binding.born < this.frame.born,
+      guard: this.control.guard,
+      isOuter: isVariable && binding.born < this.context.born,
     });
     binding.value =
-      before === undefined ? value : under(this.terms, beyond(this.terms, this.guard, binding.guard), value, before);
+      before === undefined
+        ? value
+        : under(this.terms, beyond(this.terms, this.control.guard, binding.guard), value, before);
   }
 
   /** Appends to the log of a local object. */
   mutate(object: Local, write: Distributive<Entry, "conjuncts">, conjuncts?: readonly Conjunct[]): void {
-    const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.guard, object.guard) };
+    const entry: Entry = { ...write, conjuncts: conjuncts ?? beyond(this.terms, this.control.guard, object.guard) };
     if (object.sealed === true) this.heap.markWritten(object.site, undefined);
     object.log.push(entry);
     this.record({ kind: "mutate", entry, ...this.#ageOf(object) });
@@ -528,8 +505,8 @@ export class Activation {
   #ageOf(object: Local): { readonly object: Local; readonly isOuter: boolean; readonly existed: boolean } {
     return {
       object,
-      isOuter: object.born < this.frame.born,
-      existed: !this.frame.isModel && object.born <= this.began,
+      isOuter: object.born < this.context.born,
+      existed: !this.context.isModel && object.born <= this.began,
     };
   }
 
@@ -550,39 +527,31 @@ export class Activation {
 
   /** Inspects values without leaving any sign of it. */
   probe<T>(inspect: () => T): T {
-    const [{ length }, probes] = [this.events, this.#probes];
+    const { length } = this.log.events;
+    const probes = this.#probes;
     this.#probes = true;
     const result = inspect();
     this.#probes = probes;
-    this.events.length = length;
+    this.log.events.length = length;
     return result;
   }
 
   mark(): Mark {
     return {
-      events: this.events.length,
-      effects: this.effects,
-      exits: this.exits.length,
+      events: this.log.events.length,
+      effects: this.log.effects,
+      exits: this.control.exits.length,
       born: ++this.world.clock,
-      guard: this.guard,
+      guard: this.control.guard,
     };
-  }
-
-  since({ events }: Mark): readonly Event[] {
-    return this.events.slice(events);
   }
 
   /** Takes back everything that has happened since a mark, except what the heap has learned. */
   rewind(mark: Mark): void {
-    for (const event of this.events.splice(mark.events).reverse()) {
-      if (event.kind === "assign") event.binding.value = event.before;
-      else if (event.kind === "mutate") event.object.log.pop();
-      else if (event.kind === "replace") this.replacements.pop();
-    }
-    this.exits.length = mark.exits;
-    this.effects = mark.effects;
-    this.guard = mark.guard;
-    this.reachable = true;
+    this.log.rewind(mark);
+    this.control.exits.length = mark.exits;
+    this.control.guard = mark.guard;
+    this.control.reachable = true;
   }
 }
 

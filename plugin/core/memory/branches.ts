@@ -4,7 +4,8 @@ import type { Term } from "../../model/term.ts";
 import { under } from "../domain/choices.ts";
 import { assume, beyond, conjunct, termOfConjunct, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Value } from "../domain/values.ts";
-import type { Activation, Exit, Mark } from "./activation.ts";
+import type { Activation, Mark } from "./activation.ts";
+import type { Exit } from "./control.ts";
 
 type Path = Pick<Exit, "guard" | "value" | "span">;
 
@@ -21,13 +22,13 @@ export function branch(
   const { span = run.span, ofLoop } = options;
   const mark = run.mark();
   const paths = [yes, no].flatMap((body): readonly Path[] => {
-    run.reachable = true;
-    run.guard = assume(run.terms, mark.guard, {
+    run.control.reachable = true;
+    run.control.guard = assume(run.terms, mark.guard, {
       ...conjunct(run.terms, test, body === no, span),
       ...(ofLoop && { ofLoop }),
     });
     const value = run.refine(body());
-    return isReachable(run) ? [{ guard: run.guard, value, span }] : [];
+    return isReachable(run) ? [{ guard: run.control.guard, value, span }] : [];
   });
   join(run, mark, paths);
   const [first, second] = paths;
@@ -42,11 +43,11 @@ export function branch(
 export function block(run: Activation, target: object, body: () => Value): Value {
   const mark = run.mark();
   const value = body();
-  const pending = run.exits.splice(mark.exits);
-  run.exits.push(...pending.filter((exit) => exit.target !== target));
+  const pending = run.control.exits.splice(mark.exits);
+  run.control.exits.push(...pending.filter((exit) => exit.target !== target));
   const paths = [
     ...pending.filter((exit) => exit.target === target),
-    ...(run.reachable ? [{ guard: run.guard, value, span: run.span }] : []),
+    ...(run.control.reachable ? [{ guard: run.control.guard, value, span: run.span }] : []),
   ];
   join(run, mark, paths);
   // The paths exclude each other, and the last one needs no condition.
@@ -63,11 +64,11 @@ export function block(run: Activation, target: object, body: () => Value): Value
 export function join(run: Activation, mark: Mark, paths: readonly Path[]): void {
   const { terms } = run;
   const [first, second] = paths;
-  const left = run.exits.slice(mark.exits);
-  run.reachable = first !== undefined;
+  const left = run.control.exits.slice(mark.exits);
+  run.control.reachable = first !== undefined;
   if (first === undefined || second === undefined) {
     // A path that ends without an exit has no values, so no execution takes it and its condition says nothing.
-    run.guard =
+    run.control.guard =
       first === undefined
         ? mark.guard
         : left.length > 0
@@ -75,7 +76,7 @@ export function join(run: Activation, mark: Mark, paths: readonly Path[]): void 
           : { ...first.guard, conjuncts: mark.guard.conjuncts };
     return;
   }
-  run.guard = mark.guard;
+  run.control.guard = mark.guard;
   if (paths.length < left.length) {
     const cases = paths.map(({ guard }) => conjunction(run, beyond(terms, guard, mark.guard)));
     run.assume(
@@ -86,10 +87,10 @@ export function join(run: Activation, mark: Mark, paths: readonly Path[]): void 
     return;
   }
   for (const { guard, span } of left) {
-    const conjuncts = beyond(terms, guard, run.guard);
+    const conjuncts = beyond(terms, guard, run.control.guard);
     const [only, other] = conjuncts;
     if (only !== undefined && other === undefined)
-      run.guard = assume(terms, run.guard, { ...only, negated: !only.negated });
+      run.control.guard = assume(terms, run.control.guard, { ...only, negated: !only.negated });
     else run.assume(conjunction(run, conjuncts), true, span);
   }
 }
@@ -100,14 +101,14 @@ export function conjunction({ terms }: Activation, conjuncts: readonly Conjunct[
 
 /** Reads the flag anew, because the compiler assumes that calls do not change it. */
 export function isReachable(run: Activation): boolean {
-  return run.reachable;
+  return run.control.reachable;
 }
 
 /** Evaluates `body` under another guard. */
 export function withGuard<T>(run: Activation, guard: Guard, body: () => T): T {
-  const before = run.guard;
-  run.guard = guard;
+  const before = run.control.guard;
+  run.control.guard = guard;
   const result = body();
-  run.guard = before;
+  run.control.guard = before;
   return result;
 }

@@ -96,7 +96,7 @@ function split(
   }
   const visit = ([first, ...others]: readonly (readonly [string, Type])[]): Value => {
     if (first === undefined) {
-      run.reachable = false;
+      run.control.reachable = false;
       return run.never;
     }
     const own = (): Value => operation(groups.size === 1 ? value : { ...value, ...first[1] });
@@ -148,6 +148,6 @@ export function required(run: Activation, given: Value): Value {
     value.kind === "data" ? value.term : value.kind === "choice" && value.size > 0 ? value.identity : undefined;
   // This also decides an earlier `nullishTest`, such as that of the spread in `{ ...entry, n: entry.n + 1 }`.
   const bits = value.kind === "data" && run.terms.isObjectRead(value.term) ? TRUTHY : ANY & ~NULLISH;
-  if (subject !== undefined) run.guard = narrowed(run.guard, subject, bits);
+  if (subject !== undefined) run.control.guard = narrowed(run.control.guard, subject, bits);
   return rest;
 }

@@ -164,9 +164,9 @@ function detailsOf({
 export function copyRead(run: Activation, read: Extract<Term, { readonly kind: "read" }>, keys: readonly Term[]): Term {
   const cell = { ...read.cell, keys };
   const term = run.terms.read(cell, read.gives, run.terms.isObjectRead(read));
-  const original = run.events.findLast((event) => event.kind === "read" && event.term === read);
+  const original = run.log.events.findLast((event) => event.kind === "read" && event.term === read);
   if (original?.kind === "read")
-    run.events.push({
+    run.log.events.push({
       ...original,
       term,
       access: { ...original.access, cell },

@@ -62,7 +62,7 @@ function merge(run: Activation, value: Value, follow: (leaf: Value) => Value): V
 }
 
 /** Describes an object that is at a path after a number of effects. */
-export function storedAt(run: Activation, path: readonly Term[], type: Type, after = run.effects): Data {
+export function storedAt(run: Activation, path: readonly Term[], type: Type, after = run.log.effects): Data {
   return run.data(run.terms.read(cellAt(path, "value"), undefined, true), type, { ...placeAt(run, path), after });
 }
 
@@ -73,7 +73,7 @@ export function liveEntries(run: Activation, object: Local): readonly Entry[] {
     if (entry.conjuncts.length === 0) return [entry];
     const firstLoop = entry.conjuncts.findIndex(({ iteration }) => iteration?.closed === true);
     const known = entry.conjuncts.map((one, i) =>
-      firstLoop >= 0 && (i >= firstLoop || one.ofLoop === true) ? undefined : holds(run.terms, run.guard, one),
+      firstLoop >= 0 && (i >= firstLoop || one.ofLoop === true) ? undefined : holds(run.terms, run.control.guard, one),
     );
     return known.includes(false)
       ? []

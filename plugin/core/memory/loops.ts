@@ -11,7 +11,8 @@ import { isWithin, type Iteration, type Pending } from "../domain/terms.ts";
 import { NUMBER, primitive } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
-import type { Activation, Exit, Mark } from "./activation.ts";
+import type { Activation, Mark } from "./activation.ts";
+import type { Exit } from "./control.ts";
 import type { Event } from "./events.ts";
 import { conjunction, withGuard } from "./branches.ts";
 import { copyRead, renaming } from "./instantiate.ts";
@@ -57,7 +58,7 @@ export function repeatWithCounters(
   body: () => void,
 ): void {
   if (run.phase !== "handler") return void repeat(run, loop, body);
-  const key = `${run.context} ${String(run.heap.idOf(run.instruction))}`;
+  const key = `${run.context.callString} ${String(run.heap.idOf(run.instruction))}`;
   const bitsIn = (binding: Binding | undefined): number => bitsOf(binding?.value ?? run.never);
   const counters = (run.world.counters.get(key) ?? []).flatMap((slot) => {
     const binding = variables.get(slot);
@@ -89,8 +90,8 @@ export function repeat(
     carried.widenObjects(run, unknown, outer, (object) => widened.has(object));
     const head = run.mark();
     body(iteration.element);
-    run.exits.push(...run.exits.splice(start.exits).filter(({ target }) => target !== loop.target));
-    const events = run.since(head);
+    run.control.exits.push(...run.control.exits.splice(start.exits).filter(({ target }) => target !== loop.target));
+    const events = run.log.since(head);
     const readTimes = new Map(events.flatMap((event) => changedBy(event).map((one) => [one, one.read] as const)));
     const boundary: Boundary = {
       born: start.born,
@@ -158,7 +159,7 @@ function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
     span,
     iteration,
   };
-  run.guard = assume(terms, run.guard, ...leading, marker);
+  run.control.guard = assume(terms, run.control.guard, ...leading, marker);
   return { iteration, marker, pending, unknown };
 }
 
@@ -172,7 +173,7 @@ function finish(
 ): void {
   const { terms } = run;
   const { iteration, marker, pending } = pass;
-  const exits = run.exits.splice(start.exits);
+  const exits = run.control.exits.splice(start.exits);
   const inside = ({ conjuncts }: Exit["guard"]): readonly Conjunct[] => conjuncts.slice(conjuncts.indexOf(marker) + 1);
   const isChange = (event: Event): boolean =>
     event.kind === "effect" || changedBy(event).some(({ born }) => born < start.born);
@@ -182,13 +183,13 @@ function finish(
     ...(loop.over === undefined ? [] : [loop.over.term]),
     ...exits.flatMap(({ guard }) => inside(guard).map(({ term }) => term)),
   ];
-  run.guard = assume(terms, start.guard, marker);
+  run.control.guard = assume(terms, start.guard, marker);
   // The body sees only widened values. The events before it have replaced those with which the loop began.
   const inputs = !terms.tracksDependences
     ? []
     : closeOver(run, iteration, [
         ...decisions,
-        ...run
+        ...run.log
           .since(start)
           .filter(isChange)
           .flatMap((event) => dependencesOf(run, event, inside)),
@@ -214,9 +215,9 @@ function finish(
   checkCarriedPlaces(run, events, iteration);
   iteration.closed = true;
   terms.scope = iteration.parent;
-  run.guard = start.guard;
+  run.control.guard = start.guard;
 
-  for (const event of run.since(start).toReversed())
+  for (const event of run.log.since(start).toReversed())
     if (event.kind === "assign" && event.binding.born < start.born) event.binding.value = event.before;
   const isComplete =
     loop.over !== undefined &&
@@ -226,7 +227,7 @@ function finish(
   carried.widenVariables(run, () => terms.opaque("a loop", inputs), run.scope);
   for (const [binding, count] of counts) run.assign(binding, count, false);
 
-  run.reachable = true;
+  run.control.reachable = true;
   exits.forEach((exit, i) => {
     const value = exitValue(run, iteration, exit.value, deciding);
     if (loop.over === undefined && i === exits.length - 1) return run.exit(exit.target, value, exit.span);
@@ -242,7 +243,11 @@ function finish(
       isExact && value === exit.value && changes.length === 0 && !events.some(({ kind }) => kind === "throw");
     if (isOrderFree && loop.over.isOwnRead && loop.over.term.kind === "read")
       (loop.over.term.cell as { aspect: Cell["aspect"] }).aspect = "entries";
-    run.exits.push({ ...exit, value, guard: assume(terms, run.guard, conjunct(terms, test, false, exit.span)) });
+    run.control.exits.push({
+      ...exit,
+      value,
+      guard: assume(terms, run.control.guard, conjunct(terms, test, false, exit.span)),
+    });
     run.assume(test, true, exit.span);
   });
   if (loop.over === undefined && exits.length === 0) run.fail("this loop never ends");
@@ -260,7 +265,7 @@ function countsOf(
   events: readonly Event[],
 ): readonly (readonly [Binding, Value])[] {
   const { terms } = run;
-  const assignments = run.since(start).filter((event) => event.kind === "assign");
+  const assignments = run.log.since(start).filter((event) => event.kind === "assign");
   const [zero, one] = [terms.literal(0), terms.literal(1)];
   const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
   const plus = (sum: Term, next: Term): Term => (sum === zero ? next : terms.pure("+", [sum, next]));

@@ -224,12 +224,12 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       stored,
       path === undefined
         ? run.data(run.terms.opaque("a stored object", []), type)
-        : storedAt(run, path, type, run.effects + 1),
+        : storedAt(run, path, type, run.log.effects + 1),
       false,
     );
   }
   if (isDescribed(walk, object)) return type;
-  seen.set(object, [...(seen.get(object) ?? []), run.guard]);
+  seen.set(object, [...(seen.get(object) ?? []), run.control.guard]);
   // A closure that only an earlier pass of initialisation has created may still lead to that pass's copy of a function.
   if (run.phase !== "handler" && object.born <= run.startedAt && object.closure !== undefined)
     site.callee ??= { kind: "closure", closure: object.closure };
@@ -299,7 +299,7 @@ function storeFunction(run: Activation, object: Local): Type {
 }
 
 function isDescribed({ run, seen }: Walk, object: Local): boolean {
-  return seen.get(object)?.some((guard) => beyond(run.terms, guard, run.guard).length === 0) === true;
+  return seen.get(object)?.some((guard) => beyond(run.terms, guard, run.control.guard).length === 0) === true;
 }
 
 function typeOfPrototype(walk: Walk, prototype: Value): Type {

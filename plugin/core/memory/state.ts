@@ -49,7 +49,7 @@ export function cellAt(path: readonly Term[], aspect: Aspect): Cell {
 }
 
 export function placeAt(run: Activation, path: readonly Term[]): Place {
-  return { path, after: run.effects, scope: run.scope };
+  return { path, after: run.log.effects, scope: run.scope };
 }
 
 /** Records a read of a cell, and returns its term. */
@@ -58,12 +58,12 @@ export function readCell(
   cell: Cell,
   type: Type,
   span = run.span,
-  after = run.effects,
+  after = run.log.effects,
   onlyLocates = false,
 ): Term {
   const isValue = cell.aspect === "value";
   const isObject = isValue && type.objects.length > 0 && (type.bits & ~(NULLISH | ABSENT)) === 0;
-  const guardedBy = [...run.guardedBy, ...guardedLoops(run.scope)];
+  const guardedBy = [...run.context.guardedBy, ...guardedLoops(run.scope)];
   const term = run.terms.read(cell, isValue ? primitiveOf(type) : undefined, isObject);
   run.record(
     {
@@ -136,7 +136,8 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     // No read precedes this one if the path to the object is fixed, and only its other properties change.
     const fixed = objects.filter((one) => one.flags.has("single") && isWritten(one) && one !== run.instance.root);
     if (mutable.length === 0) {
-      if (fixed.length > 0) run.record({ kind: "touch", objects: fixed, writes: false, guard: run.guard }, span);
+      if (fixed.length > 0)
+        run.record({ kind: "touch", objects: fixed, writes: false, guard: run.control.guard }, span);
       return run.data(constant ?? pure(container.term), result);
     }
     touch(run, mutable, false, span);
@@ -155,7 +156,7 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     // The log also holds the class of an instance, whereas a record of collections is nothing but its parts.
     const isGroup = run.instance.helpers?.get(field)?.every(({ prototype }) => prototype === "Object") === true;
     if (isField && isDurable(run, field) && !isGroup)
-      run.storedConstants.push({ field, span: span ?? run.span, stack: run.stack });
+      run.storedConstants.push({ field, span: span ?? run.span, stack: run.context.stack });
     const term = isField ? run.terms.configuration(field) : pure(container.term);
     const gives = (result.bits & NULLISH) === 0 ? primitiveOf(result) : undefined;
     return run.data(run.terms.typed(term, gives, aspect === "size"), result, placeAt(run, path));
@@ -183,7 +184,7 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     // A typed array ignores a write beyond its end.
     container.objects.every(({ kind }) => kind !== "bytes") &&
     isPresent(run, path, type, term);
-  const event = isKnown ? run.events.findLast((one) => one.kind === "read" && one.term === term) : undefined;
+  const event = isKnown ? run.log.events.findLast((one) => one.kind === "read" && one.term === term) : undefined;
   if (event?.kind === "read") event.assumed = true;
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
 }
@@ -201,13 +202,13 @@ function isAliased({ instance }: Activation, object: HeapObject): boolean {
 /** Finds the read of an entry that is an object, if it is the latest access to the state. */
 export function currentRead(run: Activation, { place }: Data, key: Term): Term | undefined {
   // In an inexact activation, other messages may have run since the read.
-  if (place === undefined || run.isKnownInexact || isDetached(run, place)) return undefined;
+  if (place === undefined || run.log.isKnownInexact || isDetached(run, place)) return undefined;
   const { field, keys } = cellAt([...place.path, key], "value");
-  const last = run.events.findLast(({ kind }) => kind === "read" || kind === "effect" || kind === "touch");
+  const last = run.log.events.findLast(({ kind }) => kind === "read" || kind === "effect" || kind === "touch");
   if (
     last?.kind !== "read" ||
     last.scope !== run.scope ||
-    last.access.after !== run.effects ||
+    last.access.after !== run.log.effects ||
     last.copyOf !== undefined
   )
     return undefined;
@@ -292,7 +293,7 @@ export function touch(
   via?: Place,
 ): void {
   run.inexact(why, span, sequential, objects.find(({ sharedAt }) => sharedAt)?.sharedAt);
-  run.record({ kind: "touch", objects, writes, guard: run.guard, via }, span);
+  run.record({ kind: "touch", objects, writes, guard: run.control.guard, via }, span);
 }
 
 export interface Update {
@@ -433,8 +434,8 @@ function replace(run: Activation, path: readonly Term[], value: Value | undefine
     run.supposing(value.on, false, () => replace(run, path, value.yes));
     run.supposing(value.on, true, () => replace(run, path, value.no));
   } else if (value?.kind !== "data" || !isAt(run, value, path)) {
-    run.replacements.push(
-      run.record({ kind: "replace", path, value, guard: run.guard, id: run.effects - 1, scope: run.scope }),
+    run.log.replacements.push(
+      run.record({ kind: "replace", path, value, guard: run.control.guard, id: run.log.effects - 1, scope: run.scope }),
     );
   }
 }
@@ -458,12 +459,12 @@ export function mayEqual(a: Term, b: Term | undefined): boolean {
 }
 
 function isExcluded(run: Activation, { conjuncts }: Guard): boolean {
-  return conjuncts.some((one) => holds(run.terms, run.guard, one) === false);
+  return conjuncts.some((one) => holds(run.terms, run.control.guard, one) === false);
 }
 
 /** Finds the first write since a load that may have put another object at its place. */
 function replacementOf(run: Activation, { path, after }: Place): Replacement | undefined {
-  const since = run.replacements.slice(run.replacements.findLastIndex(({ id }) => id < after) + 1);
+  const since = run.log.replacements.slice(run.log.replacements.findLastIndex(({ id }) => id < after) + 1);
   return since.find((event) => mayLeadTo(event.path, path) && !isExcluded(run, event.guard));
 }
 
@@ -481,8 +482,8 @@ function detachedAt(run: Activation, place: Place, writes: boolean): number | un
   if (replaced === undefined) return undefined;
   const isChanged =
     writes ||
-    run.isKnownInexact ||
-    run.events.some(
+    run.log.isKnownInexact ||
+    run.log.events.some(
       (event) =>
         event.kind === "effect" &&
         event.id >= replaced.id &&
@@ -517,7 +518,7 @@ export function checkCarriedPlaces(
 
 /** Tests whether earlier reads and writes of this iteration prove that a cell holds neither null nor undefined. */
 function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term): boolean {
-  if (run.isKnownInexact) return false;
+  if (run.log.isKnownInexact) return false;
   const { terms } = run;
   const cell = cellAt(path, "value");
   const reads = (event: Event | undefined): event is Extract<Event, { kind: "read" }> =>
@@ -530,11 +531,11 @@ function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term
     if (access.cell.aspect === "has") return (bits & types.FALSY) === 0 && (present(type).bits & NULLISH) === 0;
     return access.cell.aspect === "value" && (bits & (type.bits & types.NULL ? NULLISH : UNDEFINED)) === 0;
   };
-  const isExact = (): boolean => !run.events.some(({ kind }) => kind === "inexact");
+  const isExact = (): boolean => !run.log.events.some(({ kind }) => kind === "inexact");
   // The guard describes paths on which no later write has stored the entry.
-  const guard = { conjuncts: run.guard.conjuncts, facts: run.guard.facts.copy() };
-  for (let i = run.events.length - 1; i >= 0; i -= 1) {
-    const event = run.events[i];
+  const guard = { conjuncts: run.control.guard.conjuncts, facts: run.control.guard.facts.copy() };
+  for (let i = run.log.events.length - 1; i >= 0; i -= 1) {
+    const event = run.log.events[i];
     if (
       reads(event) &&
       event.scope === run.scope &&
@@ -553,7 +554,7 @@ function isPresent(run: Activation, path: readonly Term[], type: Type, own: Term
   return false;
 }
 
-function effectsBefore({ events }: Activation, index: number): number {
+function effectsBefore({ log: { events } }: Activation, index: number): number {
   for (let i = index; i >= 0; i -= 1) {
     const event = events[i];
     if (event?.kind === "effect") return event.id + 1;
@@ -582,7 +583,8 @@ export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
   );
   if (initial.length === 0) return;
   // An object that has lost its place in this activation was noted then.
-  const lost = place === undefined ? run.events.flatMap((event) => (event.kind === "lose" ? event.objects : [])) : [];
+  const lost =
+    place === undefined ? run.log.events.flatMap((event) => (event.kind === "lose" ? event.objects : [])) : [];
   const noted = reachable(lost);
   for (const object of initial) if (!noted.has(object)) run.heap.flag(object, "unkeyed");
 }
@@ -592,7 +594,8 @@ export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
  * their places, and the whole fields that hold an initial object which is shared, or was reached in any other way.
  */
 export function accountForUntracked(run: Activation): void {
-  const { terms, events } = run;
+  const { terms } = run;
+  const { events } = run.log;
   const nameOf = (path: readonly Term[]): string => path.map((key) => terms.idOf(key)).join();
   const places = new Map<string, { readonly path: readonly Term[]; readonly held: Set<HeapObject> }>();
   for (const { place, objects } of events.filter((event) => event.kind === "lose")) {
@@ -634,7 +637,7 @@ export function accountForUntracked(run: Activation): void {
       ...homes.map((field) => [terms.literal(field)]),
     ];
     terms.span = event.span;
-    run.stack = event.stack;
+    run.context = { ...run.context, stack: event.stack };
     // No cell would list the access to an initial object whose fields are unknown.
     // Only the one handler that runs the callbacks of timers can reach such a timer.
     const isHomeless = ({ origin, homes, kind }: HeapObject): boolean =>

@@ -148,10 +148,10 @@ export function changeInstance(run: Activation, one: Case, term: Term): Value {
 function incrementOf(run: Activation, term: Term, path: readonly Term[]): Term | undefined {
   const [old, amount] = term.kind === "pure" && (term.name === "+" || term.name === "-") ? term.args : [];
   if (term.kind !== "pure" || old?.kind !== "read" || amount === undefined || old.gives !== "number") return undefined;
-  const event = run.events.findLast((one) => one.kind === "read" && one.term === old);
+  const event = run.log.events.findLast((one) => one.kind === "read" && one.term === old);
   if (
     event?.kind !== "read" ||
-    event.access.after !== run.effects ||
+    event.access.after !== run.log.effects ||
     !samePath([run.terms.literal(old.cell.field), ...old.cell.keys], path)
   )
     return undefined;

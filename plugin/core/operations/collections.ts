@@ -247,7 +247,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
     run.expressions.set(by, run.siteOf(compare));
     relyOnKeyProperties(run, by);
   }
-  const acts = run
+  const acts = run.log
     .since(mark)
     .some(
       (event) =>

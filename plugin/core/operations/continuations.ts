@@ -73,12 +73,12 @@ function outcomeOf(run: Activation, one: Data): Value {
   query(run, one, { aspect: "value", type: one, pure: (term) => term });
   losePlaces(run, one);
   const isQueued = one.place !== undefined || one.objects.some((object) => heldByRole(run, object));
-  run.record({ kind: "wait", guard: run.guard, isQueued });
+  run.record({ kind: "wait", guard: run.control.guard, isQueued });
   run.mayThrow("the promise may be rejected");
   const values = one.objects.map(({ elements }) => elements).reduce(union);
   const reasons = one.objects.map(({ keys }) => keys).reduce(union);
   const fulfil = (): Value => {
-    run.reachable = !isEmpty(values);
+    run.control.reachable = !isEmpty(values);
     return held(run, values);
   };
   if (isEmpty(reasons)) return fulfil();
@@ -140,7 +140,8 @@ export function handleOf(run: Activation, timer: HeapObject): Data {
 function initialTimer(run: Activation, args: Given): Value {
   const [callback, rest] = [argumentAt(run, args, 2), knownElements(run, argumentAt(run, args, 3))];
   if (rest === undefined) return run.undefined;
-  const { guard, span } = run;
+  const { guard } = run.control;
+  const { span } = run;
   const object = run.site("timeout");
   const timer = {
     object,

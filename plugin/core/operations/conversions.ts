@@ -143,7 +143,7 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
     running.delete(method);
   }
   [run.discards, run.awaits] = [discards, awaits];
-  return hidden.length === 0 && !run.since(mark).some((event) => changes(event, mark.born));
+  return hidden.length === 0 && !run.log.since(mark).some((event) => changes(event, mark.born));
 }
 
 function changes(event: Event, born: number): boolean {

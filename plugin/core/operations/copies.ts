@@ -33,7 +33,7 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
       // The property is present, although a load must allow for its absence.
       return put(name, own.kind === "data" ? { ...own, bits: own.bits & bitsOf(value) } : own);
     };
-    if (run.reachable) branch(run, run.terms.pure("===", [key.term, name.term]), copy, () => run.undefined);
+    if (run.control.reachable) branch(run, run.terms.pure("===", [key.term, name.term]), copy, () => run.undefined);
   }
   return run.undefined;
 }
@@ -137,7 +137,7 @@ function copyDirectly(run: Activation, target: Local, source: Case, except: read
       (except.length === 0 || nameOf(entry.key) !== undefined) &&
       (entry.value.kind === "choice" || kindOf(entry.value) !== "accessor"));
   if (!entries.every(isSimple) || mayBeRole(run, source)) return false;
-  const own = beyond(run.terms, run.guard, target.guard);
+  const own = beyond(run.terms, run.control.guard, target.guard);
   for (const entry of entries) {
     if (entry.kind === "put" && except.includes(nameOf(entry.key) ?? "")) continue;
     run.mutate(target, entry.kind === "spread" ? { ...entry, except: [...entry.except, ...except] } : entry, [

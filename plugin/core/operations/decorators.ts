@@ -161,10 +161,12 @@ export function decorate(run: Activation, args: Given): Value {
   const deferred: (() => void)[] = [];
   run.afterDecorator = deferred;
   const decorator = world.call(run, evaluate, run.undefined, []);
-  const result = run.reachable ? world.call(run, decorator, run.undefined, operands) : run.never;
+  const result = run.control.reachable ? world.call(run, decorator, run.undefined, operands) : run.never;
   [run.onRead, run.afterDecorator] = [undefined, undefined];
-  const completes = run.reachable;
-  [run.reachable, run.guard, run.exits.length] = [true, mark.guard, mark.exits];
+  const completes = run.control.reachable;
+  run.control.reachable = true;
+  run.control.guard = mark.guard;
+  run.control.exits.length = mark.exits;
 
   // `tsc` passes the `a` of `@a.b` as the receiver, and esbuild passes none.
   if (is(hasReceiver, true) && !ignoresReceiver(run, decorator))
@@ -180,7 +182,7 @@ export function decorate(run: Activation, args: Given): Value {
     !isSame && method !== undefined && final.kind === "local" && final.object.born > mark.born
       ? final.object
       : undefined;
-  const events = run.since(mark).filter((event) => event.kind !== "mutate" || event.object !== received?.object);
+  const events = run.log.since(mark).filter((event) => event.kind !== "mutate" || event.object !== received?.object);
   const next =
     described &&
     described.kind === "local" &&

@@ -33,6 +33,7 @@ import {
 } from "../domain/values.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
+import type { Event } from "../memory/events.ts";
 import { withGuard } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick, renaming } from "../memory/instantiate.ts";
@@ -108,7 +109,7 @@ export function knownElements(run: Activation, given: Value): readonly Value[] |
 
 /** Executes `for (item of iterable) body(item)`. */
 export function forEach(run: Activation, iterable: Value, target: object, body: (item: Value) => void): void {
-  const { entry } = run;
+  const { entry } = run.control;
   const cursor = cursorOf(iterable);
   const span = run.siteOf(iterable.site === undefined && cursor !== undefined ? cursor.source : iterable);
   withSource(run, iterable, span, (source) => {
@@ -124,17 +125,17 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
       const index = (): Value =>
         run.data(run.terms.opaque("an index", [element, over.term, ...source.inputs]), primitive(NUMBER));
       if (cursor !== undefined) cursor.position = index;
-      if (run.scope !== undefined && run.guard.conjuncts.length === entry.conjuncts.length + 1)
+      if (run.scope !== undefined && run.control.guard.conjuncts.length === entry.conjuncts.length + 1)
         run.scope.guardedAt = undefined;
-      if (run.reachable) body(item);
+      if (run.control.reachable) body(item);
     });
-    const isChanged = checkUnchanged(run, changing, run.since(mark), over.term);
+    const isChanged = checkUnchanged(run, changing, run.log.since(mark), over.term);
     if (
       run.inFunction &&
       isChanged &&
       cursor?.mode !== "dense" &&
       cursor?.mode !== "own" &&
-      mayGrow(run, changing, run.since(mark))
+      mayGrow(run, changing, run.log.since(mark))
     )
       run.mayNotEnd(span);
     if (cursor !== undefined && (isChanged || source.mayHaveHoles)) cursor.skipped = true;
@@ -143,11 +144,7 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
 }
 
 /** Tests whether some events change a collection outside the state. Senders evaluate functions to route messages, and must not hang. */
-export function mayGrow(
-  run: Activation,
-  collections: readonly Value[],
-  events: ReturnType<Activation["since"]>,
-): boolean {
+export function mayGrow(run: Activation, collections: readonly Value[], events: readonly Event[]): boolean {
   const sites = collections.flatMap((one) => objectsOf(run, one)).filter(({ kind }) => kind !== "bytes");
   return events.some((event) =>
     event.kind === "mutate"
@@ -165,12 +162,7 @@ function collectionsOf(run: Activation, value: Value): readonly Case[] {
 }
 
 /** Handles a loop that changes the collection over which it runs. Returns whether it may. */
-function checkUnchanged(
-  run: Activation,
-  collections: readonly Case[],
-  events: ReturnType<Activation["since"]>,
-  over: Term,
-): boolean {
+function checkUnchanged(run: Activation, collections: readonly Case[], events: readonly Event[], over: Term): boolean {
   let isChanged = false;
   for (const event of events) {
     for (const { object } of collections.filter((one) => one.kind === "local")) {
@@ -252,7 +244,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     );
   });
   const term = peek(run, content);
-  if (sources.length === 0 || !run.reachable) return;
+  if (sources.length === 0 || !run.control.reachable) return;
   use({
     over: { term, fixed: false, ofArray: false, isOwnRead: false },
     leading: [],
@@ -269,7 +261,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
 /** Returns some item of a source. `inputs` decide which. */
 export function sample(run: Activation, source: Source, inputs: readonly Term[]): Value {
   const element = run.terms.opaque("some element", [source.over.term, ...source.inputs, ...inputs]);
-  return withGuard(run, run.guard, () => source.enter(element));
+  return withGuard(run, run.control.guard, () => source.enter(element));
 }
 
 function pair(run: Activation, yields: Cursor["yields"], key: () => Value, value: () => Value): Value {
@@ -527,9 +519,9 @@ function fuse(
     mayHaveHoles: false,
     enter(element) {
       const rename = renaming(run, loop, element, [element]);
-      run.guard = assume(
+      run.control.guard = assume(
         terms,
-        run.guard,
+        run.control.guard,
         ...entry.conjuncts.slice(position + 1).map((one) => rename.conjunct(one, span)),
       );
       const key = (): Value =>

@@ -65,7 +65,7 @@ export function test(run: Activation, given: Value, bits: number, ofLeaf: (leaf:
     run.supposing(value.on, i === 1, () => test(run, side, bits, ofLeaf)),
   );
   const result = terms.select(value.on, yes ?? value.on, no ?? value.on);
-  terms.imply(result, { subject: value.identity, ...narrowing, given: run.guard.conjuncts });
+  terms.imply(result, { subject: value.identity, ...narrowing, given: run.control.guard.conjuncts });
   return result;
 }
 

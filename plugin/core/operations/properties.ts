@@ -184,7 +184,7 @@ function located(run: Activation, one: Case): Case {
   if (one.kind === "data" && helper !== undefined) return { ...one, place: placeAt(run, [run.terms.literal(helper)]) };
   if (one.kind !== "data" || !isRoot(run, one)) return one;
   return one.objects.length === 1
-    ? { ...one, place: { path: [], after: run.effects, scope: run.scope } }
+    ? { ...one, place: { path: [], after: run.log.effects, scope: run.scope } }
     : unanalysed(run, "a value that may be `this` or another object", [one]);
 }
 
@@ -453,11 +453,11 @@ function findInLocal(run: Activation, object: Local, key: Data): Value {
 
 export function lengthOf(run: Activation, object: Local): Data {
   // A model that numbers the elements of its own result need not lose what it knows about them.
-  if (run.frame.isModel && object.born > run.frame.born && object.scope !== run.scope) {
+  if (run.context.isModel && object.born > run.context.born && object.scope !== run.scope) {
     return run.data(
       run.terms.opaque(
         "an index",
-        run.guard.conjuncts.map(({ term }) => term),
+        run.control.guard.conjuncts.map(({ term }) => term),
       ),
       primitive(NUMBER),
     );

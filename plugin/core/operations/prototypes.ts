@@ -49,7 +49,7 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
 
 function changeLocal(run: Activation, object: Local, own: Value, prototype: Value): void {
   // The term of an object omits its prototype, so it is exact only if the allocation determines that prototype.
-  if (beyond(run.terms, run.guard, object.guard).length > 0) run.inexact("a conditional change of a prototype");
+  if (beyond(run.terms, run.control.guard, object.guard).length > 0) run.inexact("a conditional change of a prototype");
   checkWritable(run, object);
   run.noteChange(object);
   // A `catch` may meet the error before the change, so its earlier prototype remains possible.

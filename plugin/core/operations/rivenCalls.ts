@@ -300,7 +300,7 @@ function createLattice(run: Activation, name: string, args: Given): Value {
       return unanalysed(run, "a factory that uses the role's fields or variables", [first]);
     const mark = run.mark();
     const created = run.world.call(run, first, run.undefined, []);
-    const isPure = run
+    const isPure = run.log
       .since(mark)
       .every(
         (event) =>

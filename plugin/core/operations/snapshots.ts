@@ -19,8 +19,8 @@ const UNINITIALISED = {
 /** A `switch` or an early exit may have skipped the initialisation of a variable. */
 export function mayBeUninitialised(run: Activation, { declared, guard }: Binding): boolean {
   const last = guard.conjuncts.length - 1;
-  if (declared === undefined || guard.conjuncts[last] === run.guard.conjuncts[last]) return false;
-  return beyond(run.terms, guard, declared).some((one) => holds(run.terms, run.guard, one) !== true);
+  if (declared === undefined || guard.conjuncts[last] === run.control.guard.conjuncts[last]) return false;
+  return beyond(run.terms, guard, declared).some((one) => holds(run.terms, run.control.guard, one) !== true);
 }
 
 export function snapshots(

@@ -17,7 +17,7 @@ export interface StaleCheck {
  * A handler that writes the field before it waits has claimed it, and one that tests it again, as a loop does, has noticed. Neither counts, nor
  * does one that tests the cell that it has just written, or that has first waited for its turn at a lock.
  */
-export function findStaleCheck({ events, terms }: Activation): StaleCheck | undefined {
+export function findStaleCheck({ log: { events }, terms }: Activation): StaleCheck | undefined {
   if (!events.some(({ kind }) => kind === "continues")) return undefined;
   const writes = (event: Event, field: string): boolean =>
     event.kind === "effect" && event.action.kind === "write" && event.action.cell.field === field;
@@ -52,7 +52,7 @@ export function findStaleCheck({ events, terms }: Activation): StaleCheck | unde
  * Tests whether a field is read before an `await` and written after it, under a condition that terms cannot express. In a summary,
  * such a condition does not list its reads, as with `if (items.reduce(subtract, this.cash) < 0) return; await …; this.cash = …`.
  */
-export function mayHideStaleCheck({ events }: Activation): boolean {
+export function mayHideStaleCheck({ log: { events } }: Activation): boolean {
   const read = new Set<string>();
   let readBeforeWait: ReadonlySet<string> = new Set();
   for (const event of events) {

@@ -18,7 +18,9 @@ export interface UndoneWrite {
 }
 
 export function findUndoneWrite(run: Activation): UndoneWrite | undefined {
-  const { events, exits, rejections, terms } = run;
+  const { events } = run.log;
+  const { exits } = run.control;
+  const { rejections, terms } = run;
   // The callback of a timer is executed where it is created, but runs later.
   const timers = events.flatMap(({ kind, span }) => (kind === "continues" ? [span] : []));
   const isInBody = ({ stack, span }: Pick<Event, "stack" | "span">): boolean =>
@@ -66,7 +68,7 @@ export function findUndoneWrite(run: Activation): UndoneWrite | undefined {
  * stored. `if (!map.delete(key)) throw …` is such a failure.
  */
 function findsNoEntry(
-  { events, terms }: Activation,
+  { log: { events }, terms }: Activation,
   { id, action }: Extract<Event, { kind: "effect" }>,
   guard: Guard,
 ): boolean {

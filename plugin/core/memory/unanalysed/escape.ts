@@ -190,7 +190,7 @@ export function closuresOf(run: Activation, value: Value | undefined): readonly 
 }
 
 export function globalBinding(run: Activation, slot: Parameters<Activation["world"]["globals"]["get"]>[0]): Binding {
-  const binding = run.world.globals.get(slot) ?? { value: undefined, guard: run.guard, born: 0, read: 0 };
+  const binding = run.world.globals.get(slot) ?? { value: undefined, guard: run.control.guard, born: 0, read: 0 };
   run.world.globals.set(slot, binding);
   return binding;
 }

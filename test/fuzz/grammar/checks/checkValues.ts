@@ -36,7 +36,7 @@ export function describing<T>(analyse: () => T): { readonly result: T; readonly 
     // The factory of a lattice is analysed with the constructor, and runs in handlers.
     if (key === undefined || run.phase === "module") return;
     const results = byRun.get(run) ?? [];
-    if (results.length === 0) latest.set(run.context, results);
+    if (results.length === 0) latest.set(run.context.callString, results);
     byRun.set(run, results);
     results.push([key, value]);
   });

@@ -45,7 +45,6 @@ const HOLDERS = Object.entries({
   "a property of a record": proposer("tag(ballot)", keeping("entry = { key: tag(ballot) }", "entry.key")),
   "a record with a column": proposer("ballot.node", keeping("entry = { ballot }", "entry.ballot.node")),
   "a tuple": proposer("ballot.node", keeping("pair = [ballot.node, 1] as const", "pair[0]")),
-  "a copy": proposer("tag(ballot)", keeping("copy = { ...ballot }", "tag(copy)")),
   "a parameter with a default": proposer("id", "this.picked.set(id, value);", '{ id = "none", value }'),
 });
 const PROXY = '{ proxy: { moves: ["picked", "vote"] } }';
@@ -63,11 +62,11 @@ it.each(HOLDERS.slice(0, 5))("routes by %s", (_, members) =>
   expectVerified(members, '{ proxy: { moves: ["picked", "vote"], into: 3 } }', TOP),
 );
 
-it("falls back to a rule without parking if no primitive holds the key", async () => {
-  const members = proposer(
-    'ballot.node.split(":").join("/")',
-    keeping('parts = ballot.node.split(":")', 'parts.join("/")'),
-  );
+it.each([
+  ["a spread", "tag(ballot)", keeping("copy = { ...ballot }", "tag(copy)")],
+  ["a list", 'ballot.node.split(":").join("/")', keeping('parts = ballot.node.split(":")', 'parts.join("/")')],
+])("falls back to a rule without parking if only %s holds the key", async (_, key, pick) => {
+  const members = proposer(key, pick);
   expect(wakes(members)).toBe(false);
   await expectVerified(members, PROXY, TOP);
 });

@@ -1,0 +1,41 @@
+import type { Event } from "./events.ts";
+
+/** A position in a log: the numbers of events and of effects before it. */
+export interface LogMark {
+  readonly events: number;
+  readonly effects: number;
+}
+
+/** What an activation has done, in order. It yields the effects, and is also the undo log of its local values. */
+export class EventLog {
+  readonly events: Event[] = [];
+  /** The `replace` events, which every access to the state searches. */
+  readonly replacements: Extract<Event, { readonly kind: "replace" }>[] = [];
+  /** The number of effects, which is the id of the next one. */
+  effects = 0;
+  #inexactAt = 0;
+
+  /** If true, the activation is inexact, and a search of its events for further precision is wasted. */
+  get isKnownInexact(): boolean {
+    return this.events[this.#inexactAt]?.kind === "inexact";
+  }
+
+  /** Notes that the next event is `inexact`. Unlike a flag, its position stays right if that event is taken back. */
+  expectInexact(): void {
+    if (!this.isKnownInexact) this.#inexactAt = this.events.length;
+  }
+
+  since({ events }: LogMark): readonly Event[] {
+    return this.events.slice(events);
+  }
+
+  /** Removes the events since a mark, and undoes their changes to variables and local objects. */
+  rewind(mark: LogMark): void {
+    for (const event of this.events.splice(mark.events).reverse()) {
+      if (event.kind === "assign") event.binding.value = event.before;
+      else if (event.kind === "mutate") event.object.log.pop();
+      else if (event.kind === "replace") this.replacements.pop();
+    }
+    this.effects = mark.effects;
+  }
+}

@@ -44,11 +44,9 @@ const ALLOWED = [
   },
   { files: /./, text: /color-scheme: ?(light )?dark/g },
   // Some fixtures model the door of a building.
-  { files: /^test\/(fixtures\/|verdicts\/caught\.json)|^docs\/internals\/fixture-results\.md$/, text: /doors?/gi },
+  { files: /^test\/(fixtures\/|verdicts\/caught\.json)/, text: /doors?/gi },
   // A key in generated protocols. Changing it would change what a recorded seed generates.
   { files: /^test\/fuzz\/generate\/body\.ts$/, text: /"nobody"/g },
-  // The table of renamed exports.
-  { files: /^CHANGELOG\.md$/, text: /^ *\|.*/gm },
 ];
 
 const MAX_FILES_PER_FOLDER = 20;

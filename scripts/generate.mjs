@@ -8,7 +8,7 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
   samples: { about: "the rewritten code and the picture of each sample", command: tsx("scripts/buildSamples.ts") },
   diagnostics: { about: "the generated blocks of docs/diagnostics", command: tsx("test/diagnostics/refresh.ts") },
   "fixture-results": {
-    about: "docs/internals/fixture-results.md; measures new fixtures, and those that match --only <pattern>",
+    about: "test/verdicts/caught.json; measures new fixtures, and those that match --only <pattern>",
     command: tsx("test/verdicts/writeResults.ts"),
   },
   "trusted-base": { about: "the sizes in ARCHITECTURE.md", command: ["scripts/countTrustedBase.mjs"] },

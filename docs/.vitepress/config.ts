@@ -42,7 +42,7 @@ const guide = [
   {
     text: "Reference",
     items: [
-      ...pagesOf("docs/reference", ["language", "plan", "system", "cli", "verification", "exact-verification"]),
+      ...pagesOf("docs/reference", ["language-rules", "language", "plan", "system", "cli", "verification"]),
       { text: "API", link: "/docs/reference/api/README" },
       page("docs/diagnostics/README"),
     ],
@@ -123,7 +123,7 @@ export default defineConfig({
     nav: [
       { text: "Tutorial", link: "/docs/tutorial/" },
       { text: "Concepts", link: "/docs/concepts/execution-model" },
-      { text: "Reference", link: "/docs/reference/language" },
+      { text: "Reference", link: "/docs/reference/language-rules" },
       { text: "Diagnostics", link: "/docs/diagnostics/README" },
       { text: "Samples", link: "/samples/README" },
     ],

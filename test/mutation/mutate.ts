@@ -1,6 +1,6 @@
-/** `npm run test:long -- mutation`: see HELP, and docs/internals/mutation-testing.md. */
+/** `npm run test:long -- mutation`: see HELP, and docs/internals/testing.md. */
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -8,7 +8,6 @@ import { build } from "esbuild";
 import { noteIn } from "./notes.ts";
 import { record } from "./record.ts";
 import { readRecordings, writeRecordings } from "./recordings.ts";
-import { PAGE, renderPage } from "./renderPage.ts";
 import { hashOf, LIST, readOutcomes } from "./survivors.ts";
 
 const HELP = `Mutates the rules and analyses, and checks that a test fails for each mutant.
@@ -86,7 +85,6 @@ async function main(): Promise<void> {
   } finally {
     rmSync(folder, { recursive: true });
   }
-  writeFileSync(PAGE, renderPage(readFileSync(PAGE, "utf8"), readOutcomes()));
   const open = wanted.flatMap((file) => readOutcomes()[file]?.survivors ?? []).filter(({ why }) => why === "");
   if (open.length === 0) return;
   log(`${open.length} survivors have no explanation in ${LIST}. Add an explanation or a test.`);

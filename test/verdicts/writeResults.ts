@@ -1,5 +1,5 @@
 /**
- * Measures how many runs each scheduler needs to expose a forced rewrite, and regenerates the results page.
+ * Measures how many runs each scheduler needs to expose a forced rewrite, and records that in caught.json.
  *
  *     npm run generate -- fixture-results                   measures the fixtures that have no measurement yet
  *     npm run generate -- fixture-results --only '^locks'   also measures those that match; `.` matches all
@@ -14,15 +14,7 @@ import {
   verifyFixture,
   type Fixture,
 } from "../support/fixtures.ts";
-import {
-  MAX_RUNS,
-  MEASUREMENTS,
-  PAGE,
-  readMeasurements,
-  renderResultsPage,
-  SCHEDULERS,
-  type Measurement,
-} from "./resultsPage.ts";
+import { MAX_RUNS, MEASUREMENTS, readMeasurements, SCHEDULERS, type Measurement } from "./measurements.ts";
 
 async function measure(fixture: Fixture): Promise<Measurement> {
   process.stderr.write(`Measuring ${fixture.name}\n`);
@@ -50,4 +42,3 @@ for (const fixture of refused) {
 }
 removeScratchFolder();
 writeFileSync(MEASUREMENTS, `${JSON.stringify(measurements, null, 2)}\n`);
-writeFileSync(PAGE, renderResultsPage(refused, measurements));

@@ -1,16 +1,12 @@
-import { readFileSync } from "node:fs";
 import { hasSystem, readFixtures } from "../support/fixtures.ts";
-import { PAGE, readMeasurements, renderResultsPage } from "./resultsPage.ts";
+import { readMeasurements } from "./measurements.ts";
 
 const refused = readFixtures()
   .filter(hasSystem)
   .filter(({ expectation }) => expectation.kind === "refused");
 const measurements = readMeasurements();
 
-it("matches the fixtures and the measurements (npm run generate -- fixture-results)", () => {
-  expect(readFileSync(PAGE, "utf8")).toBe(renderResultsPage(refused, measurements));
-});
-
+// `npm run generate -- fixture-results` measures a new fixture.
 it("records a counterexample or an explanation for every refused fixture with clients", () => {
   const unexplained = refused.filter(({ name, expectation }) => {
     const measured = measurements[name];

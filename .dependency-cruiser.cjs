@@ -66,6 +66,7 @@ const layers = {
   runtime: [
     "routing",
     "wire",
+    "constants",
     "state",
     "compiled",
     "schema",

@@ -2,12 +2,15 @@
  * Connects modules to the host that runs them. Riven's loaders make a module read `Promise`, the timers, the clock and the
  * random sources from {@link ambient}, at each use. Outside an activation it supplies Node's own.
  */
+import type { LoadedModules } from "./constants.ts";
 
 export interface Ambient {
   /** The global object or, during an activation, the host's replacements for some of its members. */
   scope: object;
   /** True once a loader has bound a module. */
   isLoaded?: true;
+  /** Absent until a loader has bound a module. */
+  modules?: LoadedModules;
   /** Prepares an argument of a function that would misread the runtime's views. Absent until the runtime is loaded. */
   plainView?: (value: unknown) => unknown;
   /** Replaces `structuredClone`. Absent until the runtime is loaded. */

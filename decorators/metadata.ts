@@ -4,6 +4,7 @@
  * `no-conflict` entry adds no methods to the global `Reflect`.
  */
 import { defineMetadata, getOwnMetadata } from "reflect-metadata/no-conflict";
+import { ownProperty } from "./constants.ts";
 import type { AnyClass, RoleClass } from "./binding.ts";
 import type { Dependency, ForgetCondition, RoleDescription, Trigger } from "./markers.ts";
 
@@ -142,5 +143,5 @@ function noMarks(): Marks {
 /** Finds an own or inherited property without running its getter. */
 export function descriptorOf(object: object | null, name: PropertyKey): { readonly value?: unknown } | undefined {
   if (object === null) return undefined;
-  return Object.getOwnPropertyDescriptor(object, name) ?? descriptorOf(Reflect.getPrototypeOf(object), name);
+  return ownProperty(object, name) ?? descriptorOf(Reflect.getPrototypeOf(object), name);
 }

@@ -27,7 +27,7 @@ export { type ImportEnding, defaultEnding, endingOf, specifierOf } from "./emit/
 export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compilerOptions.ts";
 export { folderWith, nearestConfig } from "./frontend/config/nearestConfig.ts";
 export { PLAN_FILE, findModule, isNamed, isProtocolFolder } from "./frontend/config/protocolFolder.ts";
-export { type NamedImport, findImport, hasDecorator, topLevelClasses } from "./frontend/project/scanModule.ts";
+export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
 export {
   type InputChange,
   type InputFiles,

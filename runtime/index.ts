@@ -151,7 +151,7 @@ export type { AccessOptions } from "./transport/clusterAccess.ts";
 export { MemoryTransport } from "./transport/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./transport/security.ts";
 export { listen } from "./transport/connection.ts";
-export { readGreeting } from "./transport/handshake.ts";
+export { readGreeting, RefusedError } from "./transport/handshake.ts";
 export type { Peer } from "./transport/linkCodec.ts";
 export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./transport/tcpTransport.ts";
 export type { Backlog, ChannelEvents, Delivery, Log } from "./transport/transport.ts";

@@ -32,10 +32,6 @@ const campaigns = {
     about: "random computed keys, to test the generated routing table against V8",
     command: tsx("test/fuzz/keys/fuzzKeys.ts"),
   },
-  "fuzz-classes": {
-    about: "random changes of classes and functions, to test the summary of unanalysed code against V8",
-    command: tsx("test/fuzz/classes/fuzzClasses.ts"),
-  },
   "fuzz-loading": {
     about: "random modules and constructors, to test initialisation against V8",
     command: tsx("test/fuzz/loading/fuzzLoading.ts"),

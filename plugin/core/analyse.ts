@@ -11,9 +11,10 @@ import type { Type } from "./domain/types.ts";
 import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
+import { constantsUsed } from "./initialisation/constants.ts";
 import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
-import { callExports, modifiedAt } from "./initialisation/moduleState.ts";
+import { distrustModuleState, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
 import type { World } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
@@ -39,24 +40,16 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     const { world, escaped } = execution;
     const analysis = analyseTogether(execution, declarations);
     const changed = escapedIn(world).filter((one) => !escaped.has(one));
-    const patched = sharedObjects(world).flatMap(({ createdAt, properties, replaced }) =>
-      [...(replaced ?? [])].flatMap(([name, escape]) => (properties.has(name) ? { createdAt, escape } : [])),
-    );
-    return distrustLateChanges(world, world.loading, [...changed, ...patched]) ? together() : analysis;
+    return distrustLateChanges(world, world.loading, changed) ? together() : analysis;
   };
   const separate = chosen.flatMap(({ result }) => result ?? []);
   if (separate.length < chosen.length) return together(chosen[0]?.execution);
   const alone = separate.map((result) => result.alone);
   const world = create();
   const known = moduleChanges(world);
-  const hasChanged = (): boolean => moduleChanges(world) !== known;
-  runExports(
-    world,
-    declarations,
-    alone.flatMap(({ called }) => called),
-    hasChanged,
-  );
-  if (hasChanged()) return together(chosen[0]?.execution);
+  const called = alone.flatMap((result) => result.called);
+  distrustModuleState(world, declarations.topLevel, called);
+  if (moduleChanges(world) !== known) return together(chosen[0]?.execution);
   const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
   const dropped = new Map(alone.flatMap((one) => one.droppedCallbacks).map((span) => [keyOf(span), span]));
   return {
@@ -65,6 +58,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
     frozenWrites: [...frozenWrites.values()],
     droppedCallbacks: [...dropped.values()],
     unanalysedCalls: alone.flatMap(({ unanalysedCalls }) => unanalysedCalls),
+    constants: alone.flatMap(({ constants }) => constants),
     executed: alone.flatMap(({ executed }) => executed),
     ...queriesOf(world, declarations),
   };
@@ -78,7 +72,14 @@ export function analyseComponents(program: Program, declarations: Declarations, 
   const world = createWorld(program, declarations, new Map(), span);
   const { results } = execute(world, declarations.roles, declarations);
   const executed = [...world.executed];
-  return { roles: results, alone: undefined, ...misusesIn(world), executed, ...queriesOf(world, declarations) };
+  return {
+    roles: results,
+    alone: undefined,
+    ...misusesIn(world),
+    executed,
+    constants: [],
+    ...queriesOf(world, declarations),
+  };
 }
 
 /** Describes the arguments of a role's constructor that remain if some are omitted. */
@@ -141,7 +142,8 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   const known = moduleChanges(world);
   const execution = execute(world, [declaration], declarations);
   const [role] = execution.results;
-  const alone = { ...misusesIn(world), called: [...world.called], executed: [...world.executed] };
+  const constants = constantsUsed(world, world.loading, declarations.topLevel);
+  const alone = { ...misusesIn(world), constants, called: [...world.called], executed: [...world.executed] };
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
@@ -162,40 +164,20 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
   let { results, changes } = execution;
   const misuses = misusesIn(world);
   const executed = [...world.executed];
-  runExports(world, declarations, [...world.called]);
+  distrustModuleState(world, declarations.topLevel, [...world.called]);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
   while (changes !== moduleChanges(world)) {
     changes = moduleChanges(world);
     results = converge();
   }
-  return { roles: results, alone: undefined, ...misuses, executed, ...queriesOf(world, declarations) };
+  const constants = constantsUsed(world, world.loading, declarations.topLevel);
+  return { roles: results, alone: undefined, ...misuses, executed, constants, ...queriesOf(world, declarations) };
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
 function moduleChanges(world: World): number {
-  const exposed = sharedObjects(world).flatMap(({ exposure, replaced = new Map<string, unknown>() }) =>
-    exposure === undefined ? [] : [exposure, ...replaced.values()],
-  );
+  const exposed = sharedObjects(world).filter(({ exposure }) => exposure !== undefined);
   return escapedIn(world).length + exposed.length + world.violations.modified.size;
-}
-
-function runExports(
-  world: World,
-  declarations: Declarations,
-  called: readonly Span[],
-  isAbandoned?: () => boolean,
-): void {
-  const keys = new Set(called.map(keyOf));
-  callExports(
-    world,
-    declarations.exports,
-    (code) =>
-      declarations
-        .parametersOf(code)
-        ?.map((schema, i) => typeOf(world.heap, declarations, schema, `parameter ${String(i)}`, code.span)),
-    (code) => keys.has(keyOf(code.span)),
-    isAbandoned,
-  );
 }
 
 function keyOf({ file, start, end }: Span): string {
@@ -260,11 +242,15 @@ function createWorld(
       stored: new Map(),
     },
     called: new Set(),
+    readVariables: new Set(),
     executed: new Set(),
     borrowed: new Set(),
     prototypeOf: (name) => {
       const slot = declarations.classNamed(name);
-      const value = slot && world.globals.get(slot)?.value;
+      const binding = slot && world.globals.get(slot);
+      // An argument or a restored object leads to this class, even if no handler names it.
+      if (binding !== undefined) world.readVariables.add(binding);
+      const value = binding?.value;
       return value?.kind === "data" && value.objects.length === 1
         ? value.objects[0]?.properties.get("prototype")
         : undefined;
@@ -299,5 +285,5 @@ function createWorld(
       return call(run, inline, callee, receiver, args);
     },
   };
-  return Object.assign(world, { loading: initializeModules(world, declarations.imports, span) });
+  return Object.assign(world, { loading: initializeModules(world, span) });
 }

@@ -7,14 +7,15 @@ import type { Term } from "../model/term.ts";
 import type { Forget } from "./interpreter/forgetting.ts";
 import type { Construction } from "./initialisation/initialHeap.ts";
 import type { TimerHandler } from "./interpreter/initialTimers.ts";
-import type { Imports, Loading } from "./initialisation/loading.ts";
+import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
+import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { Code, Slot } from "./ir/ir.ts";
 import type { FrozenWrite, World } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { HeldClass } from "./interpreter/instances.ts";
 
-export type { Analysed, Forget, FrozenWrite, Imports, Loading, Precision };
+export type { Analysed, Forget, FrozenConstant, FrozenWrite, Loading, Precision, TopLevel };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -33,11 +34,7 @@ export interface Declarations {
   readonly trustedParameter: (call: Span, position: number) => readonly Schema[];
   /** Returns the variable of one of the author's classes. */
   readonly classNamed: (name: string) => Slot | undefined;
-  readonly imports: Imports;
-  /** The variables that the modules export. */
-  readonly exports: readonly Slot[];
-  /** Returns the declared parameters of a function, or undefined if only the runtime calls it. */
-  readonly parametersOf: (code: Code) => readonly Schema[] | undefined;
+  readonly topLevel: TopLevel;
 }
 
 export interface RoleDeclaration extends Omit<Construction, "fields"> {
@@ -68,6 +65,7 @@ export interface Misuses {
 export interface Alone extends Misuses {
   /** The functions that the constructor and the handlers have called. */
   readonly called: readonly Span[];
+  readonly constants: readonly FrozenConstant[];
   /** All code that has run, including that of the modules. */
   readonly executed: readonly Span[];
 }
@@ -178,6 +176,8 @@ export interface Analysis extends Misuses {
   readonly alone: readonly Alone[] | undefined;
   /** The functions that the modules, the constructors and the handlers have run. */
   readonly executed: readonly Span[];
+  /** The result holds only if these never change. A constant that several roles use may be listed for each. */
+  readonly constants: readonly FrozenConstant[];
   readonly loading: Loading;
   /** Returns a place where a function changes a module variable or a static property, or an object in it. */
   modifiedAt(slot: Slot, property?: string): Span | undefined;

@@ -5,6 +5,7 @@ import type { Component, Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
+import { emitConstants } from "./emitConstants.ts";
 import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
@@ -77,8 +78,18 @@ export function emitComponents(
   const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
     selections.find((one) => one.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
+  // Without a rewritten role, no proof relies on a constant.
+  const constants = classes.length === 0 ? [] : analysis.constants;
+  const tables = [
+    "routing",
+    ...(options.schema === undefined ? [] : ["schema"]),
+    ...(constants.length === 0 ? [] : ["constants"]),
+  ];
   return [
     ...files,
+    ...(constants.length === 0
+      ? []
+      : [emitConstants(protocol, constants, { folder, ending, sources, loading: analysis.loading })]),
     emitRouting(
       protocol,
       rewrite,
@@ -86,6 +97,6 @@ export function emitComponents(
       membersOf,
     ),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, { folder, ending, sources, hasSchema: options.schema !== undefined }),
+    emitIndex(protocol, rewrite, classes, { folder, ending, sources, tables }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -9,7 +9,11 @@ import { filesOf, originalRole, outputExtension, type OutputClass } from "./outp
 import type { Sources } from "./source/sources.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
 
-/** Emits `index.ts`, which exports the component classes together with the routing table. */
+/**
+ * Emits `index.ts`, which exports the component classes together with the generated tables.
+ *
+ * @param options.tables The names of the tables, each of which a file of that name exports.
+ */
 export function emitIndex(
   protocol: Protocol,
   rewrite: Rewrite,
@@ -17,14 +21,18 @@ export function emitIndex(
   {
     folder,
     ending,
-    hasSchema,
+    tables,
     sources,
-  }: { readonly folder: string; readonly ending: ImportEnding; readonly hasSchema: boolean; readonly sources: Sources },
+  }: {
+    readonly folder: string;
+    readonly ending: ImportEnding;
+    readonly tables: readonly string[];
+    readonly sources: Sources;
+  },
 ): EmittedFile {
-  const siblings = hasSchema ? ["routing", "schema"] : ["routing"];
   const imports: ImportedName[] = [
     { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true },
-    ...siblings.map((name) => ({
+    ...tables.map((name) => ({
       specifier: specifierOf(`${folder}/${name}${outputExtension(protocol)}`, folder, ending),
       name,
       local: name,
@@ -69,12 +77,12 @@ export function emitIndex(
     ...lines,
     "  },",
     `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
-    ...siblings.map((name) => `  ${name},`),
+    ...tables.map((name) => `  ${name},`),
     "};",
   ].join("\n");
   return {
     path: `${folder}/index${outputExtension(protocol)}`,
-    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${hasSchema ? "export { schema };\n" : ""}export default rewritten;\n`,
+    text: `${header}${first.join("")}${printImports([...roles, ...imports])}\n${body}\n\n${tables.includes("schema") ? "export { schema };\n" : ""}export default rewritten;\n`,
   };
 }
 

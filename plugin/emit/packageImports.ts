@@ -8,11 +8,10 @@ import { isBuiltin } from "node:module";
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
-import { listLoads, loadsSource, modulesBehind } from "../frontend/project/loads.ts";
+import { listLoads, loadsSource, packagedModules } from "../frontend/project/loads.ts";
 import { modulesReached } from "../frontend/project/modulesReached.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { RIVEN } from "../frontend/syntax/riven/rivenName.ts";
-import { roleDeclarations } from "../frontend/syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../frontend/syntax/source/relativePath.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
 import { EmissionError } from "./emissionError.ts";
@@ -35,10 +34,7 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
   const output = posix.join(open.root, folder);
   const loads = listLoads(open);
   const byName = loads.filter((one) => !loadsSource(one, program.getCompilerOptions()));
-  /** The modules that generated code must not reach by a path. It always reaches those of the roles that way. */
-  const hidden = new Set(modulesBehind(open, byName));
-  for (const { node, external } of roleDeclarations(open.sources))
-    if (!external) hidden.delete(node.getSourceFile().compilerNode);
+  const hidden = packagedModules(open);
   /** Tests whether an import in `file` could mean another module in the output. */
   const mayDiffer = (specifier: string, file: ts.SourceFile): boolean => {
     if (isRelative(specifier)) return hidden.has(file);

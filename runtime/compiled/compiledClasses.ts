@@ -1,5 +1,6 @@
 /** Records which classes the compiler has instrumented, and decides whether an instance may run without views. */
 import { isProxy } from "node:util/types";
+import { ownProperty } from "../../decorators/constants.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { walkReferences } from "../state/walkReferences.ts";
@@ -36,9 +37,7 @@ export function watchClass(target: RoleClass): void {
 }
 
 function codeOf(owner: object): readonly unknown[] {
-  const parts = Reflect.ownKeys(owner).flatMap((name): unknown[] =>
-    Object.values(Object.getOwnPropertyDescriptor(owner, name) ?? {}),
-  );
+  const parts = Reflect.ownKeys(owner).flatMap((name): unknown[] => Object.values(ownProperty(owner, name) ?? {}));
   return [Object.getPrototypeOf(owner), ...parts.filter((part) => typeof part === "function")];
 }
 

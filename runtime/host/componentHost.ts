@@ -57,6 +57,7 @@ import { Continuations } from "../continuations/continuations.ts";
 import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
 import { InitialTimers, type Interval } from "../continuations/initialTimers.ts";
 import { Inputs, machineInputs } from "../continuations/inputs.ts";
+import { freezeConstants } from "../constants/freezeConstants.ts";
 import { requireLoader } from "../continuations/requireLoader.ts";
 import { drawTestsOf } from "../continuations/drawnKeys.ts";
 import { Outbox as LoggedOutbox } from "../coordination/outbox.ts";
@@ -169,7 +170,10 @@ export class ComponentHost {
         ? new OwnershipCheck(routes, role, instance, options.comparesRoutingKeys === true)
         : undefined;
     this.#ownership = ownership;
-    if (!role.external) protectBuiltIns();
+    if (!role.external) {
+      protectBuiltIns();
+      freezeConstants(deployment.constants);
+    }
     const continues =
       !role.external &&
       requireLoader(role.name, deployed.componentClass, deployed.continues, deployment.schema?.roles[role.name]);

@@ -11,6 +11,7 @@ import {
   type AgreementEvent,
   type NodeShape,
 } from "../cluster/agreement.ts";
+import { startingValuesOf } from "../cluster/startingValues.ts";
 import type { Placement } from "../cluster/deployCluster.ts";
 import { ComponentHost } from "../host/componentHost.ts";
 import { createTcpRuntime, type TcpRuntime } from "../host/tcpRuntime.ts";
@@ -214,12 +215,13 @@ export class NodeProcess {
   async #begin(): Promise<void> {
     const store = this.#store;
     if (store === undefined || this.#stopping !== undefined) return;
-    const { name, onFailure, log } = this.#options;
+    const { name, deployment, instances, onFailure, log } = this.#options;
     const number = await store.beginIncarnation();
     const created = createTcpRuntime({
       ...this.#options,
       incarnation: number,
       data: store.path,
+      startingValues: startingValuesOf(deployment, (instances[0] as DeployedInstance).node),
       onStorageFailure: onFailure,
       siblings: {
         report: () => reportOf(incarnation.agreement),

@@ -1,5 +1,6 @@
 /** The view of a record or of an instance of a class in the state. */
 import { isNativeError } from "node:util/types";
+import { ownProperty } from "../../decorators/constants.ts";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
 import type { Place } from "./membrane.ts";
 import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
@@ -193,7 +194,7 @@ export const methodGetters = new WeakSet<object>();
 
 export function isAccessor(object: object | null, name: string): boolean {
   if (object === null) return false;
-  const property = Object.getOwnPropertyDescriptor(object, name);
+  const property = ownProperty(object, name);
   if (property === undefined) return isAccessor(Object.getPrototypeOf(object) as object | null, name);
   return !("value" in property) && !methodGetters.has(Reflect.get(property, "get") as object);
 }

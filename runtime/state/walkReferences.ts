@@ -1,5 +1,6 @@
 import { isBound } from "../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
+import { isFrozenConstant } from "../constants/freezeConstants.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
 import { rawOf } from "./membraneViews.ts";
@@ -57,7 +58,7 @@ export function reachesMutable(root: object): boolean {
 }
 
 export function isMutable(value: object): boolean {
-  if (typeof value === "function" || isDate(value)) return false;
+  if (typeof value === "function" || isDate(value) || isFrozenConstant(value)) return false;
   return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
 }
 

@@ -5,6 +5,7 @@
 import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../decorators/schema.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../decorators/markers.ts";
+import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
@@ -144,6 +145,8 @@ export interface DeployedRole {
 export interface Deployment {
   readonly system: SystemDefinition;
   readonly rewritten: boolean;
+  /** See {@link RewrittenSystem.constants}. */
+  readonly constants: readonly ModuleConstant[];
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
   /** See {@link DeploymentOptions.clients}. */
@@ -182,6 +185,7 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
   return {
     system,
     rewritten: options.rewritten !== undefined,
+    constants: options.rewritten?.constants ?? [],
     schema,
     clients,
     table,

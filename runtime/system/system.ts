@@ -1,4 +1,5 @@
 /** The definition of a system, as a protocol's `run.ts` gives it: roles, their nodes, and the clients. */
+import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeRole, Role, type RoleOptions } from "../../decorators/markers.ts";
 import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
@@ -113,6 +114,8 @@ export interface RewrittenSystem {
   readonly components: { readonly [role: string]: { readonly [component: string]: NodeClass } };
   /** The classes for which the rewrite is proven. A system with any other role does not start. */
   readonly roles?: readonly RoleClass[];
+  /** The constants and classes on which the rewrite relies. A process freezes them before it runs a role. */
+  readonly constants?: readonly ModuleConstant[] | undefined;
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */
   readonly schema?: ProtocolSchema;

@@ -5,6 +5,7 @@
 import { objectOf } from "../cluster/clusterFile.ts";
 import { findIncompatibility, WIRE_VERSION, type Contract } from "../cluster/contract.ts";
 import { TESTIMONY, type Testimony } from "../cluster/history.ts";
+import type { StartingValue } from "../cluster/startingValues.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { Connection } from "./connection.ts";
@@ -32,6 +33,8 @@ export interface Hello {
   /** The nodes of a client process. */
   readonly clients: readonly LogicalAddress[];
   readonly contract: Contract;
+  /** Present between siblings. */
+  readonly startingValues?: readonly StartingValue[] | undefined;
 }
 
 const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
@@ -39,6 +42,7 @@ const HELLO = objectOf({
   name: STRING,
   incarnation: NUMBER,
   "testimony?": TESTIMONY,
+  "startingValues?": { kind: "array", element: objectOf({ name: STRING, digest: STRING }) },
   token: STRING,
   instances: { kind: "array", element: NUMBER },
   clients: { kind: "array", element: objectOf({ role: STRING, id: STRING }) },

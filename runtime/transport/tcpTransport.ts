@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
+import { findDifference, type StartingValue } from "../cluster/startingValues.ts";
 import type { Report } from "../cluster/agreement.ts";
 import type { Contract } from "../cluster/contract.ts";
 import type { Placement } from "../cluster/deployCluster.ts";
@@ -65,6 +66,8 @@ export interface TcpTransportOptions extends Endpoint {
   readonly events?: ChannelEvents | undefined;
   /** Without it, siblings exchange messages as soon as both serve. */
   readonly siblings?: Siblings | undefined;
+  /** A sibling with other values is refused. */
+  readonly startingValues?: readonly StartingValue[] | undefined;
   /** Called when a message of a local client has received credit. */
   readonly onAdmitted?: ((message: Outgoing) => void) | undefined;
   /** Called when a link's connection, credit or progress may have changed. */
@@ -416,21 +419,18 @@ export class TcpTransport implements Transport {
       instances: numbersOf({ instances: servers }),
       clients: addresses,
       contract,
+      startingValues: peer.kind === "sibling" ? this.#options.startingValues : undefined,
     };
   }
 
   #admitServer(connection: Connection, hello: Hello): Link {
-    const { name, incarnation, testimony, instances, contract } = hello;
+    const { name, incarnation, testimony, instances } = hello;
     const neighbour = this.#neighbours.get(name);
     if (neighbour === undefined) return refuse(connection, `the two cluster files differ about ${name}`);
     const { link, placement } = neighbour;
     requireNodes(connection, placement);
     if (!hasInstances(placement, instances)) refuse(connection, `the two cluster files differ about ${name}`);
-    if (link.peer.kind === "sibling" && contract.build !== this.#options.contract.build)
-      refuse(
-        connection,
-        `${name} and ${this.#options.name} belong to one node, but have different builds or configurations, or different time zones or locales`,
-      );
+    if (link.peer.kind === "sibling") this.#requireSameNode(connection, hello);
     const problem = testimony && this.#options.witness?.hear(name, testimony);
     if (problem !== undefined) {
       // A peer that has dialled draws the same conclusion from this process's testimony.
@@ -445,6 +445,17 @@ export class TcpTransport implements Transport {
       );
     }
     return link;
+  }
+
+  #requireSameNode(connection: Connection, hello: Hello): void {
+    const { name, contract, startingValues = [] } = this.#options;
+    const both = `${hello.name} and ${name} belong to one node`;
+    if (hello.contract.build !== contract.build)
+      refuse(connection, `${both}, but have different builds or configurations, or different time zones or locales`);
+    const different = findDifference(startingValues, hello.startingValues ?? []);
+    if (different === undefined) return;
+    const help = "each process computes it for itself, so it must not depend on chance, the clock or the machine";
+    refuse(connection, `${both}, but differ in ${different}; ${help}`);
   }
 
   #admitClient(connection: Connection, { name, clients, token }: Hello): Link {

@@ -5,6 +5,7 @@
 import { transformSync } from "@swc/core";
 import * as riven from "riven";
 import * as runtime from "riven/runtime";
+import { bindModule } from "../../tools/loader/bindModule.ts";
 
 export class ModulesInMemory {
   readonly #files: ReadonlyMap<string, string>;
@@ -75,6 +76,7 @@ function transpile(text: string): string {
     },
   });
   if (transpiled.size > 200) transpiled.clear();
-  transpiled.set(text, code);
-  return code;
+  const bound = bindModule(code, "/fuzzed/module.js")?.code ?? code;
+  transpiled.set(text, bound);
+  return bound;
 }

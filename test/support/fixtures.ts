@@ -171,9 +171,9 @@ export function writeToScratchFolder(
   const all = [...Object.entries(files), ...emitted.map(({ path, text }) => [path, text] as const)];
   rmSync(folder, { recursive: true, force: true });
   const modules = all.filter(([path]) => path !== "riven.plan.ts" && !path.endsWith(".map"));
-  // The callers run under several loaders, so the modules are bound here.
+  // The callers run under several loaders, so the modules are bound here. The runtime reads the schema as text.
   const bind = (path: string, text: string): string =>
-    bindModule(text, join(folder, path), { buildSync })?.code ?? text;
+    path === "rewritten/schema.ts" ? text : (bindModule(text, join(folder, path), { buildSync })?.code ?? text);
   writeFiles(folder, Object.fromEntries(modules.map(([path, text]) => [path, bind(path, text)])));
   return folder;
 }

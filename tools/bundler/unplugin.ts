@@ -4,8 +4,8 @@
  * @module riven/unplugin
  */
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { buildSync, type BuildOptions } from "esbuild";
+import { dirname, extname, join } from "node:path";
+import { buildSync, type BuildOptions, type Loader } from "esbuild";
 import {
   createUnplugin,
   type SourceMapCompact,
@@ -19,7 +19,6 @@ import { messageOf } from "../../plugin/editor/index.ts";
 import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
 import { adaptGenerated, type RivenOptions } from "./adaptModule.ts";
 import { BuiltProtocols } from "./builtProtocols.ts";
-import { keepClassNames } from "./keepClassNames.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
 import { transpile } from "./transpile.ts";
 import { isGenerated, nearestConfig } from "../../plugin/internal.ts";
@@ -114,20 +113,21 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
 
 /** Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's own compiler sees the source. */
 function bindModules(): UnpluginOptions {
-  let bundlerKeepsNames = false;
+  let loaders: BuildOptions["loader"];
   const handler = (code: string, file: string): { code: string; map: string | null } | undefined => {
     if (!isProjectModule(file) || !existsSync(file)) return undefined;
-    const bound = bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
-    return bound ?? (bundlerKeepsNames ? undefined : keepClassNames(code, file));
+    return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
   };
-  // esbuild gives a module that one plugin has changed to no other plugin, and ignores the project's loader for it.
   const config = (build: BuildOptions): void => {
-    if ((build.plugins?.length ?? 0) > 1 || build.loader !== undefined) build.keepNames = true;
-    bundlerKeepsNames = build.keepNames === true;
+    // esbuild gives a module that another plugin has loaded to no further plugin, so its classes could lose their names.
+    if ((build.plugins?.length ?? 0) > 1) build.keepNames = true;
+    loaders = build.loader;
   };
+  const loader = (_: string, file: string): Loader =>
+    loaders?.[extname(file)] ?? (extname(file).replace(/^\.[cm]?/, "") as Loader);
   const last = { transform: { order: "post", handler } } as const;
   const transform = { filter: { id: /\.[cm]?[jt]sx?$/ }, handler };
-  return { name: "riven:bind", enforce: "post", transform, esbuild: { config }, rollup: last, rolldown: last };
+  return { name: "riven:bind", enforce: "post", transform, esbuild: { config, loader }, rollup: last, rolldown: last };
 }
 
 /** @param omitsLocation True if the bundler ignores `loc`, so that the location must be part of the text. */

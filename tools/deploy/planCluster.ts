@@ -238,6 +238,7 @@ export function restartGroups(program: Program, file: ClusterFile): readonly Res
   const placements = placeProcesses(deployment, file);
   return [...new Set(serverInstances(deployment).map(({ node }) => node))].map((node) => ({
     node: printLogical(node),
-    ...nodeShapeOf(deployment, placements, node, file.roles[node.role]?.stopsTogether),
+    // Planning runs no handler, so it freezes nothing.
+    ...nodeShapeOf({ ...deployment, constants: [] }, placements, node, file.roles[node.role]?.stopsTogether),
   }));
 }

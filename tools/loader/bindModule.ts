@@ -1,6 +1,7 @@
 /**
  * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up `Promise`,
  * the timers, the clock and the random sources at each use: in the host during an activation, and otherwise in Node.
+ * It also makes the module record its constants, which a rewritten system freezes.
  * Application code passes through it too, so all other text stays as it is, on its line.
  * The result imports nothing from Riven. See decorators/ambient.ts and runtime/continuations/hostedGlobals.ts.
  */
@@ -13,6 +14,7 @@ import { Edits, identityMap } from "./binding/edits.ts";
 import { HELPERS } from "./binding/helpers.ts";
 import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
+import { recordConstants } from "./binding/recordConstants.ts";
 import { parseModule } from "./binding/syntax.ts";
 
 export interface BoundModule {
@@ -30,11 +32,6 @@ export interface BindOptions {
   readonly isCovered?: boolean;
 }
 
-/** A cheap test that spares most modules the compilation. */
-const MAY_NEED_BINDING =
-  /\b(?:async|Promise|queueMicrotask|Date|random\w*|crypto|performance|perf_hooks|timers|(?:set|clear)(?:Timeout|Interval|Immediate)|Ask|asks|assert|structuredClone|util|v8|is(?:Frozen|Sealed|Extensible)|console\.(?:dir|table)|(?:Map|Set)\.prototype)\b|%o/;
-/** A protocol with requests may need no binding, but its hosts must still learn that a loader is in use. */
-const HAS_REQUESTS = /\bAsk\b|\basks:/;
 /** Recognises the helpers, also after a minifier has renamed their variables. */
 const IS_BOUND = /\.for\(["'`]riven\.ambient/;
 const MAP_COMMENT = /\/\/# sourceMappingURL=([^\s"'`]+)\s*$/;
@@ -82,11 +79,18 @@ export function isProjectModule(file: string): boolean {
  * @returns undefined for a module that needs no change, and for one with errors, which its own compiler reports better.
  */
 export function bindModule(text: string, file: string, options?: BindOptions): BoundModule | undefined {
-  if (!MAY_NEED_BINDING.test(text) || IS_BOUND.test(text)) return undefined;
+  if (IS_BOUND.test(text)) return undefined;
   const source = options !== undefined && /\.[cm]?tsx?$/.test(file) ? removeTypes(text, file, options) : text;
   const edits = new Edits(source.replace(MAP_COMMENT, ""));
   const paths = parseModule(edits.source) ?? [];
-  const passes = [lowerAsync(paths, edits, options?.isCovered), bindReferences(paths, edits, options?.isCovered)];
+  const [program] = paths;
+  if (program === undefined) return undefined;
+  const constants = recordConstants(program, paths, edits);
+  const passes = [
+    constants.edit,
+    lowerAsync(paths, edits, options?.isCovered),
+    bindReferences(paths, edits, options?.isCovered),
+  ];
   let separators = 0;
   for (const path of paths) {
     const { count } = edits;
@@ -96,11 +100,13 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
     separators += edits.count - count;
     for (const edit of passes) edit(path);
   }
-  const [program] = paths;
-  if (program === undefined || (edits.count === separators && !HAS_REQUESTS.test(edits.source))) return undefined;
+  if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
-  edits.prependTo(program.node, "$riven(); ");
-  return { code: `${edits.apply()}\n${HELPERS}\n`, map: mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]) };
+  const epilogue = constants.finish();
+  return {
+    code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
+    map: mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]),
+  };
 }
 
 /** Returns JavaScript with an inline source map, which is empty for a module with errors. */

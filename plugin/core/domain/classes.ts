@@ -1,7 +1,7 @@
 /** Facts about the author's classes, which the heap knows by their prototypes. */
 import type { Reason } from "../../model/reason.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
-import type { HeapObject } from "./heap.ts";
+import { isClassPrototype, type HeapObject } from "./heap.ts";
 import { ABSENT, NOTHING } from "./types.ts";
 import type { Local, Value } from "./values.ts";
 
@@ -27,6 +27,18 @@ export function prototypesOf(
     else if (!isRoot(base)) return undefined;
   }
   return chain.size === 0 ? undefined : [...chain];
+}
+
+/** Lists an object and those from which it inherits. */
+export function chainOf(object: HeapObject): readonly HeapObject[] {
+  const chain = new Set([object]);
+  for (const { prototype } of chain)
+    if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
+  return [...chain];
+}
+
+export function isClassOrPrototype(object: HeapObject): boolean {
+  return object.properties.has("prototype") || isClassPrototype(object);
 }
 
 /** Tests for an instance of a class without methods and accessors, which the codec sends as a record. */

@@ -145,8 +145,6 @@ export interface HeapObject {
   exposure?: Escape;
   /** Set for a class with an opaque decorator; see `escapeDecorated`. */
   decorated?: Escape;
-  /** The methods of an exposed function that such code may replace. The function itself can still be called. */
-  replaced?: Map<string, Escape>;
   /** The top-level code of a module that has created the object. */
   readonly createdAt: Span | undefined;
   /** The fields from which the object is reachable when the constructor returns. */
@@ -213,14 +211,6 @@ export interface Escape extends OpaqueConstruct {
   readonly createsRoles?: true;
   /** The class and the prototype of a role that the code receives. That role is reported as a whole, so they stay described. */
   readonly spares?: readonly HeapObject[];
-  /** The code belongs to the caller of an exported function. It may call what it receives, but changes nothing itself. */
-  readonly isCaller?: true;
-  /** The value stems from an argument of an exported function, or from a class whose changes the analysis notes elsewhere. */
-  readonly hidesNoClass?: true;
-  /** The value is one function that has escaped together with its `prototype`, so that member stands for no other class. */
-  readonly ownsPrototype?: true;
-  /** The value may be the class or the prototype of an unknown value, or a function that returns one; see reflection.ts. */
-  readonly isReflected?: boolean;
   /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */
   readonly isAfterLoading?: true;
 }

@@ -14,14 +14,14 @@ import { liveEntries, lookup, nameOf, resolve } from "../memory/locals.ts";
 import { peek } from "../memory/observe.ts";
 import { ROLE_CLASS } from "../memory/unanalysed/escape.ts";
 import { escape, publish } from "../memory/publish.ts";
-import { escapeDecorated, finishDecorators } from "../operations/decorators.ts";
+import { analysedDecorators, escapeDecorated, finishDecorators } from "../operations/decorators.ts";
 import { arrayOf } from "../operations/iteration.ts";
 import { moveElements } from "../operations/properties.ts";
 import { startedBy } from "../interpreter/asynchronous.ts";
 import { construct } from "../interpreter/calls.ts";
 import { inline, runCode } from "../interpreter/execute.ts";
 import { collectTimers, findUncounted } from "../interpreter/initialTimers.ts";
-import { describeLoading, distrustUnorderedChanges, type Imports, type Loading } from "./loading.ts";
+import { describeLoading, distrustForeignChanges, type Loading } from "./loading.ts";
 import { supervise } from "../interpreter/supervise.ts";
 import {
   capturedBy,
@@ -55,7 +55,7 @@ function spreadEscapes(run: Activation): void {
 }
 
 /** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
-export function initializeModules(world: World, imports: Imports, span: Span): Loading {
+export function initializeModules(world: World, span: Span): Loading {
   const completed: Span[] = [];
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
   const run = untilStable(world, () => {
@@ -70,7 +70,7 @@ export function initializeModules(world: World, imports: Imports, span: Span): L
       own.control.reachable = true;
     }
     world.heap.loading = undefined;
-    distrustUnorderedChanges(own, imports);
+    distrustForeignChanges(own, analysedDecorators(own));
     escapeDecorated(own);
     spreadEscapes(own);
     return own;

@@ -1,5 +1,5 @@
 /** Reports what the top level of the modules has done, so that a component can repeat exactly the part that it needs. */
-import type { Span } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
 import type { Activation, World } from "../memory/activation.ts";
@@ -41,30 +41,19 @@ export function describeLoading({ log: { events }, uses, heap, world }: Activati
   };
 }
 
-/** The import graph of the project's files. */
-export interface Imports {
-  /** The files that every process loads before it constructs a role. */
-  readonly common: ReadonlySet<string>;
-  /** Tests whether a file loads another one, directly or not. */
-  readonly loads: (file: string, other: string) => boolean;
-}
-
 /**
- * The analysis loads the modules in one order, but a process need not load a script, the plan or the file of another role, and may
- * load the others in any order that their imports allow. A change to another module's object therefore counts only if every
- * process makes it, and if the imports order it against each other use. The object is unknown otherwise.
+ * A constant is final once its own module has loaded. With `HANDLERS.push(audit)` in another module, its value would depend on
+ * which modules a process loads and in which order, so it is unknown.
+ *
+ * @param decorators A registry that only decorators use stays known until the modules have loaded. Otherwise those decorators would
+ *   be opaque, and with them their classes. `finishDecorators` lets the registry escape.
  */
-export function distrustUnorderedChanges(
-  { world, log: { events }, uses }: Activation,
-  { common, loads }: Imports,
-): void {
-  const changes = changesIn(events).filter(({ by, of }) => of !== undefined && of.file !== by.file);
-  for (const { by, of = by } of changes) {
-    const others = [...usersOf(uses, of), ...changes.filter((one) => one.of === of).map((one) => one.by)];
-    const rival = others.find(({ file }) => file !== by.file && loads(file, by.file) === loads(by.file, file));
-    if (common.has(by.file) && rival === undefined) continue;
-    const which = rival === undefined ? "not every role imports" : `may load before or after ${rival.file}`;
-    unsettle(world, of, { why: `a change by ${by.file}, which ${which}`, span: by, reported: false });
+export function distrustForeignChanges({ world, log, uses }: Activation, decorators: readonly Span[]): void {
+  const isDecorator = (code: Span): boolean => decorators.some((decorator) => contains(decorator, code));
+  for (const { by, of } of changesIn(log.events)) {
+    if (of === undefined || of.file === by.file || [by, ...usersOf(uses, of)].every(isDecorator)) continue;
+    const why = { what: `a change by ${by.file}`, fix: "complete the object in the module that creates it" };
+    unsettle(world, of, { why, span: by, reported: false });
   }
   for (const object of world.heap.all()) {
     const cause = object.createdAt && world.unsettled.get(object.createdAt);

@@ -4,7 +4,6 @@ import type { Callee, HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
 import { usesReceiver } from "../ir/uses.ts";
-import { RECAST } from "../library/reflectionRows.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -16,7 +15,6 @@ import { allArguments, argumentAt, restFrom, type Given } from "../operations/ar
 import { callLibrary } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
-import { unknownResult, unreflected } from "../memory/unanalysed/reflection.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
 import { send } from "../operations/rivenCalls.ts";
 import { callResolver } from "./asynchronous.ts";
@@ -50,8 +48,7 @@ function eachCallee(
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
       );
       unanalysedQuietly(run, operands, unknown);
-      const received = operands.flatMap((operand) => objectsOf(run, operand));
-      return unknownResult(run, objectsOf(run, one), received, unknown);
+      return unknown;
     }
     // A call loads no member, so it names one that nothing replaces.
     if (object !== undefined) inspect(run, [object], "length");
@@ -143,11 +140,9 @@ export function construct(run: Activation, inline: Inline, value: Value, args: G
   [run.discards, run.awaits] = [false, false];
   return eachCallee(run, value, [...allArguments(args), ...(target === undefined ? [] : [target])], (callee, one) => {
     const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
-    const prototype = (): Value => unreflected(run, load(run, role ?? target ?? one, run.constant("prototype")));
+    const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
     if (callee.kind === "closure" && (kind === "base" || kind === "derived")) {
-      if (kind === "derived" && objectsOf(run, one).some(({ replaced }) => replaced?.has(RECAST) === true))
-        run.mayThrowAnyway("unanalysed code may have removed the base class, and then this throws");
       const self = kind === "base" ? allocate(run, "record", "instance", prototype()) : run.undefined;
       return enter(run, inline, callee.closure, self, args, target ?? one);
     }

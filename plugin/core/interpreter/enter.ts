@@ -122,8 +122,7 @@ export function enter(
   const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
   if (recurs && !isFixed && !isModel) return skip(`${code.name}, which calls itself in this way`);
   // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has proved opaque.
-  // An exported function goes on, because a skipped call would let the module objects escape that a role uses too.
-  const isOfRole = run.phase === "handler" && run.coverage === undefined;
+  const isOfRole = run.phase === "handler";
   const isInRole = isOfRole && !run.speculates;
   const mayStop = (isLarge && isOfRole) || (isInRole && !isModel && !hasCallback);
   const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;

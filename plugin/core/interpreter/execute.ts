@@ -28,8 +28,6 @@ import { factsOf, peek } from "../memory/observe.ts";
 import { effort, LARGE_ACTIVATION } from "../memory/precision.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
-import { noteUses, settleClasses } from "../memory/unanalysed/exposedClasses.ts";
-import { isWritingNamespace, unreflected } from "../memory/unanalysed/reflection.ts";
 import { boundByPath, nativeAlias } from "../memory/unanalysed/nativeAliases.ts";
 import { noteUnanalysed } from "../memory/unanalysed/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
@@ -100,8 +98,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
     isAwaited: isAwaited && !isModel && target === undefined,
     unrolls,
   };
-  if (!isModel && !run.speculates)
-    (run.coverage ?? run).calls.push({ run, code, temps: own.temps, bindings: own.bindings });
+  if (!isModel && !run.speculates) run.calls.push({ run, code, temps: own.temps, bindings: own.bindings });
   const given = code.parameters.map((_, i) => argumentAt(run, args, i));
   if (!isModel)
     enterTrace(
@@ -200,12 +197,6 @@ function contentOfOperands(run: Activation, frame: Frame, instruction: Instructi
   };
 }
 
-/** Once the exported functions have taken the first number of steps together, each may take only the second. */
-const [MAX_EXPORT_STEPS, CHEAP_EXPORT] = [50_000, 3000];
-
-/** Interrupts the call of an exported function that exceeds those limits. */
-export class CostlyExport extends Error {}
-
 /** Ends an execution that is too long. The code that remains may change anything in the modules. */
 function stop(run: Activation): void {
   const { span, world } = run;
@@ -253,20 +244,13 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isUser = instruction.span.file !== LIBRARY_FILE;
   if (isUser) run.terms.span = instruction.span;
   if (isUser && run.phase === "module" && run.context.stack.length === 1) run.heap.loading = instruction.span;
-  if (!run.speculates) (run.coverage ?? run).reached.add(instruction);
+  if (!run.speculates) run.reached.add(instruction);
   run.instruction = instruction;
   run.operands = () => (instruction.op === "loop" ? undefined : termsOfOperands(run, frame, instruction));
   if (isUser) run.began = mayChangeVisibly(frame, instruction) ? run.world.clock : 0;
   run.steps += 1;
   effort.steps += 1;
   if (run.steps > LARGE_ACTIVATION && run.instance.precision === "automatic") run.summarise();
-  if (
-    run.coverage !== undefined &&
-    ++run.coverage.steps > MAX_EXPORT_STEPS &&
-    run.steps % CHEAP_EXPORT === 0 &&
-    run.coverage.mayInterrupt?.() === true
-  )
-    throw new CostlyExport();
   if (run.steps > MAX_STEPS || run.log.events.length > MAX_EVENTS) return stop(run);
   const { operands } = run.terms;
   const execute = (): Value | undefined => {
@@ -340,7 +324,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (run.phase !== "module" || site.decorated !== undefined) return unknown;
       const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
       const causedBy = parts.flatMap((part) => part.escape ?? []).find((cause) => !isSameReason(cause.why, why));
-      return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, ownsPrototype: true, causedBy });
+      return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, causedBy });
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));
@@ -371,8 +355,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         return run.anyOf([nativeAlias(run, path), found], []);
       if (bitsOf(found) & FUNCTION && !isNode(run, receiver ?? object))
         for (const { code } of closuresOf(run, found)) run.world.borrowed.add(code().span);
-      // Only a member of `super` has a receiver of its own.
-      return receiver === undefined ? found : unreflected(run, found);
+      return found;
     }
     case "store":
       return store(run, value(instruction.object), value(instruction.key), value(instruction.value), instruction.hint);
@@ -410,9 +393,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       run.discards = isUnused(frame, instruction.to);
       run.awaits = instruction.awaited === true || (isAwaited && passesPromiseOn(run, frame));
       const receiver = optional(instruction.receiver) ?? run.undefined;
-      // The members of `Object` and `Reflect` ignore their receiver. Code that receives it otherwise can change classes.
-      const isIgnored = frame.code.span.file !== LIBRARY_FILE && isWritingNamespace(receiver);
-      const result = call(run, inline, value(instruction.callee), isIgnored ? run.undefined : receiver, args);
+      const result = call(run, inline, value(instruction.callee), receiver, args);
       [run.discards, run.awaits] = [false, false];
       noteUnanalysedCall(run, instruction, result, receiver, args);
       return result;
@@ -440,9 +421,6 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         variables.flatMap((slot) => bindingOf(run, frame, slot) ?? []),
         { ...cause, createsRoles: true },
       );
-      const valuesOf = (slot: Slot): readonly Value[] => [bindingOf(run, frame, slot)?.value ?? run.never];
-      noteUses(run, instruction.classUses(), valuesOf, cause);
-      settleClasses(run);
       noteUnanalysed(run, [instruction]);
       // A function that is opaque as a whole is reported where it is called.
       const isWhole = instruction.span.start === frame.code.span.start && run.context.stack.length > 1;
@@ -575,9 +553,7 @@ function defineClass(run: Activation, constructs: Value, prototype: Value, base:
   const [library] = base.kind === "data" && base.objects.length === 1 ? base.objects : [];
   constructs.object.prototype = base;
   prototype.object.prototype =
-    library?.callee?.kind === "library"
-      ? library.callee.name
-      : unreflected(run, load(run, base, run.constant("prototype")));
+    library?.callee?.kind === "library" ? library.callee.name : load(run, base, run.constant("prototype"));
 }
 
 function given(run: Activation, frame: Frame, args: Arguments): Given {

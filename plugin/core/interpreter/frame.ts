@@ -65,6 +65,7 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
   checkInitialised(run, binding);
+  if (binding.settled === true) run.world.readVariables.add(binding);
   return run.refine(binding.value);
 }
 
@@ -108,7 +109,7 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
   }
   if (binding?.exposure !== undefined) escape(run, [], [binding], binding.exposure);
   if (binding?.escape === undefined) return;
-  // Unanalysed code has mentioned the variable, and may use any value that it ever has. Its summary covers only the earlier classes.
+  // Unanalysed code has mentioned the variable, and may use any value that it ever has.
   const { keepsClasses, ...cause } = binding.escape;
   escape(run, [value], [], { ...cause, ...(keepsClasses && { keepsPrototypes: true }) });
 }

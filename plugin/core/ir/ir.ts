@@ -152,8 +152,6 @@ type Call =
       readonly args: Arguments;
       /** The only use of the result is an `await` that follows at once. */
       readonly awaited?: true;
-      /** The call is `Object.setPrototypeOf(value, C.prototype)` for a class `C`, which may have escaped. */
-      readonly recasts?: true;
       /** Tests whether the declared result may hold a function. Only diagnostics about unanalysed code rely on it. */
       readonly returnsCode?: () => boolean;
     }
@@ -180,7 +178,6 @@ type Call =
       readonly mentions: readonly Slot[];
       /** The members of the library that the construct names. @defaultValue none */
       readonly libraries?: readonly string[];
-      readonly classUses: () => readonly ClassUse[];
     };
 
 type Control =
@@ -251,21 +248,6 @@ export interface Code {
   readonly region: Region;
   /** The variables, global ones included, that occur anywhere in the function and are declared outside it. */
   readonly mentions: readonly Slot[];
-  /** Summarises the function, or the class of a constructor, for the case that unanalysed code calls it. */
-  readonly classUses: () => readonly ClassUse[];
-}
-
-/** One thing that code may do to a value, if that value is a class or a prototype. */
-export interface ClassUse {
-  /** `any class` is one that the code has obtained by reflection. `unknown` is the target of a write, wherever it stems from. */
-  readonly of: Slot | "any class" | "unknown";
-  /** The use concerns the `prototype` of that class. */
-  readonly isPrototype?: true;
-  /** After a `release`, the value may turn up anywhere in unanalysed code. The other kinds concern a member. */
-  readonly kind: "read" | "call" | "write" | "release";
-  /** The member. Undefined stands for any. */
-  readonly name?: string;
-  readonly span: Span;
 }
 
 /** A whole program. */

@@ -1,6 +1,6 @@
 /** Questions about a function that need no execution. */
 import { memoise } from "../../model/term.ts";
-import type { Code, Instruction, Region, Slot, Temp } from "./ir.ts";
+import { PRIVATE_MEMBER, type Code, type Instruction, type Region, type Slot, type Temp } from "./ir.ts";
 
 export function regionsOf(instruction: Instruction): readonly Region[] {
   if (instruction.op === "if") return [instruction.then, instruction.otherwise];
@@ -19,6 +19,14 @@ export function librariesOf(region: Region): readonly string[] {
   return instructionsOf(region).flatMap((one) => {
     if (one.op === "closure") return librariesOf(one.code().region);
     return one.op === "library" ? [one.name] : one.op === "opaque" ? (one.libraries ?? []) : [];
+  });
+}
+
+/** Lists the constructs without a translation in a function, and in those that it creates. */
+export function untranslatedUses({ region }: Code): readonly Extract<Instruction, { readonly op: "opaque" }>[] {
+  return instructionsOf(region).flatMap((instruction) => {
+    if (instruction.op === "closure") return untranslatedUses(instruction.code());
+    return instruction.op === "opaque" ? [instruction] : [];
   });
 }
 
@@ -77,6 +85,17 @@ export const loadsOwnPrototype = memoise((code: Code): boolean => {
     return key?.op === "const" && key.value === "prototype" && definitionOf(all, one.object)?.op !== "library";
   });
 });
+
+/** Tests whether a function, or one that it creates, may assign a `#` member. */
+export function mayAssignPrivate({ region }: Code): boolean {
+  const all = instructionsOf(region);
+  return all.some((instruction) => {
+    if (instruction.op === "closure") return mayAssignPrivate(instruction.code());
+    if (instruction.op !== "store") return instruction.op === "opaque";
+    const key = definitionOf(all, instruction.key);
+    return key?.op === "const" && String(key.value).includes(PRIVATE_MEMBER);
+  });
+}
 
 export function definitionOf(all: readonly Instruction[], temp: Temp): Instruction | undefined {
   return all.find((one) => "to" in one && one.to === temp);

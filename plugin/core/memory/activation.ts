@@ -46,6 +46,8 @@ export interface World {
   readonly violations: Violations;
   /** The functions that have been executed. */
   readonly called: Set<Span>;
+  /** The variables of initialisation that a constructor or a handler has read. The runtime freezes their objects. */
+  readonly readVariables: Set<Binding>;
   /** All code that has run, in any phase. */
   readonly executed: Set<Span>;
   /** The functions that code has read from an object other than a node, such as the prototype of its class. */
@@ -130,17 +132,6 @@ export interface Instance {
   readonly moduleObjects: Map<HeapObject, Span>;
 }
 
-/** The code that some activations have executed. */
-export interface Coverage {
-  readonly reached: Set<Instruction>;
-  readonly calls: CoveredCall[];
-  steps: number;
-  /** The running function may count as unanalysed if it is too long. */
-  mayInterrupt?: () => boolean;
-  /** Some call has given the application an object of a module through a callback or an unknown receiver. */
-  lendsData?: true;
-}
-
 /** A call of one of the author's functions, with the values that it has computed. */
 export interface CoveredCall {
   readonly run: Activation;
@@ -178,10 +169,6 @@ export class Activation {
   operands: () => readonly Term[] | undefined = () => undefined;
   /** Set if the analysis has given up on the current instruction. */
   abandoned: Escape | undefined;
-  /** The values that an exported function has passed to its caller's code. */
-  readonly lent: Value[] = [];
-  /** Set if the application makes the call. */
-  coverage: Coverage | undefined;
   /** Nothing uses the result of the current call. */
   discards = false;
   /** The result of the current call is awaited at once. */
@@ -413,26 +400,19 @@ export class Activation {
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
-  meetUnknown(
-    why: Reason,
-    span = this.span,
-    cause = span,
-    { isBuiltIn, hidesNoClass, isNative, isReflected = false }: Partial<Escape> = {},
-  ): Data {
+  meetUnknown(why: Reason, span = this.span, cause = span, { isBuiltIn, isNative }: Partial<Escape> = {}): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause), ...(isNative && { isNative }) } });
     return this.foreign({
       why,
       span: cause,
       reported: this.phase === "handler",
-      isReflected,
       ...(isBuiltIn && { isBuiltIn }),
-      ...(hidesNoClass && { hidesNoClass }),
     });
   }
 
   foreign(escape: Escape): Data {
-    const { span, why, reported, isReflected = false } = escape;
-    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, isReflected, escape.ownsPrototype])} ${printReason(why)}`;
+    const { span, why, reported } = escape;
+    const key = `${this.instance.key} foreign ${String(this.heap.idOf(span))} ${String([reported, escape.causedBy !== undefined])} ${printReason(why)}`;
     const object = this.heap.object(key, "foreign", this.phase, (created) => (created.escape = escape));
     return this.data(this.terms.unknown(why), pointerTo(object));
   }

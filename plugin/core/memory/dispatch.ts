@@ -65,8 +65,7 @@ function orUnknown(run: Activation, value: Data): Data {
     ({ escape, kind }) => escape !== undefined && kind !== "foreign" && kind !== "function",
   );
   if (escaped?.escape === undefined) return value;
-  if (run.phase !== "handler" || run.coverage !== undefined)
-    return { ...value, ...union(value, useEscaped(run, escaped.escape)) };
+  if (run.phase !== "handler") return { ...value, ...union(value, useEscaped(run, escaped.escape)) };
   inspect(run, [escaped], undefined);
   return value;
 }

@@ -65,7 +65,6 @@ export function summarise(run: Activation, value: Value): Type {
 /** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
 export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
   if (run.speculates) return;
-  if (cause.isCaller === true) return void run.lent.push(...values);
   markReachable(
     run,
     (value) => visit({ run, mode: "escape", seen: new Map() }, value, undefined),
@@ -179,11 +178,6 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   return type;
 }
 
-const HANDED_OUT = {
-  what: "a callback that an exported function may store or pass to the application",
-  fix: "remove the `export`, or wrap the function that uses the object in `pure`",
-};
-
 function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined): Type {
   const { run, mode, seen } = walk;
   const { site, stored } = object;
@@ -198,7 +192,7 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
       run,
       lost.map((one) => ({ kind: "local", object: one })),
       [],
-      { why: run.coverage === undefined ? "a stored function" : HANDED_OUT, span: run.span, reported: true },
+      { why: "a stored function", span: run.span, reported: true },
     );
     return run.giveUp({
       what: `${object.kind === "function" ? "a function" : "an iterator"} that is stored, or passed through a loop or a recursion`,

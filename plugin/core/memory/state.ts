@@ -124,10 +124,9 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   if (deep === true || container.place === undefined) for (const { helper } of objects) demote(run, helper);
   const mutable = inspect(run, objects, name, span);
   // A role's handler is opaque by now. Other code continues, and may keep the result, which differs between processes.
-  const isInRole = run.phase === "handler" && run.coverage === undefined;
+  const isInRole = run.phase === "handler";
   const escaped = isInRole ? undefined : objects.find((object) => escapeOf(object, name) !== undefined);
-  if (escaped !== undefined)
-    return run.foreign({ why: run.coverage ? READ_BY_EXPORT : UNSTABLE, span: run.span, reported: false });
+  if (escaped !== undefined) return run.foreign({ why: UNSTABLE, span: run.span, reported: false });
   const { place } = container;
   const result = loaded(type);
   const [only, other] = mutable.length === 0 && aspect === "value" && run.phase !== "module" ? objects : [];
@@ -241,12 +240,12 @@ export function inspect(
 }
 
 /** Returns the reason why unanalysed code may change a property. */
-export function escapeOf({ escape, exposure, replaced, properties }: HeapObject, name: Name): Escape | undefined {
+export function escapeOf({ escape, exposure, properties }: HeapObject, name: Name): Escape | undefined {
   if (escape !== undefined || exposure === undefined) return escape;
-  if (name !== undefined && replaced?.has(name) === true) return replaced.get(name);
-  // The summaries of unanalysed code omit the writes whose key is a number.
-  const own = name === undefined || String(Number(name)) === name ? undefined : properties.get(name);
-  return (own === undefined ? name !== undefined && name in Function.prototype : holdsCode(own)) ? undefined : exposure;
+  const own = name === undefined ? undefined : properties.get(name);
+  if (own === undefined) return name !== undefined && name in Function.prototype ? undefined : exposure;
+  // The runtime keeps the methods of a class from changing, but unanalysed code may use its static fields.
+  return holdsCode(own) && properties.has("prototype") ? undefined : exposure;
 }
 
 /**
@@ -392,8 +391,6 @@ function noteFrozenWrite(run: Activation, container: Data): void {
   const isDirect = place === undefined && received.length === objects.length;
   frozenWrites.set(run.span, { span: run.span, target: run.siteOf(container as Value), isDirect, storedAt });
 }
-
-const READ_BY_EXPORT = "a value that an exported function reads from an object that unanalysed code may have changed";
 
 export const UNSTABLE =
   "a value that initialisation takes from outside the program, and that may differ between processes";

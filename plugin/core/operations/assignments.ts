@@ -67,7 +67,7 @@ export function store(run: Activation, object: Value, key: Value, value: Value, 
 }
 
 export function define(run: Activation, object: Value, key: Value, value: Value, hidden?: true): void {
-  access(run, object, key, [value], true, (one, name) => put(run, one, name, run.refine(value), { hidden }), hidden);
+  access(run, object, key, [value], true, (one, name) => put(run, one, name, run.refine(value), { hidden }));
 }
 
 function put(

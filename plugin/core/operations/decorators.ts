@@ -117,8 +117,7 @@ export function decorate(run: Activation, args: Given): Value {
     return run.giveUp(cause.why);
   }
   const owner = is(isStatic, true) ? constructs : prototype;
-  const unknown = (what: string): Data =>
-    run.foreign({ why: `a use of ${what}`, span, reported: false, hidesNoClass: true });
+  const unknown = (what: string): Data => run.foreign({ why: `a use of ${what}`, span, reported: false });
   const target = unknown("the decorated class");
   const method = is(kind, "method") ? load(run, owner, key) : undefined;
   const mark = run.mark();
@@ -365,6 +364,11 @@ function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) =>
     );
   if (one.op === "call" && leavesOf(run.terms, valueOf(one.callee)).every(isFollowed)) return [one.callee];
   return MOVES.has(one.op) ? [] : operandsOf(one);
+}
+
+/** Lists the decorators whose effects are all known. */
+export function analysedDecorators(run: Activation): readonly Span[] {
+  return classify(run).flatMap(({ span, why }) => (why === undefined ? [span] : []));
 }
 
 /** Lists the wrappers once the modules have loaded, and makes unusable what the decorators may have changed. */

@@ -1,6 +1,6 @@
 /** Calls of the library's members, except those that have a model. */
 import { leavesOf } from "../domain/choices.ts";
-import { hasComputedName } from "../domain/classes.ts";
+import { chainOf, hasComputedName } from "../domain/classes.ts";
 import { isWritten, type ObjectKind } from "../domain/heap.ts";
 import { ABSENT, NULL, NUMBER, primitive, STRING, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
@@ -8,11 +8,9 @@ import type { ModelRow, Primitive, Row } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
-import { chainOf } from "../memory/unanalysed/exposedClasses.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { contentsOf, observe } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
-import { withoutReflected } from "../memory/unanalysed/reflection.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
@@ -200,10 +198,7 @@ function callPrimitive(
     case "create":
       return bitsOf(arg(0)) === NULL && bitsOf(arg(1)) === UNDEFINED
         ? allocate(run, "record", "", null)
-        : unanalysed(run, "`Object.create` with a prototype or descriptors", [
-            ...withoutReflected(run, arg(0)),
-            arg(1),
-          ]);
+        : unanalysed(run, "`Object.create` with a prototype or descriptors", [arg(0), arg(1)]);
     case "setPrototype":
       return setPrototype(run, arg(0), arg(1));
     case "captureStack":

@@ -16,9 +16,6 @@ import type { Data, Local, Value } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
-import { membersWrittenBy } from "../library/reflectionRows.ts";
-import { writeUnknown } from "../memory/unanalysed/exposedClasses.ts";
-import { REFLECTING } from "../memory/unanalysed/reflection.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
 
 /**
@@ -100,12 +97,10 @@ export function libraryValue(run: Activation, given: string): Data {
   const cause: Escape = { why, span: run.span, reported: false, ...(!name.includes("#") && { isBuiltIn: true }) };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
-  for (const member of membersWrittenBy(name)) writeUnknown(run, member);
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.
   const inspects = /^riven[#/]/.test(name) && !DECORATORS.has(own);
   return run.foreign({
     ...cause,
-    isReflected: REFLECTING.has(name),
     ...(inspects && { keepsClasses: true, keepsRoles: true }),
   });
 }

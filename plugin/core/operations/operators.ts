@@ -19,13 +19,12 @@ import {
 } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Reference, type Value } from "../domain/values.ts";
 import type { BinaryOperator, UnaryOperator } from "../ir/ir.ts";
-import { INSTANCE_TEST } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nullishTest } from "../memory/dispatch.ts";
 import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
-import { chainOf } from "../memory/unanalysed/exposedClasses.ts";
 import { escape } from "../memory/publish.ts";
-import { escapeOf, inspect } from "../memory/state.ts";
+import { inspect } from "../memory/state.ts";
+import { chainOf } from "../domain/classes.ts";
 import { mayCoincide, type HeapObject } from "../domain/heap.ts";
 import { runConversions, TO_PRIMITIVE, withDateText } from "./conversions.ts";
 
@@ -283,10 +282,10 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
   }
   // A class may define `Symbol.hasInstance`, which makes it escape, and its heirs inherit that method.
-  const patched = ancestryOf(run, type).filter((one) => (one.escape ?? one.replaced?.get(INSTANCE_TEST)) !== undefined);
+  const patched = ancestryOf(run, type).filter((ancestor) => ancestor.escape !== undefined);
   inspect(run, objectsOf(run, type), "prototype");
-  inspect(run, patched, INSTANCE_TEST);
-  const custom = patched[0] && escapeOf(patched[0], INSTANCE_TEST);
+  inspect(run, patched, undefined);
+  const custom = patched[0]?.escape;
   if (custom !== undefined) escape(run, [value], [], custom);
   if (mayBeRole(run, value))
     return run.giveUp("`instanceof` on the role itself, whose components are other classes").term;

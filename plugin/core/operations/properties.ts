@@ -24,7 +24,6 @@ import { bitsOf, isPrimitive, single, type Additions, type Data, type Local, typ
 import { REPEATED_CLASS } from "../ir/ir.ts";
 import { SINK } from "../library/riven.ts";
 import { findRow } from "../library/table.ts";
-import { membersDefinedAs, membersDeletedAs } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick } from "../memory/instantiate.ts";
@@ -32,9 +31,6 @@ import { layoutOf, liveEntries, lookup, nameOf, positionsOf } from "../memory/lo
 import { observe, peek } from "../memory/observe.ts";
 import { ROLE_CLASS, roleName } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack, publish } from "../memory/publish.ts";
-import { closuresOf } from "../memory/unanalysed/escape.ts";
-import { changeReflected, noteForwarded, writeUnknown } from "../memory/unanalysed/exposedClasses.ts";
-import { hidesNoClass, unknownMember } from "../memory/unanalysed/reflection.ts";
 import { escapeOf, inspect, placeAt, query, update, useEscaped } from "../memory/state.ts";
 import { mayOwnObject } from "./conversions.ts";
 import { handleMember, isLibraryAccessor, libraryMember, libraryValue } from "./objects.ts";
@@ -193,11 +189,7 @@ function hasPlainName(run: Activation): boolean {
   return objectsOf(run, run.role?.class ?? run.never).every((one) => isEmpty(present(run.heap.lookup(one, "name"))));
 }
 
-/**
- * Runs an access for each case of an object. Whatever it would do to an unknown value is unknown.
- *
- * @param declares The access declares a member of a class, and so changes no other class.
- */
+/** Runs an access for each case of an object. Whatever it would do to an unknown value is unknown. */
 export function access(
   run: Activation,
   object: Value,
@@ -205,7 +197,6 @@ export function access(
   operands: readonly Value[],
   writes: boolean,
   operation: (one: Case, key: Data) => Value,
-  declares = false,
 ): Value {
   const read = !writes && key.kind === "data" && isPrimitive(key) ? nameOf(key) : undefined;
   return dispatch(
@@ -228,16 +219,8 @@ export function access(
       const result = cause === undefined ? name : useEscaped(run, cause);
       if (operands.length > 0 || !isPrimitive(key)) unanalysedQuietly(run, [key, ...operands], result);
       if (cause === undefined || result === undefined) return result ?? run.never;
-      if (declares) return result;
-      const [owners, member] = [objectsOf(run, one), key.kind === "data" ? nameOf(key) : undefined];
-      if (writes) changeReflected(run, owners, cause);
-      if (writes && run.storesFunctions) for (const owner of owners) run.heap.flag(owner, "assigned");
-      if (writes && bitsOf(key) !== NUMBER && !owners.every(hidesNoClass))
-        for (const name of operands.length === 0 ? membersDeletedAs(member) : [member])
-          writeUnknown(run, name, operands.some((value) => closuresOf(run, value).length > 0) ? cause : undefined);
-      if (member === "__defineGetter__" || member === "__defineSetter__")
-        for (const name of membersDefinedAs(undefined)) writeUnknown(run, name);
-      return unknownMember(run, owners, member, result);
+      if (writes && run.storesFunctions) for (const owner of objectsOf(run, one)) run.heap.flag(owner, "assigned");
+      return result;
     },
     writes,
     read === undefined ? undefined : ({ properties }) => !properties.has(read),
@@ -245,15 +228,14 @@ export function access(
 }
 
 /**
- * Lets values escape into an unknown value that has already been reported. After initialisation, the application and packages are
- * assumed to leave the prototypes of instances alone, because exported functions routinely pass instances to them.
+ * Lets values escape into an unknown value that has already been reported. After initialisation, the prototypes of
+ * instances are frozen, so a package cannot change them.
  */
 export function unanalysedQuietly(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
   const cause = unknown?.objects[0]?.escape;
   if (cause === undefined) return;
   const keepsPrototypes = run.phase === "handler" && cause.isBuiltIn !== true;
-  escape(run, values, [], { ...cause, isReflected: false, ...(keepsPrototypes && { keepsPrototypes }) });
-  noteForwarded(run, values, cause);
+  escape(run, values, [], { ...cause, ...(keepsPrototypes && { keepsPrototypes }) });
 }
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {

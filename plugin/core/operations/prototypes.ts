@@ -7,12 +7,9 @@ import { OBJECT, pointerTo, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { Code } from "../ir/ir.ts";
 import { isAssignable, returnedPath } from "../ir/uses.ts";
-import { RECAST, STRUCTURE } from "../library/reflectionRows.ts";
 import type { Activation } from "../memory/activation.ts";
-import { writeUnknown } from "../memory/unanalysed/exposedClasses.ts";
 import { nameOf } from "../memory/locals.ts";
 import { escape, addPrototype } from "../memory/publish.ts";
-import { hidesNoClass } from "../memory/unanalysed/reflection.ts";
 import { escapeOf, touch } from "../memory/state.ts";
 import { allocate } from "./objects.ts";
 import { objectsOf, prototypesOf, unanalysed } from "./operators.ts";
@@ -24,8 +21,6 @@ const WHY = {
 };
 
 export function setPrototype(run: Activation, object: Value, prototype: Value): Value {
-  if (objectsOf(run, object).some((one) => one.kind === "foreign" && !hidesNoClass(one)))
-    writeUnknown(run, "recasts" in run.instruction ? RECAST : STRUCTURE);
   const [next, other] = objectsOf(run, prototype);
   if (next?.origin !== "module" || other !== undefined || bitsOf(prototype) !== OBJECT)
     return unanalysed(run, WHY, [object, prototype]);

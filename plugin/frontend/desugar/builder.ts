@@ -2,7 +2,6 @@
 import { ts } from "ts-morph";
 import type {
   BinaryOperator,
-  ClassUse,
   Code,
   Constant,
   Instruction,
@@ -25,7 +24,6 @@ export interface Unit {
   readonly span: (node: ts.Node) => Span;
   readonly expression: (b: Builder, node: ts.Expression) => Temp;
   readonly defineClass: (b: Builder, node: ts.ClassLikeDeclaration) => Temp;
-  readonly classUses: (node: ts.Node) => readonly ClassUse[];
   /** Returns a function, or the constructor of a class. */
   readonly code: (node: ts.FunctionLikeDeclaration | ts.ClassLikeDeclaration | ts.Decorator) => Code;
 }
@@ -161,7 +159,6 @@ export class Builder {
     const libraries = this.unit.mentions.libraries(node);
     const details = {
       ...(libraries.length > 0 && { libraries }),
-      classUses: () => this.unit.classUses(node),
     };
     return this.compute(node, { op: "opaque", why, values, mentions, ...details });
   }

@@ -1,10 +1,8 @@
 /** Property accesses, calls and optional chains. */
 import { ts } from "ts-morph";
 import type { Arguments, Label, Temp } from "../../core/ir/ir.ts";
-import { isLibraryClass } from "../../core/library/reflectionRows.ts";
 import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
-import { isRecast } from "./classUses.ts";
 import { arrayOf } from "./literals.ts";
 import { contains, isAccess, thisContainer, unwrap, type Access } from "./nodes.ts";
 import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./places.ts";
@@ -78,7 +76,7 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
     return b.opaque(node, "a call of an optional chain in parentheses");
   }
   const binding = ts.isPropertyAccessExpression(target) ? b.bindings.ofPath(target) : undefined;
-  const isOwnGlobal = binding?.kind === "library" && !isLibraryClass(binding.name);
+  const isOwnGlobal = binding?.kind === "library" && !isProvided(binding.name);
   if ((isOwnGlobal || (binding?.kind === "slot" && !ignoresThis(b, binding.declaration))) && isAccess(target)) {
     const mentions = [node, target.expression].flatMap((part) => b.unit.mentions.free(part));
     return b.opaque(node, "a call that passes a module or namespace as `this`", [], mentions);
@@ -90,9 +88,13 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
     ...(receiver !== undefined && { receiver }),
     args: argumentsOf(b, node),
     ...(ts.isAwaitExpression(node.parent) && { awaited: true }),
-    ...(isRecast(b.bindings, node) && { recasts: true }),
     returnsCode: () => returnsCode(b.bindings.checker, node),
   });
+}
+
+/** Tests whether a name is that of a built-in or of a package's export. Code can store its own objects in any other global. */
+function isProvided(name: string): boolean {
+  return /(?<!^ambient)#[\w$]*$/.test(name) || name in globalThis;
 }
 
 /** Tests whether a member of a namespace is certainly a function that does not use `this`, or `pure` of one. */

@@ -139,7 +139,6 @@ export function constructorCode(unit: Unit, node: ts.ClassLikeDeclaration): Code
     self,
     target,
     mentions: [...mentions],
-    classUses: () => [...fields, ...(written ? [written] : [])].flatMap((part) => unit.classUses(part)),
   };
   if (written !== undefined) return completeCode(b, head, written, () => constructorBody(b, written, fields));
   const rest = b.bindings.hidden(node, "arguments");

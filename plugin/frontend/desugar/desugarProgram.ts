@@ -1,7 +1,7 @@
 /**
  * Translates strict-mode TypeScript into the IR. The translation is an allow-list: any other construct, and any malformed
  * one, becomes an `opaque` instruction. It works on the compiler's own nodes and asks the checker for symbols; only
- * `termination.ts` and `classUses.ts` ask for types.
+ * `termination.ts` asks for types.
  */
 import { ts } from "ts-morph";
 import { LIBRARY_FILE, type Code, type Program, type Slot } from "../../core/ir/ir.ts";
@@ -14,7 +14,6 @@ import { placeIn } from "../syntax/source/spanOf.ts";
 import { Bindings } from "./bindings.ts";
 import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { constructorCode, defineClass } from "./classes.ts";
-import { classUsesOf } from "./classUses.ts";
 import { enterScope, hoistVars, varSlots } from "./declarations.ts";
 import { expression } from "./expressions.ts";
 import { functionCode, nameOf } from "./functions.ts";
@@ -84,7 +83,6 @@ function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Built): Code
     label: RETURN,
     region,
     mentions: unit.mentions.free(node),
-    classUses: () => unit.classUses(node),
   };
 }
 
@@ -94,7 +92,6 @@ function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>): Unit {
     mentions: new Mentions(bindings),
     expression,
     defineClass,
-    classUses: memoize((node: ts.Node) => classUsesOf(unit, node)),
     code: memoize((node) => {
       if (ts.isDecorator(node)) return topLevel(unit, node, (b) => b.value(node.expression));
       return ts.isClassLike(node) ? constructorCode(unit, node) : functionCode(unit, node);

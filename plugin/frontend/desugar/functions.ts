@@ -10,7 +10,7 @@ import { isSuper } from "./places.ts";
 import { statements } from "./statements.ts";
 
 /** The parts of a function that its parameters and body do not determine. */
-export type Head = Pick<Code, "name" | "span" | "kind" | "self" | "target" | "mentions" | "classUses">;
+export type Head = Pick<Code, "name" | "span" | "kind" | "self" | "target" | "mentions">;
 
 export function functionCode(unit: Unit, node: ts.FunctionLikeDeclaration): Code {
   const b = new Builder(unit);
@@ -23,7 +23,6 @@ export function functionCode(unit: Unit, node: ts.FunctionLikeDeclaration): Code
       ? { kind: "arrow" }
       : { kind: isPlain ? "function" : "method", self: b.bindings.hidden(node, "this") }),
     mentions: unit.mentions.inside(node).filter((slot) => slot === ownName || b.bindings.scopeOf(slot) !== node),
-    classUses: () => unit.classUses(node),
   };
   return completeCode(b, head, node, () => {
     bindParameters(b, node);

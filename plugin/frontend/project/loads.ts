@@ -5,6 +5,7 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { folderWith } from "../config/nearestConfig.ts";
 import { evaluationOrder, loadedBy } from "../desugar/modules.ts";
+import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import type { OpenProject } from "./project.ts";
 
 /** An import of a project file that is not erased. */
@@ -35,6 +36,16 @@ export function modulesBehind(
       loads.map(({ file }) => file),
     ).files,
   );
+}
+
+/** Lists the modules that generated code must not reach by a path. It always reaches those of the roles that way. */
+export function packagedModules(open: OpenProject): ReadonlySet<ts.SourceFile> {
+  const options = open.project.getProgram().compilerObject.getCompilerOptions();
+  const byName = listLoads(open).filter((load) => !loadsSource(load, options));
+  const packaged = new Set(modulesBehind(open, byName));
+  for (const { node, external } of roleDeclarations(open.sources))
+    if (!external) packaged.delete(node.getSourceFile().compilerNode);
+  return packaged;
 }
 
 /** Tests whether a specifier spells out its file, so that no manifest and no option takes part in resolving it. */

@@ -32,31 +32,3 @@ export function hasDecorator(text: string, file: string): boolean {
   const search = (node: ts.Node): boolean => ts.isDecorator(node) || ts.forEachChild(node, search) === true;
   return search(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
 }
-
-/** Lists the top-level classes of a module that take their names from their variables, by syntax alone. */
-export function topLevelClasses(text: string, file: string): readonly string[] {
-  const hasOwnName = ({ members }: ts.ClassLikeDeclaration): boolean =>
-    members.some(
-      (one) =>
-        one.name !== undefined &&
-        ts.isIdentifier(one.name) &&
-        one.name.text === "name" &&
-        hasFlag(one, ts.ModifierFlags.Static),
-    );
-  const hasFlag = (node: ts.Declaration, flag: ts.ModifierFlags): boolean =>
-    (ts.getCombinedModifierFlags(node) & flag) !== 0;
-  return ts.createSourceFile(file, text, ts.ScriptTarget.Latest).statements.flatMap((statement) => {
-    if (ts.isClassDeclaration(statement))
-      return hasFlag(statement, ts.ModifierFlags.Ambient) || hasOwnName(statement) ? [] : (statement.name?.text ?? []);
-    const variables = ts.isVariableStatement(statement) ? statement.declarationList.declarations : [];
-    return variables.flatMap(({ name, initializer: value }) =>
-      ts.isIdentifier(name) &&
-      value !== undefined &&
-      ts.isClassExpression(value) &&
-      value.name === undefined &&
-      !hasOwnName(value)
-        ? name.text
-        : [],
-    );
-  });
-}

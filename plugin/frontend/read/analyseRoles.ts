@@ -1,5 +1,4 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
-import { posix } from "node:path";
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
 import { alternativesOf, type NamedSchema, type Omitted, type Schema } from "../../../decorators/schema.ts";
 import { analyse, analyseComponents } from "../../core/analyse.ts";
@@ -10,7 +9,6 @@ import type {
   FrozenWrite,
   HandlerDeclaration,
   Identities,
-  Imports,
   Loading,
   Precision,
   RoleDeclaration,
@@ -19,18 +17,15 @@ import type { Trace } from "../../core/trace.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";
-import { evaluationOrder } from "../desugar/modules.ts";
 import type { CachedReadings } from "../incremental/cachedReadings.ts";
 import type { RolePlace } from "../incremental/cachedRoles.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { effectsIn, readsIn, throwsIn } from "../regions/observations.ts";
-import { lineageOf } from "../syntax/lineage.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { isAsk } from "../syntax/riven/asks.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
-import { isInvariant } from "../syntax/riven/isInvariant.ts";
 import { parameterNames } from "../types/parameterNames.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
@@ -43,6 +38,7 @@ import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
+import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
 import { classesOf } from "./classesOf.ts";
 
 /** A class to analyse. */
@@ -74,6 +70,7 @@ export interface ProjectAnalysis {
   readonly droppedCallbacks: readonly Span[];
   readonly unanalysedCalls: readonly Span[];
   readonly executed: readonly Span[];
+  readonly constants: readonly UsedConstant[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -137,8 +134,6 @@ function hasFunctions(plan: OpenProject["plan"]): boolean {
 interface AnalysisOptions {
   readonly cache?: CachedReadings | undefined;
   readonly beforeHandler?: RoleDeclaration["beforeHandler"];
-  /** If false, the result ignores what the application does to the modules, so no rule may use it. @defaultValue true */
-  readonly callsExports?: boolean;
   /** The subjects are the generated components of roles that have been analysed. @defaultValue false */
   readonly areComponents?: boolean;
 }
@@ -147,7 +142,7 @@ interface AnalysisOptions {
 export function analyseClasses(
   open: OpenProject,
   subjects: readonly Subject[],
-  { cache, beforeHandler, callsExports = true, areComponents = false }: AnalysisOptions = {},
+  { cache, beforeHandler, areComponents = false }: AnalysisOptions = {},
 ): ProjectAnalysis {
   const { root } = open;
   const program = open.project.getProgram().compilerObject;
@@ -275,27 +270,11 @@ export function analyseClasses(
     };
   }
 
-  /** Only the runtime calls the constructor, the instance members and the invariants of a role. */
-  function parametersOf(node: ts.Node | undefined): readonly Schema[] | undefined {
-    const owner = node && (ts.isClassLike(node) ? node : node.parent);
-    const ofRole = classes.find(({ compilerNode }) => compilerNode === owner);
-    const isCallable = ofRole?.getStaticMembers().some((one) => one.compilerNode === node && !isInvariant(one));
-    if (isCallable === false) return undefined;
-    if (node === undefined) return [];
-    const signature = ts.isClassLike(node) ? node.members.findLast(ts.isConstructorDeclaration) : node;
-    const parameters = signature !== undefined && ts.isFunctionLike(signature) ? signature.parameters : [];
-    return parameters
-      .filter(({ name }) => name.getText() !== "this")
-      .map((parameter) => {
-        const type = checker.getTypeAtLocation(parameter);
-        const schema = describe((parameter.dotDotDotToken && type.getNumberIndexType()) ?? type);
-        return parameter.initializer === undefined
-          ? schema
-          : { kind: "union", members: [schema, { kind: "undefined" }] };
-      });
-  }
-
-  const classes = [...roles, ...subjects].flatMap(({ node }) => lineageOf(node).classes);
+  const topLevel = readTopLevel(
+    open,
+    desugared,
+    [...roles, ...subjects].map(({ node }) => node),
+  );
   const plan = open.plan && { file: relativePath(root, open.plan.getFilePath()), text: open.plan.getFullText() };
   const planned = (open.plan?.getDescendants() ?? []).flatMap(({ compilerNode: node }) =>
     ts.isStringLiteralLike(node) ? node.text.replace(/\s/g, "") : [],
@@ -306,11 +285,6 @@ export function analyseClasses(
     const known = subject.precision === "precise" && cached?.role.isSummary === true ? undefined : cached;
     return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
   });
-  const imports = importsOf(
-    roles.flatMap(({ node, external }) => (external ? [] : [node.getSourceFile().compilerNode])),
-    program,
-    root,
-  );
   const analysis = (areComponents ? analyseComponents : analyse)(
     desugared,
     {
@@ -330,17 +304,7 @@ export function analyseClasses(
         const node = own.get(name);
         return node && desugared.classSlot(node);
       },
-      imports: areComponents
-        ? withComponents(
-            imports,
-            declared.map(({ span }) => span.file),
-          )
-        : imports,
-      exports: exportsOf(
-        callsExports ? desugared.modules.flatMap(({ span }) => desugared.nodeOf(span) ?? []) : [],
-        checker,
-      ).map(desugared.slotOf),
-      parametersOf: ({ span }) => parametersOf(desugared.nodeOf(span)),
+      topLevel,
       trustedResult: (call) => {
         const signature = signatureAt(call);
         return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
@@ -478,6 +442,7 @@ export function analyseClasses(
     droppedCallbacks: analysis.droppedCallbacks,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
+    constants: topLevel.locate(analysis.constants),
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,
@@ -506,55 +471,6 @@ function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
       namesakes.some(({ optional }) => optional),
     );
   });
-}
-
-/**
- * Orders the files of generated components after the author's. A component applies its role's decorators again, and so
- * repeats their changes to other modules, as in `names.push(name)`. The analysis of the role has shown that neither a
- * decorator nor a handler reads such a registry. An unordered change would make every class with that decorator opaque.
- */
-function withComponents({ common, loads }: Imports, generated: readonly string[]): Imports {
-  return {
-    common: new Set([...common, ...generated]),
-    loads: (path, other) =>
-      generated.includes(path) || generated.includes(other)
-        ? generated.indexOf(path) > generated.indexOf(other)
-        : loads(path, other),
-  };
-}
-
-function importsOf(roleFiles: readonly ts.SourceFile[], program: ts.Program, root: string): Imports {
-  const known = new Map<string, readonly string[]>();
-  const loadedBy = (path: string): readonly string[] => {
-    const file = program.getSourceFile(posix.join(root, path));
-    const paths =
-      known.get(path) ??
-      evaluationOrder(program, file ? [file] : []).files.map((one) => relativePath(root, one.fileName));
-    known.set(path, paths);
-    return paths;
-  };
-  const [first = [], ...others] = roleFiles.map(({ fileName }) => loadedBy(relativePath(root, fileName)));
-  return {
-    common: new Set(first.filter((path) => others.every((loaded) => loaded.includes(path)))),
-    loads: (path, other) => loadedBy(path).includes(other),
-  };
-}
-
-/** Lists what modules export, also through their namespaces. */
-function exportsOf(files: readonly ts.Node[], checker: ts.TypeChecker): readonly ts.Symbol[] {
-  const owners = new Set(files.flatMap((file) => checker.getSymbolAtLocation(file) ?? []));
-  const exported: ts.Symbol[] = [];
-  for (const owner of owners) {
-    for (const symbol of checker.getExportsOfModule(owner)) {
-      const target = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
-      const isOwn = target.declarations?.some(
-        (one) => ts.isModuleDeclaration(one) && files.includes(one.getSourceFile()),
-      );
-      if (isOwn === true) owners.add(target);
-      exported.push(symbol);
-    }
-  }
-  return exported;
 }
 
 /** The only region of a summarised handler. */

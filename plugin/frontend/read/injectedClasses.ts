@@ -53,9 +53,6 @@ function timerOf(open: OpenProject, name: string): Span | undefined {
   const analysis = analyseProject(open);
   const [known, node] = [timersIn(analysis), analysis.classNamed(name)];
   if (node !== undefined && !known.has(name))
-    known.set(
-      name,
-      analyseClasses(open, [{ name, node, methods: [] }], { callsExports: false }).role(node)?.timers[0]?.span,
-    );
+    known.set(name, analyseClasses(open, [{ name, node, methods: [] }]).role(node)?.timers[0]?.span);
   return known.get(name);
 }

@@ -7,6 +7,7 @@
 import type { RewrittenSystem } from "riven/runtime";
 import { Acceptor, Proposer, Replica } from "../protocol.ts";
 import { AcceptorMain } from "./acceptor.main.ts";
+import { constants } from "./constants.ts";
 import { ProposerBroadcaster } from "./proposer.broadcaster.ts";
 import { ProposerCollector } from "./proposer.collector.ts";
 import { ProposerMain } from "./proposer.main.ts";
@@ -24,6 +25,7 @@ const rewritten: RewrittenSystem = {
   roles: [Proposer, Acceptor, Replica],
   routing,
   schema,
+  constants,
 };
 
 export { schema };

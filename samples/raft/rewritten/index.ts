@@ -6,6 +6,7 @@
  */
 import type { RewrittenSystem } from "riven/runtime";
 import { Server } from "../protocol.ts";
+import { constants } from "./constants.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 import { ServerConsensus } from "./server.consensus.ts";
@@ -18,6 +19,7 @@ const rewritten: RewrittenSystem = {
   roles: [Server],
   routing,
   schema,
+  constants,
 };
 
 export { schema };

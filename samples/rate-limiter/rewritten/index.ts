@@ -6,6 +6,7 @@
  */
 import type { RewrittenSystem } from "riven/runtime";
 import { RateLimiter } from "../protocol.ts";
+import { constants } from "./constants.ts";
 import { RateLimiterMain } from "./rate-limiter.main.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
@@ -17,6 +18,7 @@ const rewritten: RewrittenSystem = {
   roles: [RateLimiter],
   routing,
   schema,
+  constants,
 };
 
 export { schema };

@@ -8,10 +8,12 @@ import type { Value } from "../../../plugin/core/domain/values.ts";
 import type { Term } from "../../../plugin/model/term.ts";
 import { checkFixture } from "../../support/fixtures.ts";
 import { codesOf, serverFixture } from "../../support/serverFixture.ts";
+import { isStopped } from "../../support/startedProtocol.ts";
 
 const BY_KEY = '{ main: { by: "key", into: 3 } }';
-/** Exported functions use up their budget only if they share something with the role. */
-const SHARED = "function shared(): number { return 0; }";
+/** Calls the export `set` under a binding, with which it can construct the role. */
+const CALL_SET = `const BINDING = Symbol.for("riven.binding");
+  globalThis[BINDING] = { peers: () => [] }; try { protocol.set?.(); } finally { globalThis[BINDING] = undefined; }`;
 const repeat = (count: number, text: (i: number) => string): string =>
   Array.from({ length: count }, (_, i) => text(i)).join("\n");
 
@@ -32,22 +34,8 @@ it.each([
   expect(errors.map(({ code }) => code)).toEqual(codes);
 });
 
-it.each([
-  ["n += Object.values(LIMITS).length;", true],
-  ["LIMITS.most = n;", false],
-])("treats the last of many long exported functions, which runs `%s`, as unanalysed", (statement, isAccepted) => {
-  const top = `${SHARED} const LIMITS = { most: 3 };
-    function long(n: number): number { ${repeat(1000, () => "n += 1;")} return n; }
-    ${repeat(20, (i) => `export const f${String(i)} = (n: number) => long(n) + shared();`)}
-    export const last = (n: number) => { n = long(n); ${statement} return n; };`;
-  const members =
-    "private limits = new Map<string, number>(); @On() put(m: { key: string }): void { this.limits.set(m.key, LIMITS.most + shared()); }";
-  expect(codesOf(members, BY_KEY, top)).toEqual(isAccepted ? [] : ["RVN315"]);
-});
-
 describe("a condition that V8 can make true", () => {
   const long = `function long(n: number): number { ${repeat(1500, () => "n += 1;")} return n; }`;
-  const exported = `${long} ${repeat(12, (i) => `export const f${String(i)} = (n: number) => long(n) + shared();`)}`;
 
   it.each([
     [
@@ -71,7 +59,7 @@ describe("a condition that V8 can make true", () => {
     ],
     [
       "a prototype that a long function extends",
-      `${exported} class H { declare on?: boolean } export const set = () => { long(0); H.prototype.on = true; };`,
+      `${long} class H { declare on?: boolean } export const set = () => { long(0); H.prototype.on = true; };`,
       "",
       "new H().on",
     ],
@@ -90,10 +78,9 @@ describe("a condition that V8 can make true", () => {
     ],
   ])("is not dead if it tests %s", (_, top, statements, condition) => {
     const members = `static on = false; readonly settings = SETTINGS; private seen = new Set<string>();
-      @On() put(m: { key: string; other: string }): void { shared(); ${statements} this.seen.add((${condition}) ? m.other : m.key); }`;
-    expect(codesOf(members, BY_KEY, `${SHARED} const SETTINGS = { on: false }; ${top}`)).toContainEqual(
-      expect.stringMatching(/^RVN(3|108)/),
-    );
+      @On() put(m: { key: string; other: string }): void { ${statements} this.seen.add((${condition}) ? m.other : m.key); }`;
+    const fixture = serverFixture(members, BY_KEY, `const SETTINGS = { on: false }; ${top}`);
+    expect(isStopped(fixture, CALL_SET)).toBe(true);
   });
 });
 

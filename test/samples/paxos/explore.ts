@@ -2,7 +2,7 @@
  * Runs a longer version of the Multi-Paxos tests, with three proposers and three or five acceptors. It simulates the
  * original and the rewrite, checks refinement, and runs the adversary on the original with ten times as many seeds:
  *
- *     npx tsx test/samples/paxos/explore.ts --seeds 1000 --first 1 --operations 6
+ *     node --import ./test/support/loader/register.mjs test/samples/paxos/explore.ts --seeds 1000 --first 1 --operations 6
  *
  * It exits with code 1 at the first failure and prints the seed that reproduces it.
  */

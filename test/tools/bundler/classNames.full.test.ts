@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { runInNewContext } from "node:vm";
-import { keepClassNames } from "../../../tools/bundler/keepClassNames.ts";
+import { bindModule } from "../../../tools/loader/bindModule.ts";
 import { repository } from "./project.ts";
 
 const SCRIPT = `import { rollup } from "rollup";
@@ -26,7 +26,7 @@ writeFileSync(folder + "/a.js", "export class Item { view = () => <a />; }");
 writeFileSync(folder + "/b.ts", "export class Item {}");
 const contents = 'import * as a from "./a.js"; import * as b from "./b.ts"; console.log(a.Item.name, b.Item.name, b.Item.by);';
 const load = () => ({ contents: 'export class Item { static by = "plugin"; }' });
-const plugins = [riven.esbuild(), { name: "later", setup: (one) => one.onLoad({ filter: /b[.]ts$/ }, load) }];
+const plugins = [{ name: "other", setup: (one) => one.onLoad({ filter: /b[.]ts$/ }, load) }, riven.esbuild()];
 const options = { stdin: { contents, resolveDir: folder }, bundle: true, write: false, loader: { ".js": "jsx" }, plugins };
 const { outputFiles } = await build(options).finally(() => rmSync(folder, { recursive: true }));
 await import("data:text/javascript," + encodeURIComponent(outputFiles[0].text));`;
@@ -46,6 +46,6 @@ it.each([
   ["let Item = class {}; Item = {};", undefined],
   ["class Item {} const Reflect = 1;", "Item"],
 ])("keeps the name that `%s` gives although a bundler renames the variable", (source, name) => {
-  const { code } = keepClassNames(source, "item.js") ?? { code: source };
+  const { code } = bindModule(source, "item.js") ?? { code: source };
   expect(runInNewContext(`${code.replaceAll(/(?<!")\bItem\b/g, "item_Item")}; item_Item.name`)).toBe(name);
 });

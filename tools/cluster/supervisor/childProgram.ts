@@ -11,6 +11,7 @@ import {
   type Log,
   NodeProcess,
   type Placement,
+  RefusedError,
   Relay,
   type RewrittenSystem,
   type SystemDefinition,
@@ -106,6 +107,12 @@ export class ChildProgram {
     const member = this.#state?.member;
     if (this.#awaited.size === 0 || member === undefined) return;
     const neighbours = member.current()?.transport.neighbours;
+    // A cluster waits for an operator to correct such a sibling, but a run has none.
+    const refusal = neighbours?.find(
+      ({ link, problem }) => link.peer.kind === "sibling" && problem instanceof RefusedError,
+    )?.problem;
+    if (refusal !== undefined && this.#awaited.delete("joined"))
+      this.#send({ kind: "failed", message: `${refusal.message}.` });
     const isJoined = neighbours?.every(
       ({ placement, link }) => placement.address === undefined || link.status !== undefined,
     );

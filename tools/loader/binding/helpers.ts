@@ -5,6 +5,7 @@
  */
 import { SET_NAME } from "./keepNames.ts";
 import { NATIVE_DRIVER } from "./lowerAsync.ts";
+import { LOADED_MODULES } from "./recordConstants.ts";
 
 /** Runs a lowered `async` function; see lowerAsync.ts. */
 const ASYNC = `
@@ -127,6 +128,6 @@ function $rivenInstall() {
   ambient.isLoaded = true;
   ambient.name = (target, value) => ${SET_NAME};
   ambient.capture = (callback, captures) => (ambient.scope.rivenCaptures?.set(callback, captures), callback);
-  ${ASYNC} ${LOOP} ${WRAP}
+  ${ASYNC} ${LOOP} ${WRAP} ${LOADED_MODULES}
   return ambient;
 }`.replaceAll(/\n\s*/g, " ");

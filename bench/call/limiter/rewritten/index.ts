@@ -6,6 +6,7 @@
  */
 import type { RewrittenSystem } from "riven/runtime";
 import { ExpiringLimiter, Limiter } from "../protocol.ts";
+import { constants } from "./constants.ts";
 import { ExpiringLimiterMain } from "./expiring-limiter.main.ts";
 import { LimiterMain } from "./limiter.main.ts";
 import { routing } from "./routing.ts";
@@ -19,6 +20,7 @@ const rewritten: RewrittenSystem = {
   roles: [Limiter, ExpiringLimiter],
   routing,
   schema,
+  constants,
 };
 
 export { schema };

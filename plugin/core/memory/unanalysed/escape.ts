@@ -1,15 +1,14 @@
 /** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
 import { consequence, isSameReason } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";
+import { isClassOrPrototype } from "../../domain/classes.ts";
 import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
 import { type Binding, type Closure, type Data, type Value } from "../../domain/values.ts";
 import type { Slot } from "../../ir/ir.ts";
 import { constructedBy, isAssignable, loadsOwnPrototype } from "../../ir/uses.ts";
 import type { Activation } from "../activation.ts";
-import { changeReflected, noteExposed, noteReceived, noteUses, settleClasses } from "./exposedClasses.ts";
 import { exposedParts, type Describe } from "./readOnlyUses.ts";
-import { isClassOrPrototype } from "./reflection.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
 
 export const ROLE_CLASS = {
@@ -68,7 +67,6 @@ export function markReachable(
         run.instance.leaked ??= { why: ROLE_NAME, span: run.span };
       // Each role is analysed on its own, so its class exposes only the static members.
       if (isRole(object)) for (const [name, type] of object.properties) if (name !== "prototype") expose(type);
-      noteExposed(run, object, cause);
       if (typeof object.prototype === "object") expose(object.prototype);
       // One description stands for the undeclared parts of all results.
       const isUndeclared = object.flags.has("undeclared") && object.flags.has("unchecked");
@@ -86,7 +84,6 @@ export function markReachable(
       if (objects === undefined) exposeBinding(bindingOf(slot), isAssignable(slot));
       else expose({ bits: 0, objects });
     }
-    noteUses(run, code().classUses(), (slot) => [bindingOf(slot)?.value ?? run.never], cause);
   }
 
   /** Tests whether a function has a `new` whose class may be a role, or loads a prototype that may be that of one. */
@@ -113,11 +110,6 @@ export function markReachable(
   const classes = types.flatMap((type) => changeableClasses(run, type, cause));
   for (const type of types) expose(type);
   for (const object of classes) if (!spares.includes(object)) heap.markEscaped(object, cause);
-  if (cause.keepsClasses !== true) {
-    const received = types.flatMap(({ objects }) => objects);
-    noteReceived(run, received, cause);
-    changeReflected(run, reachable(received), cause);
-  }
   for (const binding of bindings) exposeBinding(binding, false);
   noteUnanalysed(
     run,
@@ -130,7 +122,6 @@ export function markReachable(
     exposeCode(callee.closure);
     expose(properties.get("prototype") ?? NOTHING);
   }
-  settleClasses(run);
 }
 
 /**

@@ -22,11 +22,6 @@ const QUERIES: ReadonlyMap<unknown, readonly unknown[]> = new Map([
 /** The methods of an array that pass it on only as the third argument of their callback. */
 const VISITORS: readonly unknown[] = ["every", "filter", "find", "findIndex", "forEach", "map", "some"];
 
-/** Lists the variables whose values a function may change or give away, as a whole or in part. */
-export function exposedBy(run: Activation, code: Code, summarise: Describe): readonly Slot[] {
-  return code.mentions.filter((slot) => exposedParts(run, code, slot, summarise)?.length !== 0);
-}
-
 /** Lists the objects inside a constant that a function may change or give away. Returns undefined if it exposes the whole variable. */
 export function exposedParts(
   run: Activation,
@@ -44,7 +39,12 @@ export function exposedParts(
 }
 
 /** Follows the objects of a variable through a function. Any use that is not known to read or to move an object exposes it. */
-function findExposed(heap: Heap, start: Code, variable: Slot, objects: readonly HeapObject[]): readonly HeapObject[] {
+export function findExposed(
+  heap: Heap,
+  start: Code,
+  variable: Slot,
+  objects: readonly HeapObject[],
+): readonly HeapObject[] {
   const exposed = new Set(objects.filter((one) => !isPlain(one)));
   const seen = new Set<string>();
 

@@ -64,21 +64,13 @@ describe("inferMessageFlow", () => {
     expect([orderedBy("Left"), orderedBy("Right")]).toEqual([[], ["End"]]);
   });
 
-  it.each([
-    ["fetch", [{ kind: "unknown", role: "A", handler: "odd" }]],
-    // `eval` may replace the methods of any class, so it makes the other role opaque too.
-    [
-      "eval",
-      [
-        { kind: "unknown", role: "A", handler: "odd" },
-        { kind: "unknown", role: "B", handler: "b" },
-      ],
-    ],
-  ])("assumes that a handler that calls `%s` may send any message to any role", (call, senders) => {
+  it.each(["fetch", "eval"])("assumes that a handler that calls `%s` may send any message to any role", (call) => {
     const opaque = readSource(`
 @Role() export class A { @On() odd(m: { id: string }): void { void ${call}(m.id); } }
 @Role() export class B { @On() b(m: { id: string }, from: Ref<A>): void {} }`).protocol;
-    expect(sendersOf(inferMessageFlow(opaque), "B", "b")).toMatchObject(senders);
+    expect(sendersOf(inferMessageFlow(opaque), "B", "b")).toMatchObject([
+      { kind: "unknown", role: "A", handler: "odd" },
+    ]);
   });
 
   it("gives an external role the same edges whether or not its class is opaque", () => {

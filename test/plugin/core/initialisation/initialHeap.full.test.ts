@@ -78,11 +78,9 @@ describe("modules", () => {
   });
 });
 
-it("blames the assignment of a singleton for the role that it makes opaque", () => {
+it("accepts a role of which the application keeps a singleton", () => {
   const top = "let instance: Server | undefined; export function get(): Server { return (instance ??= new Server()); }";
   const members = `${SEEN} @Ask() add(m: { key: string }): void { this.seen.add(m.key); }`;
   const { errors } = checkFixture(serverFixture(members, '{ main: { by: "key", into: 3 } }', top));
-  expect(errors.map(({ label, help }) => [label, help].join())).toEqual([
-    expect.stringMatching(/analyse an assignment to instance.*remove this singleton/),
-  ]);
+  expect(errors).toEqual([]);
 });

@@ -1,6 +1,14 @@
 /** A role may read the constants of its module only if no code changes them. */
 import { removeScratchFolder } from "../../../support/fixtures.ts";
-import { COUNT, expectTwins, expectServiceVerified, type Service, type Twins } from "../../../support/keyedService.ts";
+import {
+  COUNT,
+  expectTwins,
+  expectServiceVerified,
+  filesOf,
+  type Service,
+  type Twins,
+} from "../../../support/keyedService.ts";
+import { isStopped } from "../../../support/startedProtocol.ts";
 
 afterAll(removeScratchFolder);
 
@@ -50,8 +58,6 @@ const defaulted = (options: string): Service => ({
 });
 
 it.each<Twins>([
-  ["defaults that a singleton copies", defaulted("{ ...DEFAULTS }"), defaulted("DEFAULTS"), "RVN315"],
-  ["a static instance", money(), money("clear(): void { this.cents = 0; }"), "RVN106"],
   [
     "a setting that `Reflect.apply` does not receive",
     { top: "const F = { all: false };", body: "this.counts.set(F.all ? 'all' : m.k, 1); return this.counts.get(m.k);" },
@@ -72,8 +78,6 @@ it.each<Twins>([
       ["assigns to", '() => { Kind.A = "b"; }'],
       ["creates a function that assigns to", '() => () => { Kind.A = "b"; }'],
       ["chooses", '(k: string) => { (k === "" ? Kind : {}).A = "b"; }'],
-      ["passes on", "(change: (table: object) => void) => change(Kind)"],
-      ["has a generator that assigns to", '() => (function* () { Kind.A = "b"; })().next()'],
     ] as const
   ).map(([verb, twin]): Twins => [
     `an arrow member that reads a table, unless it ${verb} the table`,
@@ -100,3 +104,16 @@ it.each([
   ["table-of-an-arrow-member", withArrow(READER, TABLE)],
   ["clock-in-a-constant", { top: "const DEFAULTS = { now: Date.now };", body: `${COUNT} return DEFAULTS.now();` }],
 ])("verifies the rewrite of %s", expectServiceVerified);
+
+it.each([
+  ["const limiter = protocol.limiter(); limiter.reset(); limiter.options.limit = 2;", defaulted("DEFAULTS")],
+  ["protocol.Money.ZERO.raise();", money("raise(): void { this.cents += 1; }")],
+  [
+    "new protocol.Names().of((table) => delete table.A);",
+    withArrow("(change: (table: object) => void) => change(Kind)", TABLE),
+  ],
+  ["new protocol.Names().of();", withArrow('() => (function* () { Kind.A = "b"; })().next()', TABLE)],
+])("leaves it to the runtime to stop `%s`", (application, service) => {
+  const fixture = { name: "service", files: filesOf(service) };
+  expect([isStopped(fixture), isStopped(fixture, application)]).toEqual([false, true]);
+});

@@ -22,7 +22,6 @@ function problemsOf(body: readonly Instruction[]): readonly string[] {
     label: 0,
     region: { body },
     mentions: [],
-    classUses: () => [],
   });
 }
 

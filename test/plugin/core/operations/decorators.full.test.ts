@@ -3,7 +3,9 @@ import { transformSync } from "esbuild";
 import { runInNewContext } from "node:vm";
 import { ts } from "ts-morph";
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { codesOf } from "../../../support/serverFixture.ts";
+import { checkFixture } from "../../../support/fixtures.ts";
+import { codesOf, serverFixture } from "../../../support/serverFixture.ts";
+import { isStopped } from "../../../support/startedProtocol.ts";
 
 const MEMBERS = `private readonly rooms = new Map<string, number>();
   @Ask() put(m: { id: string }): void { this.rooms.set(m.id, 1); }
@@ -92,10 +94,10 @@ describe.each([
   it.each(cases)("allow partitioning only if both compilers keep the key: %s", (text) => {
     const [control, attack] = [text.replaceAll(/«[^»]*»/g, ""), text.replaceAll(/[«»]/g, "")];
     expect([keepsId(control), keepsId(attack)]).toEqual([true, false]);
-    const codes = (top: string): string =>
-      codesOf(MEMBERS, '{ main: { by: "id", into: 3 } }', top.replace("class Own", "export $&")).join();
-    expect(codes(control)).toBe("");
-    expect(codes(attack)).toMatch(/RVN3/);
+    const fixtureOf = (top: string) =>
+      serverFixture(MEMBERS, '{ main: { by: "id", into: 3 } }', top.replace("class Own", "export $&"));
+    expect(checkFixture(fixtureOf(control)).errors).toEqual([]);
+    expect(isStopped(fixtureOf(attack))).toBe(true);
   });
 });
 

@@ -136,7 +136,7 @@ describe.each(["../shared/index.js", "@app/index.js", "shared"])("a module that 
       "const STEPS = Shared.reverse(); @Role() export class Store { step() { return STEPS[0]; }",
     );
     expect([...readInputFiles(join(root, "p")).keys()]).toContain(join(root, "shared/index.ts"));
-    expect(codes()).toEqual(["RVN431"]);
+    expect(codes()).toEqual(["RVN315"]);
   });
 
   test("may declare a base class that uses its constants", () => {

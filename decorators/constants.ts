@@ -1,0 +1,52 @@
+/** The terms on which the compiler, the loader and the runtime agree in order to freeze a protocol's constants. */
+
+/** In the path of a part of a constant, it stands for every property, element and entry. */
+export const ANY_KEY = "*";
+
+const OF_TYPED_ARRAYS = ["copyWithin", "fill", "reverse", "set", "sort"];
+
+/** The methods that change their receiver, by the name of its built-in class. */
+export const MUTATORS: ReadonlyMap<string, readonly string[]> = new Map([
+  ["Array", ["copyWithin", "fill", "pop", "push", "reverse", "shift", "sort", "splice", "unshift"]],
+  ["Map", ["clear", "delete", "set"]],
+  ["Set", ["add", "clear", "delete"]],
+  ["Date", Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))],
+  ["Uint8Array", OF_TYPED_ARRAYS],
+  ["Buffer", OF_TYPED_ARRAYS],
+]);
+
+/** A shallow copy of an object, taken without running any code of the author. */
+export interface Content {
+  /** The names of the own properties. An array, a map, a set and a date have none. */
+  readonly names: readonly string[];
+  /** The values or accessors of those properties, or else the elements, the keys and values in turn, or the time. */
+  readonly values: readonly unknown[];
+  readonly prototype: unknown;
+}
+
+/** The top-level variables of a module, by name. */
+export type ModuleScope = ReadonlyMap<string, unknown>;
+
+/** The loader's record of the modules; see tools/loader/binding/recordConstants.ts. */
+export interface LoadedModules {
+  /** The content of each class and prototype when its definition began to run. */
+  readonly defined: WeakMap<object, Content>;
+  /** The content of each object at the end of the first module that reached it. */
+  readonly loaded: WeakMap<object, Content>;
+  /** For the value of a top-level variable, the modules that have such a variable. */
+  readonly scopes: WeakMap<object, readonly ModuleScope[]>;
+  /** For each frozen object, a function that throws the error for a write to it. */
+  readonly refusals: WeakMap<object, () => never>;
+  contentOf(object: object): Content;
+  /** Records the modules that are still running. A bundle is one module, which may start a system before it ends. */
+  recordRunning(): void;
+}
+
+/** Marks the getter that stands for a member of a frozen class. */
+export const FROZEN_MEMBER = Symbol.for("riven.frozenMember");
+
+/** Describes an own property as it was before its class was frozen. */
+export function ownProperty(object: object, name: PropertyKey): TypedPropertyDescriptor<unknown> | undefined {
+  const property: TypedPropertyDescriptor<unknown> | undefined = Object.getOwnPropertyDescriptor(object, name);
+  return property?.get !== undefined && FROZEN_MEMBER in property.get ? { value: property.get() } : property;
+}

@@ -1,0 +1,155 @@
+/** Lists the top-level declarations of a protocol's modules, and says how the runtime can find each. */
+import { ts, type ClassDeclaration } from "ts-morph";
+import type { FrozenConstant, TopLevel } from "../../core/declarations.ts";
+import type { Slot } from "../../core/ir/ir.ts";
+import type { Desugared } from "../desugar/desugarProgram.ts";
+import { boundNames, hasModifier, isErased, unwrap } from "../desugar/nodes.ts";
+import { packagedModules } from "../project/loads.ts";
+import type { OpenProject } from "../project/project.ts";
+import { lineageOf } from "../syntax/lineage.ts";
+import { isInvariant } from "../syntax/riven/isInvariant.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
+
+interface Variable {
+  /** The top-level name, followed by those inside namespaces. */
+  readonly path: readonly string[];
+  readonly symbol: ts.Symbol;
+  /** The symbol of the top-level name. */
+  readonly root: ts.Symbol;
+  readonly statement: ts.Statement;
+}
+
+/** A variable that generated code can lead the runtime to. */
+interface Located extends Pick<Variable, "path" | "statement"> {
+  readonly slot: Slot;
+  readonly isExported: boolean;
+  /** The export of the variable itself, or else any export by which the runtime recognises its module. */
+  readonly exportName: string;
+  /** The name of that export inside its module. */
+  readonly localName: string;
+}
+
+export type UsedConstant = Located & FrozenConstant;
+
+interface ReadTopLevel extends TopLevel {
+  /** Finds the declarations of constants, in the order of their evaluation. */
+  readonly locate: (constants: readonly FrozenConstant[]) => readonly UsedConstant[];
+}
+
+export function readTopLevel(
+  open: OpenProject,
+  desugared: Desugared,
+  roles: readonly ClassDeclaration[],
+): ReadTopLevel {
+  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const files = [...new Set(desugared.modules.flatMap(({ span }) => desugared.nodeOf(span)?.getSourceFile() ?? []))];
+  const packaged = packagedModules(open);
+  const packagedPaths = new Set([...packaged].map(({ fileName }) => relativePath(open.root, fileName)));
+  const located = files.filter((file) => !packaged.has(file)).flatMap((file) => locateIn(file, desugared, checker));
+  const roleClasses = roles.flatMap((role) => lineageOf(role).classes);
+  return {
+    exports: exportsOf(files, checker).map(desugared.slotOf),
+    freezable: located.filter((variable) => !mayBeInlined(variable)).map(({ slot }) => slot),
+    inlined: located.filter(mayBeInlined).map(({ slot }) => slot),
+    roles: roles.map(({ compilerNode }) => desugared.classSlot(compilerNode)),
+    isOnlyCalledByRuntime: ({ span }) => isOnlyCalledByRuntime(desugared.nodeOf(span), roleClasses),
+    isPackaged: (file) => packagedPaths.has(file),
+    locate: (constants) =>
+      located.flatMap((variable) => {
+        const constant = constants.find((used) => used.variable === variable.slot.global);
+        return constant === undefined ? [] : [{ ...variable, ...constant }];
+      }),
+  };
+}
+
+function locateIn(file: ts.SourceFile, { slotOf }: Desugared, checker: ts.TypeChecker): readonly Located[] {
+  const variables = file.statements.flatMap((statement) => variablesOf(statement, checker));
+  const exportNames = valueExports(file, checker);
+  const anchors = variables.filter(({ root, statement }) => {
+    const isObject = (checker.getTypeOfSymbol(root).flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
+    return exportNames.has(root) && isObject && !ts.isEnumDeclaration(statement);
+  });
+  // Another module may hold the same object in a variable of its own, but declares no class or function again.
+  const anchor = anchors.find(({ statement }) => !ts.isVariableStatement(statement)) ?? anchors[0];
+  return variables.flatMap((variable) => {
+    const { path, symbol, root, statement } = variable;
+    const isExported = exportNames.has(root);
+    const exported = isExported ? variable : anchor;
+    if (exported === undefined) return [];
+    const names = { exportName: exportNames.get(exported.root) ?? "", localName: exported.path[0] ?? "" };
+    return [{ path, statement, slot: slotOf(symbol), isExported, ...names }];
+  });
+}
+
+function variablesOf(statement: ts.Statement, checker: ts.TypeChecker): readonly Variable[] {
+  return namesDeclaredBy(statement).flatMap((name): readonly Variable[] => {
+    const isDefault = ts.isSourceFile(name);
+    const found = checker.getSymbolAtLocation(name);
+    const symbol = isDefault ? found?.exports?.get(ts.InternalSymbolName.Default) : found;
+    if (symbol === undefined) return [];
+    const text = isDefault ? "default" : name.text;
+    if (!ts.isModuleDeclaration(statement)) return [{ path: [text], symbol, root: symbol, statement }];
+    return exportedMembers(statement)
+      .flatMap((member) => variablesOf(member, checker))
+      .map((member) => ({ ...member, path: [text, ...member.path], root: symbol }));
+  });
+}
+
+/** The file stands for `export default { … }`. The loader does not record an anonymous function or class. */
+function namesDeclaredBy(statement: ts.Statement): readonly (ts.Identifier | ts.SourceFile)[] {
+  if (isErased(statement)) return [];
+  if (ts.isVariableStatement(statement))
+    return statement.declarationList.declarations.flatMap(({ name }) => boundNames(name));
+  if (ts.isExportAssignment(statement)) {
+    const value = unwrap(statement.expression);
+    const isData = !ts.isIdentifier(value) && !ts.isFunctionLike(value) && !ts.isClassLike(value);
+    return isData ? [statement.getSourceFile()] : [];
+  }
+  const name = ts.isDeclarationStatement(statement) ? statement.name : undefined;
+  return name !== undefined && ts.isIdentifier(name) && !ts.isImportEqualsDeclaration(statement) ? [name] : [];
+}
+
+function exportedMembers({ body }: ts.ModuleDeclaration): readonly ts.Statement[] {
+  if (body === undefined || ts.isIdentifier(body)) return [];
+  if (ts.isModuleDeclaration(body)) return [body];
+  return body.statements.filter((member) => hasModifier(member, ts.SyntaxKind.ExportKeyword));
+}
+
+function mayBeInlined({ statement, isExported }: Located): boolean {
+  return ts.isEnumDeclaration(statement) && (!isExported || hasModifier(statement, ts.SyntaxKind.ConstKeyword));
+}
+
+/** Maps the symbols that a module exports as values to their exported names. */
+function valueExports(file: ts.SourceFile, checker: ts.TypeChecker): ReadonlyMap<ts.Symbol, string> {
+  const module = checker.getSymbolAtLocation(file);
+  const exported = module === undefined ? [] : checker.getExportsOfModule(module);
+  const values = exported.filter(({ declarations = [] }) => !declarations.some(ts.isTypeOnlyExportDeclaration));
+  // In generated imports, `*` stands for the namespace.
+  return new Map(values.filter(({ name }) => name !== "*").map((symbol) => [targetOf(symbol, checker), symbol.name]));
+}
+
+/** Lists what modules export, also through their namespaces. */
+function exportsOf(files: readonly ts.SourceFile[], checker: ts.TypeChecker): readonly ts.Symbol[] {
+  const owners = new Set(files.flatMap((file) => checker.getSymbolAtLocation(file) ?? []));
+  const isOwnNamespace = (node: ts.Node): boolean =>
+    ts.isModuleDeclaration(node) && files.includes(node.getSourceFile());
+  const exported: ts.Symbol[] = [];
+  for (const owner of owners) {
+    for (const symbol of checker.getExportsOfModule(owner)) {
+      const target = targetOf(symbol, checker);
+      if (target.declarations?.some(isOwnNamespace) === true) owners.add(target);
+      exported.push(symbol);
+    }
+  }
+  return exported;
+}
+
+function targetOf(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol {
+  return (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
+}
+
+function isOnlyCalledByRuntime(code: ts.Node | undefined, roleClasses: readonly ClassDeclaration[]): boolean {
+  const owner = code && (ts.isClassLike(code) ? code : code.parent);
+  const role = roleClasses.find(({ compilerNode }) => compilerNode === owner);
+  return role?.getStaticMembers().some((member) => member.compilerNode === code && !isInvariant(member)) === false;
+}

@@ -1,0 +1,149 @@
+/**
+ * Makes a module record its top-level variables, so that a rewritten system can later freeze those on which it relies. The loader
+ * freezes nothing itself: it does not know the plan, and a test of the plain class may stub what it likes. It copies the content
+ * of each constant instead, by which runtime/constants finds a change that came before the start.
+ */
+import type { Node } from "@babel/types";
+import type { Edits } from "./edits.ts";
+import { closest, endOf, isFunction, isVariable, isWritten, resolverOf, startOf, type Path } from "./syntax.ts";
+
+/** Implements `LoadedModules` of decorators/constants.ts. The walk stops at the instances of packages, which may reach the whole heap. */
+export const LOADED_MODULES = `
+const { Array, Date, Set } = globalThis;
+const types = globalThis.process?.getBuiltinModule?.("node:util").types;
+const defined = new WeakMap(), loaded = new WeakMap(), scopes = new WeakMap(), refusals = new WeakMap(), running = new Set();
+const itemsOf = (object) => {
+  if (Array.isArray(object)) return Object.values(object).concat(object.length);
+  if (types.isMap(object)) return [...Map.prototype.entries.call(object)].flat();
+  if (types.isSet(object)) return [...Set.prototype.values.call(object)];
+  if (types.isDate(object)) return [Date.prototype.getTime.call(object)];
+};
+const valueAt = (object, name) => { const property = Object.getOwnPropertyDescriptor(object, name); return property?.get ?? property?.set ?? property?.value; };
+const contentOf = (object) => {
+  const items = itemsOf(object);
+  if (items) return { names: [], values: items, prototype: null };
+  const names = Object.getOwnPropertyNames(object).filter((name) => name !== "stack" || !types.isNativeError(object));
+  return { names, values: names.map((name) => valueAt(object, name)), prototype: Object.getPrototypeOf(object) };
+};
+const isRecordable = (value) => {
+  if (value === globalThis || types.isProxy(value) || types.isModuleNamespaceObject(value)) return false;
+  if (typeof value === "function" || Array.isArray(value) || types.isMap(value) || types.isSet(value) || types.isDate(value)) return true;
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype === null || Object.getPrototypeOf(prototype) === null || defined.has(prototype)) return true;
+  return loaded.has(valueAt(value, "constructor") ?? valueAt(prototype, "constructor"));
+};
+const isObject = (value) => Object(value) === value;
+const record = (variables) => {
+  const scope = new Map();
+  for (const [name, read] of variables()) try { scope.set(name, read()); } catch {}
+  const exported = isObject(scope.get("exports")) ? contentOf(scope.get("exports")).values : [];
+  const reached = new Set([...scope.values(), ...exported].filter(isObject));
+  for (const value of reached) scopes.set(value, [...(scopes.get(value) ?? []), scope]);
+  for (const value of reached) {
+    if (loaded.has(value) || !isRecordable(value)) continue;
+    loaded.set(value, contentOf(value));
+    for (const part of loaded.get(value).values) if (isObject(part)) reached.add(part);
+  }
+};
+ambient.modules = { defined, loaded, scopes, refusals, contentOf, recordRunning: () => running.forEach(record) };
+ambient.begin = (variables) => void (types && running.add(variables));
+ambient.end = (variables) => void (running.delete(variables) && record(variables));
+ambient.define = (target) => { if (types) for (const owner of [target, target.prototype]) defined.set(owner, contentOf(owner)); };
+ambient.writable = (object) => (refusals.get(object)?.(), object);`;
+
+const DEFAULT_EXPORT = "$rivenDefault";
+
+export interface ConstantsPass {
+  readonly edit: (path: Path) => void;
+  /** False if the module declares nothing but primitives and functions. */
+  readonly hasObjects: boolean;
+  /** Adds the statements with which the module begins and ends. Returns those that must follow its text. */
+  readonly finish: () => string;
+}
+
+export function recordConstants(program: Path, paths: readonly Path[], edits: Edits): ConstantsPass {
+  const resolve = resolverOf(paths);
+  const top = wrapperOf(program, paths) ?? program;
+  const atTop = (name: string): Path | undefined => resolve(name, { ...top, parent: top, key: "body" });
+  const isTopLevel = (name: string, from: Path): boolean =>
+    atTop(name) !== undefined && atTop(name) === resolve(name, from);
+  const required = new Set(paths.filter(isRequire).map(declaratorOf));
+  const declared = paths.filter((path) => atTop(variableAt(path) ?? "") === path && !isImported(path, required));
+  // In CommonJS, TypeScript compiles `export const LIMITS = {}` to `exports.LIMITS = {}`, without a variable.
+  const usesExports = paths.some((path) => variableAt(path) === "exports" && resolve("exports", path) === undefined);
+  const names = [...declared.flatMap((path) => variableAt(path) ?? []), ...(usesExports ? ["exports"] : [])];
+  const readers = [...names, DEFAULT_EXPORT].map((name) => `[${JSON.stringify(name)}, () => ${name}]`);
+  return {
+    edit(path) {
+      const { node } = path;
+      if (node.type === "ClassBody") edits.insert(startOf(node) + 1, " static { $riven().define(this); }");
+      else if (isDefaultData(path)) edits.wrap(path, `${DEFAULT_EXPORT} = `);
+      // V8's own error for `LIMITS.perUser = 0` would not name the constant, and sloppy code would get none.
+      else if (isWrittenConstant(path, isTopLevel)) edits.wrap(path, "$riven().writable((", "))");
+    },
+    hasObjects: usesExports || declared.some(mayHoldObject),
+    finish() {
+      const epilogue = `;var ${DEFAULT_EXPORT}; function $rivenVariables() { return [${readers.join(", ")}]; } $riven().end($rivenVariables);`;
+      edits.prependTo(top.node, "$riven().begin($rivenVariables); ");
+      if (top === program) return epilogue;
+      edits.insert(endOf(top.node) - 1, epilogue);
+      return "";
+    },
+  };
+}
+
+function variableAt(path: Path): string | undefined {
+  return path.node.type === "Identifier" && isVariable(path) ? path.node.name : undefined;
+}
+
+/** Finds the body in `__filename = "…"; (() => { … })()`, which is how tsx compiles a CommonJS module. */
+function wrapperOf({ node }: Path, paths: readonly Path[]): Path | undefined {
+  const statements = node.type === "Program" ? node.body : [];
+  if (!statements.every((statement) => statement.type === "ExpressionStatement")) return undefined;
+  const last = statements.at(-1)?.expression;
+  if (last?.type !== "CallExpression" || last.callee.type !== "ArrowFunctionExpression") return undefined;
+  const { async, body } = last.callee;
+  return async || body.type !== "BlockStatement" ? undefined : paths.find((path) => path.node === body);
+}
+
+function declaratorOf(path: Path): Path | undefined {
+  return closest(
+    path,
+    ({ node }) => node.type === "VariableDeclarator" || isFunction(node) || node.type === "ObjectExpression",
+  );
+}
+
+function isRequire(path: Path): boolean {
+  return path.key === "callee" && variableAt(path) === "require";
+}
+
+/** @param required The declarators that call `require`. */
+function isImported(path: Path, required: ReadonlySet<Path | undefined>): boolean {
+  const declarator = declaratorOf(path);
+  return declarator?.node.type === "VariableDeclarator" && required.has(declarator);
+}
+
+function mayHoldObject({ parent }: Path): boolean {
+  const value = parent?.node.type === "VariableDeclarator" ? parent.node.init : parent?.node;
+  return !value || !(isFunction(value) || value.type.endsWith("Literal"));
+}
+
+/** An assignment would give an anonymous function or class another name. */
+function isDefaultData({ node, parent, key }: Path): boolean {
+  const isDefault = parent?.node.type === "ExportDefaultDeclaration" && key === "declaration";
+  return isDefault && node.type !== "Identifier" && !isFunction(node) && !node.type.startsWith("Class");
+}
+
+/** Tests for the object in a write such as `LIMITS.plans.free = 0`, whose path begins with a top-level variable or an import. */
+function isWrittenConstant(path: Path, isTopLevel: (name: string, from: Path) => boolean): boolean {
+  const { parent, key } = path;
+  if (key !== "object" || parent?.node.type !== "MemberExpression" || !isWritten(parent)) return false;
+  // The loops over typed arrays in an application must stay fast.
+  if (parent.node.computed) return false;
+  const root = rootOf(path.node);
+  return root.type === "Identifier" && isTopLevel(root.name, path);
+}
+
+function rootOf(node: Node): Node {
+  return node.type === "MemberExpression" ? rootOf(node.object) : node;
+}

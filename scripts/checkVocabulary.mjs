@@ -1,5 +1,5 @@
 /**
- * Keeps retired words out of file names, code, comments and documentation, and limits the size of source folders.
+ * Keeps retired words out of file names, code, comments and documentation.
  *
  *     node scripts/checkVocabulary.mjs [path...]
  */
@@ -49,9 +49,7 @@ const ALLOWED = [
   { files: /^test\/fuzz\/generate\/body\.ts$/, text: /"nobody"/g },
 ];
 
-const MAX_FILES_PER_FOLDER = 20;
 const TEXT_FILE = /\.([cm]?[jt]sx?|json|md|txt|snap|css|html|svg|vue|ya?ml)$/;
-const SOURCE_FILE = /^(?!test\/fixtures\/).*\.[cm]?[jt]sx?$/;
 
 /** Separates two words of a phrase, which may continue on the next line of a comment. */
 const SEPARATOR = String.raw`(?:[ _-]|\n *(?:\* |// )?)`;
@@ -83,19 +81,6 @@ function checkFile(path) {
   ];
 }
 
-function checkFolderSizes(paths) {
-  const sizes = new Map();
-  for (const folder of paths.filter((path) => SOURCE_FILE.test(path)).map(posix.dirname)) {
-    sizes.set(folder, (sizes.get(folder) ?? 0) + 1);
-  }
-  return [...sizes]
-    .filter(([, size]) => size > MAX_FILES_PER_FOLDER)
-    .map(
-      ([folder, size]) =>
-        `${folder}: ${size} source files; group them into folders of ${MAX_FILES_PER_FOLDER} or fewer`,
-    );
-}
-
 // Reading .gitignore instead of asking git lets the check run in a source archive.
 const ignoredFolders = [".git/", ...readFileSync(join(root, ".gitignore"), "utf8").split(/\r?\n/)]
   .filter((line) => line.endsWith("/"))
@@ -110,7 +95,7 @@ function listFiles(path) {
 const paths = (process.argv.length > 2 ? process.argv.slice(2) : [root])
   .flatMap((path) => listFiles(relative(root, resolve(path)).replaceAll("\\", "/")))
   .filter((path) => !EXEMPT.some((pattern) => pattern.test(path)));
-const problems = [...paths.flatMap(checkFile), ...checkFolderSizes(paths)];
+const problems = paths.flatMap(checkFile);
 for (const problem of problems) console.log(problem);
 if (problems.length > 0) {
   console.log(`\n${problems.length} problems. The current terms are in docs/concepts/glossary.md.`);

@@ -24,8 +24,3 @@ it("reports retired words in identifiers, wrapped comments and file names", () =
 it("accepts words that only contain a retired word", () => {
   expect(check({ "a.md": "We recommend that restart, and amend the screw." })).toMatchObject({ status: 0, stdout: "" });
 });
-
-it("reports a folder with more than 20 source files", () => {
-  const files = Object.fromEntries(Array.from({ length: 21 }, (_, i) => [`${i}.ts`, ""]));
-  expect(check(files).stdout).toContain("21 source files");
-});

@@ -1,5 +1,6 @@
 /** The typed client through which an application sends messages as one node of an external role. */
 import { randomBytes } from "node:crypto";
+import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Arguments } from "../../decorators/references.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
@@ -340,6 +341,8 @@ export class ApplicationClient<C> implements Client<C> {
 
   #abortOn(signal: AbortSignal, call: PendingCall): void {
     const abort = (): void => this.#fail(call, "it was aborted", signal.reason);
+    // Many calls may share one signal, and Node would report a leak from the eleventh on.
+    if (signal instanceof EventTarget) setMaxListeners(0, signal);
     signal.addEventListener("abort", abort);
     call.onSettled(() => signal.removeEventListener("abort", abort));
   }

@@ -28,6 +28,8 @@ const WINDOWS = { recording: 20, warmUp: 1.25, replay: 0.25 };
 /** Launches of one process differ, so one that is this close to the slowest may be slower the next time. */
 const CLOSE = 0.85;
 const MOST_FINALISTS = 2;
+/** A real workload has some rejected requests. With more than this for each command, the result would be the cost of an error. */
+const MOST_FAILURES = 0.5;
 
 interface Subject {
   readonly contender: string;
@@ -73,6 +75,11 @@ export async function measureCapacity(options: CapacityOptions): Promise<void> {
 /** Replays every component once, and returns those that may be the slowest. */
 async function survey(contender: string, system: RecordedSystem, log: ReplayLog): Promise<readonly Subject[]> {
   log.addRecording(contender, system);
+  if (system.failuresPerCommand > MOST_FAILURES) {
+    throw new UsageError(
+      `Most of the workload fails, with ${system.problem ?? ""}\nWrite clients that send valid commands, in bench.ts or run.ts.`,
+    );
+  }
   const subjects = system.processes.map((process) => ({ contender, process }));
   const costs = await log.replay(subjects, 0);
   const highest = Math.max(...costs.map(({ microseconds }) => microseconds));

@@ -20,7 +20,7 @@ interface Module<T> {
 
 /**
  * Returns the original protocol and one rewritten contender per partition count. An empty list selects the plan's
- * counts.
+ * counts. Without a plan, there is only the original.
  */
 export function baseAndRewritten(
   written: Module<SystemDefinition>,
@@ -31,8 +31,10 @@ export function baseAndRewritten(
   const base = { modulePath, tsconfig: nearestConfig(dirname(modulePath)) };
   const launch = { ...base, rewritten: rewritten.system, rewrittenPath: rewritten.path };
   const planned: Contender = { name: "rewritten", partitions: 1, system, launch };
+  const original: Contender = { name: "as written", partitions: 0, system, launch: base };
+  if (Object.keys(rewritten.system.components).length === 0) return [original];
   return [
-    { name: "as written", partitions: 0, system, launch: base },
+    original,
     ...(partitions.length === 0 ? [planned] : []),
     ...partitions.map((count) => ({
       name: count === 1 ? "1 partition" : `${String(count)} partitions`,

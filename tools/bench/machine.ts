@@ -31,7 +31,7 @@ export function describeMachine(command: string): Machine {
 const CODE = [":/*ts", ":/*js", ":/*sx", ":/*package*.json", ":/*tsconfig*.json"];
 
 function describeCommit(): string {
-  const git = (...args: string[]): string => execFileSync("git", args, { encoding: "utf8" }).trim();
+  const git = (...args: string[]): string => execFileSync("git", args, { encoding: "utf8", stdio: "pipe" }).trim();
   try {
     const changes = git("status", "--porcelain", "--untracked-files=no", "--", ...CODE) === "" ? "" : "+changes";
     return git("rev-parse", "--short", "HEAD") + changes;

@@ -62,7 +62,7 @@ export interface RecordingSummary {
   readonly contender: string;
   readonly commands: number;
   readonly inFlight: number;
-  /** The first failed activation or undeliverable message, if there was one. */
+  /** Describes the failed activations and undeliverable messages, if there were any. */
   readonly problem: string | null;
 }
 

@@ -1,15 +1,17 @@
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { relative, resolve, sep } from "node:path";
 import { UsageError } from "../usageError.ts";
 
-/** Resolves a folder argument to an absolute path, and throws a usage error unless the folder exists. */
-export function existingFolder(folder: string, cwd: string): string {
+/**
+ * Resolves a folder argument to an absolute path.
+ *
+ * @throws UsageError unless the folder exists.
+ */
+export function existingFolder(folder: string, cwd: string, help = "Name the folder that holds the protocol."): string {
   const path = resolve(cwd, folder);
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined)
-    throw new UsageError(`There is no folder ${folder}.`, "Name the folder that holds the protocol.");
-  if (!stats.isDirectory()) {
-    throw new UsageError(`${folder} is a file, not a folder.`, "Name the folder that holds the protocol.");
+  if (!existsSync(path)) throw new UsageError(`There is no folder ${folder}.`, help);
+  if (!statSync(path).isDirectory()) {
+    throw new UsageError(`${folder} is a file, not a folder.`, help);
   }
   return path;
 }

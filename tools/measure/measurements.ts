@@ -74,13 +74,14 @@ export type Report =
   | { readonly error: string; readonly isStalled: boolean };
 
 export interface Recordings {
+  readonly failuresPerCommand: number;
   readonly commands: number;
   readonly inFlight: number;
   /** The busiest instance of each component that has work. The one whose handlers took longest comes first. */
   readonly processes: readonly RecordedProcess[];
   /** The nodes of the system, as a certificate names them. */
   readonly identities: readonly string[];
-  /** The first failed activation or undeliverable message, if there was one. */
+  /** Describes the failed activations and undeliverable messages, if there were any. */
   readonly problem?: string | undefined;
 }
 
@@ -104,7 +105,7 @@ export interface Profile {
   readonly hasGeneratedClients: boolean;
   /** False if the commands were too expensive, or the clients too many, to count 100 different operation numbers. */
   readonly coversPeriod: boolean;
-  /** The first failed activation or undeliverable message, if there was one. */
+  /** Describes the failed activations and undeliverable messages, if there were any. */
   readonly problem?: string | undefined;
 }
 

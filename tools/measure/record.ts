@@ -4,7 +4,7 @@ import { type DeployedInstance, type Deployment, identityOf, printInstance } fro
 import type { RecordOptions, Recordings } from "./measurements.ts";
 import { Recorder } from "./recording.ts";
 import type { Station } from "./station.ts";
-import { inFlightOf, steadyRun, WINDOWS } from "./steadyRun.ts";
+import { describeFailures, inFlightOf, steadyRun, WINDOWS } from "./steadyRun.ts";
 import { sum, timeHandlers } from "./takeProfile.ts";
 
 const LEAST_COMMANDS = 1200;
@@ -42,7 +42,7 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
   const stations = new Map<number, Station>();
   const load = { commands, inFlight: options.inFlight };
   let windows = 0;
-  const { problem } = steadyRun(deployment, load, {
+  const run = steadyRun(deployment, load, {
     beginTurn: (station) => void stations.set(station.host.instance.number, station),
     applied: (station, input) => recorderOf(station)?.applied(input),
     sent: (station, messages) => recorderOf(station)?.sent(messages),
@@ -59,7 +59,14 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
     return { name: printInstance(instance), role, component, file };
   });
   const identities = [...new Set(deployment.instances.map(identityOf))];
-  return { commands, inFlight: inFlightOf(load), processes, identities, problem };
+  return {
+    commands,
+    inFlight: inFlightOf(load),
+    processes,
+    identities,
+    problem: describeFailures(run),
+    failuresPerCommand: run.failuresPerCommand,
+  };
 }
 
 /** Finds out what a command costs. The short runs also make V8 optimise the code for the long one. */

@@ -40,6 +40,8 @@ export interface RunSummary {
   readonly hops: number;
   /** The first failed activation or undeliverable message, if there was one. */
   readonly problem: string | undefined;
+  /** The number of such failures, divided by that of the completed commands. A rejected request also completes. */
+  readonly failuresPerCommand: number;
   /** False if the run was too short to spread the clients over a `PERIOD`. */
   readonly coversPeriod: boolean;
 }
@@ -69,6 +71,12 @@ interface Client {
   readonly pending: Map<string, { readonly time: number; readonly round: number }>;
 }
 
+/** Describes the failures of a run, for example `12 failures for every 100 commands. The first: …`. */
+export function describeFailures({ problem, failuresPerCommand }: RunSummary): string | undefined {
+  const rate = Number((100 * failuresPerCommand).toPrecision(2));
+  return problem && `${String(rate)} failures for every 100 commands. The first: ${problem}`;
+}
+
 export function inFlightOf({ commands, inFlight }: Load): number {
   return Math.max(1, Math.min(inFlight, Math.floor(commands / GENERATIONS)));
 }
@@ -92,6 +100,7 @@ class SteadyRun {
   #completed = 0;
   #hops = 0;
   #problem: string | undefined;
+  #failures = 0;
 
   constructor(deployment: Deployment, load: Load, probe: Probe) {
     this.#load = load;
@@ -130,7 +139,8 @@ class SteadyRun {
       before = this.#completed;
       window++;
     }
-    return { hops: this.#hops / this.#completed, problem: this.#problem, coversPeriod };
+    const failuresPerCommand = this.#failures / this.#completed;
+    return { hops: this.#hops / this.#completed, problem: this.#problem, failuresPerCommand, coversPeriod };
   }
 
   #create(deployment: Deployment, instance: DeployedInstance) {
@@ -139,7 +149,10 @@ class SteadyRun {
     const station: Station = new Station(deployment, instance, {
       now: () => this.#now,
       observer: probe?.observer,
-      onProblem: (line) => (this.#problem ??= line),
+      onProblem: (line) => {
+        this.#problem ??= line;
+        this.#failures++;
+      },
       emit: (messages) => {
         for (const message of messages)
           this.#inboxes[message.destination.number]?.push({ kind: "message", sender: instance.number, message });

@@ -9,7 +9,7 @@ import {
 import { median } from "./statistics.ts";
 import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
-import { FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
+import { describeFailures, FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
 
 /** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
@@ -40,7 +40,9 @@ export function takeProfile(
   }
   const counter = new Counter(variants);
   const commands = COUNTED_COMMANDS.findLast((one, i) => i === 0 || one <= timed.commands) ?? 0;
-  const { hops, problem, coversPeriod } = steadyRun(deployment, { commands, inFlight: Infinity }, counter);
+  const run = steadyRun(deployment, { commands, inFlight: Infinity }, counter);
+  const { hops, coversPeriod } = run;
+  const problem = describeFailures(run);
   const roles = [...deployment.roles.values()]
     .filter(({ external }) => !external)
     .map(({ name }): readonly [string, RoleProfile] => {

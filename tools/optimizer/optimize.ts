@@ -355,7 +355,7 @@ function* caveatsOf(
   if (idle.length > 0) yield `These handlers never ran, and count as free: ${idle.join(", ")}.`;
   if (!coversPeriod && !hasGeneratedClients)
     yield "The profile saw fewer than 100 operations of each client. If the driver's mix depends on `n`, pass --clients 6.";
-  if (problem !== undefined) yield `The profile includes failures. The first: ${problem}`;
+  if (problem !== undefined) yield `The profile includes ${problem}`;
   for (const { role, isTruncated } of roles) {
     if (isTruncated) yield `${role.name} has too many legal plans to try them all, so only the cheapest were extended.`;
   }

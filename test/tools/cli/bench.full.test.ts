@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
 import { temporaryDirectory } from "../../../runtime/index.ts";
 import { declare } from "../../../tools/cli/commands/bench.ts";
+import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
-/** The command gets a process of its own, because Jest cannot load the plotting library. */
 const RIVEN = ["--import", "tsx", "--import", "./tools/loader/register.ts", "tools/cli/riven.ts"];
 
 /** Returns the parsed value of `riven bench --cpu`. */
@@ -39,4 +39,35 @@ test("measures the capacity of a protocol over TLS", () => {
   } finally {
     results.release();
   }
+});
+
+describe("a protocol without a plan, whose handler rejects every generated request", () => {
+  const folder = writeTemporaryProject({
+    "protocol.ts": `import { Ask, Role } from "riven";
+      @Role({ external: true }) export abstract class Web {}
+      @Role() export class Accounts {
+        @Ask() open(m: { email: string }): number { if (!m.email.endsWith("@a.example")) throw new Error("bad email"); return 1; }
+      }`,
+    "results/result.json": "earlier",
+  });
+  const riven = (...argv: readonly string[]) => spawnSync(process.execPath, [...RIVEN, ...argv], { encoding: "utf8" });
+  const bench = (out: string) =>
+    riven("bench", folder, "--only", "capacity", "--seconds", "0.02", "--out", join(folder, out));
+
+  beforeAll(() => void riven("build", folder));
+  afterAll(() => rmSync(folder, { recursive: true }));
+
+  test("gets no capacity, and keeps its earlier result", () => {
+    const { status, stdout, stderr } = bench("results");
+    expect(stderr).toMatch(/only the original is measured[^]*clients are generated/);
+    expect(stdout).toMatch(/Not measured.* \d+ failures for every 100 commands.*bad email/);
+    expect([status, readFileSync(join(folder, "results/result.json"), "utf8")]).toEqual([1, "earlier"]);
+  });
+
+  test("is not measured if --out is a file", () => {
+    expect(bench("protocol.ts")).toMatchObject({
+      status: 2,
+      stderr: expect.stringContaining("Cannot write results") as string,
+    });
+  });
 });

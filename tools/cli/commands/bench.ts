@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { compare, type Method } from "../../bench/compare.ts";
@@ -35,7 +35,7 @@ export function declare(command: Command, run: Run): void {
     .description(
       "Compares the original and the rewritten protocol in two ways. The capacity with a core for each process comes from " +
         "saturating each process alone with its recorded traffic. The whole system then runs on this machine, with the same " +
-        "CPU limit for every process. Writes a result file and tables, even if interrupted. See docs/guides/measure.md.",
+        "CPU limit for every process. Writes a result file and tables. See docs/guides/measure.md.",
     )
     .argument("[folder]", "the protocol's folder", ".")
     .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
@@ -83,16 +83,23 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   const { system, rewritten, compileHotPath } = await loadBenchSystem(path, io);
   compileHotPath?.();
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
-  const data = options.data === undefined ? undefined : existingFolder(options.data, io.cwd);
+  const data =
+    options.data === undefined ? undefined : existingFolder(options.data, io.cwd, "Create the folder for --data.");
+  const partial = createPartial(directory, io.cwd);
+  const contenders = baseAndRewritten(
+    { system, path: benchFile(path) },
+    { system: rewritten, path: rewrittenFile(path) },
+    options.partitions ?? [],
+  );
+  if (contenders.length === 1)
+    io.err("No role is rewritten, so only the original is measured. riven plan finds a plan.\n");
+  if (system.generated !== undefined)
+    io.err("The clients are generated from the payload types. A bench.ts can describe the real workload.\n");
   const { pairs, warmUp, clients, clientProcesses, cpu, inFlight, only } = options;
   const comparison = await withUsageErrors(() =>
     compare({
       name: system.name,
-      contenders: baseAndRewritten(
-        { system, path: benchFile(path) },
-        { system: rewritten, path: rewrittenFile(path) },
-        options.partitions ?? [],
-      ),
+      contenders,
       settings: {
         cpuShare: cpu === "none" ? 1 : cpu,
         pairs,
@@ -110,12 +117,35 @@ async function measure(folder: string, options: BenchOptions, context: Context):
       log: (line) => io.err(`${line}\n`),
       progress,
       save: (soFar) => {
-        writeResult(directory, soFar);
+        writeResult(partial, soFar);
       },
-      onStopped: (reason) => io.err(`\n${reason}\nThe partial results are in ${relative(io.cwd, directory)}.\n`),
+      onStopped: (reason) => io.err(`\n${reason}\nThe partial results are in ${relative(io.cwd, partial)}.\n`),
     }),
   );
+  if (isIncomplete(comparison)) return report(comparison, partial, context);
+  writeResult(directory, comparison);
+  rmSync(partial, { recursive: true });
   return report(comparison, directory, context);
+}
+
+/** Creates the folder for the results so far, so that a run that ends early does not replace a complete result. */
+function createPartial(directory: string, cwd: string): string {
+  const partial = join(directory, "riven-partial");
+  try {
+    rmSync(partial, { recursive: true, force: true });
+    mkdirSync(partial, { recursive: true });
+    return partial;
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    throw new UsageError(
+      `Cannot write results to ${relative(cwd, directory)} (${code}).`,
+      "Name a writable folder with --out.",
+    );
+  }
+}
+
+function isIncomplete({ stoppedBecause, capacity }: Comparison): boolean {
+  return stoppedBecause !== null || (capacity?.failedBecause ?? null) !== null;
 }
 
 async function renderSavedResult(out: string, context: Context): Promise<Outcome> {
@@ -135,7 +165,7 @@ function report(comparison: Comparison, directory: string, { io }: Context): Out
     root: io.cwd,
     text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
     result: { ...comparison, written },
-    failed: comparison.stoppedBecause !== null || (comparison.capacity?.failedBecause ?? null) !== null,
+    failed: isIncomplete(comparison),
   };
 }
 
@@ -148,7 +178,10 @@ function describeCommand(folder: string, options: BenchOptions): string {
     cpu: share,
     pairs,
     seconds: length,
+    "warm-up": options.warmUp,
     "in-flight": inFlight,
+    clients: options.clients,
+    "client-processes": options.clientProcesses,
     data,
   };
   const given = Object.entries(values).flatMap(([name, value]) =>

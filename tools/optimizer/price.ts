@@ -31,6 +31,12 @@ export const FITTED_MACHINES = 46;
 /** A forward on a stateful channel is also numbered, retained and acknowledged. */
 const STATEFUL = 1.7;
 
+/**
+ * The profile does not time single functions, so their division among fragments is a guess, and gets this margin. Otherwise
+ * `verify(…); reply(sign(…))` would seem to split in equal halves, and beat a partitioning whose shares have been counted.
+ */
+const GUESSED_SHARE = 1.25;
+
 /** The way in which work is distributed over partitions. */
 type Spread =
   /** By the hash of keys. The keys that are not hot spread evenly. */
@@ -223,7 +229,7 @@ function priceFragments(
       activations,
       microseconds:
         (handler.microseconds - computation) * share +
-        computation * (fragment.functions ?? 0) +
+        computation * Math.min(1, GUESSED_SHARE * (fragment.functions ?? 0)) +
         inTransport(one.messages, one.bytes, calibration) +
         inLog(one.records, calibration) +
         total(forwards, forwardCost),

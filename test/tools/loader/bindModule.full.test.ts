@@ -156,8 +156,8 @@ it("creates the generator function of a method once", () => {
   expect(bodies.size).toBe(1);
 });
 
-it("names a closure whose variable a bundler has renamed, without a call", () => {
-  const kept = transformSync("const resolve = () => 0; report(resolve.name);", { keepNames: true }).code;
+it.each(["() => 0", "(() => 0)"])("names `%s` without a call if a bundler has renamed its variable", (closure) => {
+  const kept = transformSync(`const resolve = ${closure}; report(resolve.name);`, { keepNames: true }).code;
   const renamed = kept.replace("const resolve", "const resolve2").replace("resolve.name", "resolve2.name");
   const cheap = withCheapNames(renamed);
   const names: unknown[] = [];

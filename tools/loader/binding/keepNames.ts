@@ -52,7 +52,8 @@ export function withCheapNames(code: string): string {
       overwrite(comma, endOf(name));
     } else if (own === undefined && PROPERTY_NAME.test(wanted) && hasRoom && comma + 2 === startOf(name)) {
       overwrite(start, startOf(target), opening);
-      overwrite(comma, endOf(node), closing);
+      // Both edits also remove the parentheses of `__name((() => {}), "resolve")`.
+      overwrite(endOf(target), endOf(node), closing);
     }
   }
   return edits.apply();

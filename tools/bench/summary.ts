@@ -134,3 +134,12 @@ function estimate(values: readonly (number | undefined)[]): Estimate | undefined
   if (known.length === 0) return undefined;
   return { median: median(known), min: Math.min(...known), max: Math.max(...known), rounds: known.length };
 }
+
+/** Tests whether a comparison has ended early, or a method that it used has produced no figure for some contender. */
+export function isIncomplete({ stoppedBecause, capacity, trials }: Comparison): boolean {
+  const valid = trials.filter(({ windows }) => windows.some(({ discarded }) => discarded === null));
+  const measured = new Set(valid.map(({ contender }) => contender));
+  const lacksWindows = trials.some(({ contender }) => !measured.has(contender));
+  const lacksCapacity = capacity !== null && capacity.failedBecause !== null;
+  return stoppedBecause !== null || lacksCapacity || lacksWindows;
+}

@@ -267,10 +267,7 @@ function shareOfEntries(handler: HandlerProfile, replicas: readonly string[], ca
 }
 
 /** Returns the microseconds that the given amounts of the priced items take. */
-export function cost(
-  amounts: Partial<Omit<Prices, "flush">>,
-  { message, prices = PRICES }: Calibration,
-): number {
+export function cost(amounts: Partial<Omit<Prices, "flush">>, { message, prices = PRICES }: Calibration): number {
   return message * total(Object.entries(amounts), ([item, amount]) => amount * prices[item as keyof Prices]);
 }
 

@@ -2,7 +2,7 @@ import { printProgress } from "../../../tools/bench/progress.ts";
 import { renderProfiles, renderSummary } from "../../../tools/bench/renderSummary.ts";
 import type { Capacity, Comparison, ProcessWindow, Purpose, Trial, Window } from "../../../tools/bench/result.ts";
 import { schedule } from "../../../tools/bench/schedule.ts";
-import { summarise } from "../../../tools/bench/summary.ts";
+import { isIncomplete, summarise } from "../../../tools/bench/summary.ts";
 
 function windowFor(purpose: Purpose, commandsPerSecond: number, cost: number, discarded: string | null = null): Window {
   const busiest: ProcessWindow = {
@@ -199,4 +199,11 @@ describe("schedule", () => {
       "whole system, 3 partitions, round 1 of 3, about 52 s left",
     );
   });
+});
+
+it("calls a comparison incomplete if all windows of a contender were discarded", () => {
+  const valid = trial("as written", 1, 1000, 40);
+  const failed = { ...valid, windows: [windowFor("peak", 1000, 1, "handlers failed")] };
+  expect(isIncomplete(comparison([valid, failed]))).toBe(false);
+  expect(isIncomplete(comparison([valid, { ...failed, contender: "3 partitions" }]))).toBe(true);
 });

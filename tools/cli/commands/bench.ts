@@ -5,6 +5,7 @@ import { compare, type Method } from "../../bench/compare.ts";
 import { renderSummary } from "../../bench/renderSummary.ts";
 import { readResult, renderResult, writeResult } from "../../bench/resultFiles.ts";
 import type { Comparison } from "../../bench/result.ts";
+import { isIncomplete } from "../../bench/summary.ts";
 import { baseAndRewritten } from "../../bench/contenders.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder } from "../folder.ts";
@@ -142,10 +143,6 @@ function createPartial(directory: string, cwd: string): string {
       "Name a writable folder with --out.",
     );
   }
-}
-
-function isIncomplete({ stoppedBecause, capacity }: Comparison): boolean {
-  return stoppedBecause !== null || (capacity?.failedBecause ?? null) !== null;
 }
 
 async function renderSavedResult(out: string, context: Context): Promise<Outcome> {

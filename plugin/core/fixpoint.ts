@@ -13,7 +13,7 @@ import type { Instance } from "./memory/activation.ts";
 import { demote } from "./memory/helpers.ts";
 import { dropUnestablished } from "./memory/keyProperties.ts";
 
-/** What the analysis of a role currently assumes. The heap and the instance hold the rest of it. */
+/** The current assumptions of the analysis of a role. The heap and the instance hold the others. */
 export interface Hypotheses {
   readonly heap: Heap;
   readonly instance: Instance;

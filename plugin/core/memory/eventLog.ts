@@ -6,7 +6,7 @@ export interface LogMark {
   readonly effects: number;
 }
 
-/** What an activation has done, in order. It yields the effects, and is also the undo log of its local values. */
+/** The events of an activation, in order. They yield the effects, and are also the undo log of its local values. */
 export class EventLog {
   readonly events: Event[] = [];
   /** The `replace` events, which every access to the state searches. */

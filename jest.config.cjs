@@ -14,7 +14,7 @@ module.exports = {
   testTimeout: 300_000,
   // A worker with a large heap can need more than the default half second to exit.
   workerGracefulExitTimeout: 10_000,
-  // A worker's heap grows with each file. Once it is half full, compiled code gives its activations to the membrane.
+  // A worker's heap grows with each file.
   workerIdleMemoryLimit: "1GB",
   testMatch: FILES_OF_TIER[process.env.RIVEN_TIER] ?? ["**/*.test.ts"],
   testSequencer: "<rootDir>/test/support/jest/sequencer.cjs",

@@ -12,7 +12,6 @@ import {
   type Program,
   type RewrittenSystem,
 } from "../runtime/index.ts";
-import { compileForRuns } from "../tools/build/compileForRuns.ts";
 import { createBundle } from "../tools/deploy/bundle.ts";
 import { issueCertificates } from "../tools/deploy/issueCertificates.ts";
 import { planCluster } from "../tools/deploy/planCluster.ts";
@@ -47,7 +46,6 @@ const ATTEMPTS = 150;
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const { folder, module, program, schema, cwd, client, core } = options;
   const cluster = planCluster(program, { target: "local", port: options.firstPort });
-  compileForRuns(folder);
   const { text } = await createBundle({
     modulePath: resolve(folder, module),
     rewrittenPath: resolve(folder, "rewritten/index.ts"),

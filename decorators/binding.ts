@@ -34,14 +34,6 @@ export function isBound(value: object): boolean {
   return (value as { readonly [BOUND]?: unknown })[BOUND] === true;
 }
 
-/**
- * Holds the tracker whose undo log compiled code appends to, while a handler of a compiled instance runs. It is declared here
- * because a sink suspends it.
- */
-export const runningLog = ((globalThis as { [key: symbol]: unknown })[Symbol.for("riven.runningLog")] ??= {
-  tracker: undefined,
-}) as { tracker: unknown };
-
 const CURRENT = Symbol.for("riven.binding");
 type Holder = { [CURRENT]?: NodeBinding | undefined };
 const holder = globalThis as Holder;

@@ -92,6 +92,8 @@ export interface RoleSchema {
   readonly keyProperties?: { readonly [field: string]: readonly string[] };
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
+  /** Those of them that can share no object with other state: primitives, and `readonly` Maps and Sets of primitives. */
+  readonly durablePrimitives?: readonly string[];
   /** The message handlers. */
   readonly handlers: { readonly [handler: string]: HandlerSchema };
 }

@@ -1,6 +1,5 @@
 /** Sinks: objects that handlers write to, and from which nothing comes back. */
 import { ambient } from "./ambient.ts";
-import { runningLog } from "./binding.ts";
 import { descriptorOf } from "./metadata.ts";
 
 declare const IS_SINK: unique symbol;
@@ -70,9 +69,6 @@ export function withMutedSinks<T>(work: () => T): T {
 function wrap(target: unknown, receiver: unknown): unknown {
   const attempt = (use: (object: object) => unknown): unknown => {
     if (Object(target) !== target || Reflect.get(globalThis, MUTED) === true) return undefined;
-    // The object may share a compiled function with the handlers, whose writes no rollback may undo here.
-    const { tracker } = runningLog;
-    runningLog.tracker = undefined;
     // Its timers, promises and inputs are not the node's.
     const { scope } = ambient;
     ambient.scope = globalThis;
@@ -84,7 +80,6 @@ function wrap(target: unknown, receiver: unknown): unknown {
     } catch {
       return undefined;
     } finally {
-      runningLog.tracker = tracker;
       ambient.scope = scope;
     }
   };

@@ -17,7 +17,6 @@ export {
   type RoleDescription,
   describeRoles,
 } from "./describe/describeRoles.ts";
-export type { CompiledClass } from "./emit/compiled/compileHotPath.ts";
 export { type Difference, compareEmitted } from "./emit/output/compareEmitted.ts";
 export { replaceFiles } from "./emit/output/replaceFiles.ts";
 export { ForeignFileError, type WriteReport, writeEmitted } from "./emit/output/writeEmitted.ts";
@@ -49,7 +48,6 @@ export {
   compile,
   compileProject,
   emptyResult,
-  hotPathOf,
   outputIndex,
   withFixes,
 } from "./pipeline.ts";

@@ -13,7 +13,6 @@ import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingCo
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
 import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
-import { compileHotPath, type HotPath } from "./emit/compiled/compileHotPath.ts";
 import { EmissionError } from "./emit/emissionError.ts";
 import { emitComponents } from "./emit/emitComponents.ts";
 import type { EmittedFile } from "./emit/text/emittedFile.ts";
@@ -288,17 +287,6 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   const complete = { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };
   return needsPrecision(complete) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;
-}
-
-/** Compiles the roles and components of a result for running. Nothing is compiled if the result has errors. */
-export function hotPathOf(open: OpenProject, { protocol, rewrite, files }: CompileResult): HotPath {
-  if (files.length === 0) return { modules: [], classes: [] };
-  return compileHotPath(open, {
-    protocol,
-    rewrite,
-    files,
-    folder: relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`),
-  });
 }
 
 /** Tests for a violation of the language after which other code is opaque too, which says nothing new. */

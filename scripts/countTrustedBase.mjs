@@ -16,7 +16,7 @@ const GROUPS = [
   ],
   ["Declarations, types and regions", ["plugin/frontend/read", "plugin/frontend/types", "plugin/frontend/regions"]],
   ["Analyses and rules, with their refusals", ["plugin/model", "plugin/analysis", "plugin/rules"]],
-  ["The emitter and the compiler of the hot path", ["plugin/emit"]],
+  ["The emitter", ["plugin/emit"]],
   ["The runtime", ["runtime"]],
 ];
 

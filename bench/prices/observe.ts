@@ -42,7 +42,7 @@ export async function observe(folder: string, partitions: readonly number[]): Pr
   });
   const original = compileWithoutPlan(open, protocol);
   const record = <T>(compiled: CompileResult, use: (recorded: Recorded) => Promise<T>): Promise<T> =>
-    withRecording({ ...program, rewritten: builtFiles(open, compiled) }, use);
+    withRecording({ ...program, rewritten: builtFiles(compiled) }, use);
   const systems = await record(original, async (baseline) => {
     const own = await costsOf(baseline.processes);
     const unit = baseline.processes[own.indexOf(Math.max(...own))] as ReplayableProcess;

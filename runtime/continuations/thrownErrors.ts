@@ -1,6 +1,5 @@
 /** Prepares the errors of handlers for logs and reports, which read them after their activation has ended. */
 import { isNativeError } from "node:util/types";
-import { isBound } from "../../decorators/binding.ts";
 import { descriptorOf } from "../../decorators/metadata.ts";
 import { ERROR_CODES } from "../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
@@ -33,27 +32,4 @@ export function printableError(error: unknown): unknown {
   });
   for (const name of names) if (name in raw && isPrimitive(name)) Reflect.set(copy, name, Reflect.get(raw, name));
   return copy;
-}
-
-/**
- * Saves the properties of a thrown object before a rollback. Compiled code logs its writes to every object, so the rollback also
- * undoes `error.code = 1`.
- *
- * @returns a function that gives the error as it was thrown: itself, or a copy if the rollback has changed it.
- */
-export function saveError(thrown: unknown): () => unknown {
-  const error = printableError(thrown);
-  if (typeof error !== "object" || error === null || isBound(error)) return () => error;
-  const saved = Object.getOwnPropertyNames(error).map((name) => {
-    const value: unknown = Reflect.get(error, name);
-    return { name, value, enumerable: Object.prototype.propertyIsEnumerable.call(error, name) };
-  });
-  return () => {
-    if (saved.every(({ name, value }) => Object.is(Reflect.get(error, name), value))) return error;
-    const blank = error instanceof Error ? new Error() : Array.isArray(error) ? [] : {};
-    const copy = Object.setPrototypeOf(blank, Object.getPrototypeOf(error) as object | null) as object;
-    for (const { name, ...property } of saved)
-      Reflect.defineProperty(copy, name, { ...property, writable: true, configurable: true });
-    return copy;
-  };
 }

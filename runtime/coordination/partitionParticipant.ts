@@ -105,12 +105,11 @@ export class PartitionParticipant implements Participant {
     if (round <= this.#last) return nothing;
     // A log that lacks earlier rounds must stay behind, so that the release exposes it.
     if (this.own.length > 0 && round > this.#last + 1) return nothing;
-    const running = (this.#running = { round, handler, sealedMessages: 0 });
+    this.#running = { round, handler, sealedMessages: 0 };
     this.#round.value = round;
     const isRepeat = !this.gate.isReleased;
     const { setClock, dropTimers } = this.#context;
     return function (this: object, ...args) {
-      running.sealedMessages = 0; // The host repeats an activation that compiled code gives up.
       if (clock !== undefined) setClock(clock);
       const result: unknown = method.apply(this, args);
       // The round took effect before the crash, in which the original has lost its timers.

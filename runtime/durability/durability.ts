@@ -114,11 +114,6 @@ export class Durability {
     this.#gate.pass(this.#dependsOn, messages, activation);
   }
 
-  /** Discards an activation that will be repeated at once. The repetition logs the runtime's own entries. */
-  discard(): void {
-    this.#journals.end();
-  }
-
   /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
   rollback(): void {
     this.#journals.end();
@@ -147,6 +142,7 @@ export class Durability {
     }
     this.#dependsOn = position;
     if (this.#wrote) this.dependencies.advance(position);
+    if (this.dependencies.areUnknown) this.fence();
     this.#gate.pass(position, messages, activation);
     const bytes = this.#bytesSince + HELD_BYTES * this.state.charged;
     if (bytes > Math.max(SNAPSHOT_BYTES, SNAPSHOT_FACTOR * this.#snapshotBytes)) this.#takeSnapshot();

@@ -1,13 +1,12 @@
 /** Encodes a component's durable fields as change records and snapshots, and restores them from those. */
 import { isLattice, reviveLattice } from "../../decorators/lattice.ts";
-import { EncodingSite } from "../wire/codec/payloadEncoder.ts";
 import { classOf } from "../wire/codec/plainData.ts";
 import { FIELDS } from "./durableRecord.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
 import { replayFields } from "./durableReplay.ts";
 import type { JournalEntry } from "./journals.ts";
 import { isStorableRecord, RecordWriter } from "./recordWriter.ts";
-import type { FieldSlot } from "../state/membraneFields.ts";
+import { FieldSlot } from "../state/membraneFields.ts";
 import type { Change, ChangeListener, StateActivity } from "../state/membraneTracker.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { ANY_CLASS, KnownClasses } from "./storedClasses.ts";
@@ -33,7 +32,6 @@ export class DurableState {
   onAdded: ((container: object) => void) | undefined;
   readonly #own: readonly RuntimeState[];
   readonly #slots = new Map<string, FieldSlot>();
-  readonly #place = new EncodingSite();
   #numbers = new ContainerNumbers();
   #next = FIELDS + 1;
   #activity: StateActivity | undefined;
@@ -52,11 +50,6 @@ export class DurableState {
     this.names = names;
     this.#own = own;
     for (const { slot } of own) this.#slots.set(slot.name, slot);
-  }
-
-  /** A generated writer would log the result of a getter, which recovery cannot restore. Only compiled code excludes one. */
-  get #site(): EncodingSite | undefined {
-    return this.#activity?.isCompiled === true ? this.#place : undefined;
   }
 
   /** Durable fields that have no slot yet. */
@@ -85,6 +78,11 @@ export class DurableState {
   /** Tests whether a durable field has held a container since the last snapshot. */
   has(container: object): boolean {
     return this.#numbers.get(container) !== undefined;
+  }
+
+  /** Tests for a durable field, or a container that one holds. */
+  logs(holder: object): boolean {
+    return holder instanceof FieldSlot ? this.#slots.has(holder.name) : this.has(holder);
   }
 
   watch(activity: StateActivity): void {
@@ -127,7 +125,7 @@ export class DurableState {
     const { changes, overlaid, bytes } = activity;
     const others = journals.length + this.#own.length + overlaid.length + bytes.size;
     if (others === 0 && !this.#hasDurable(changes)) return undefined;
-    const writer = new RecordWriter(this.#slots, this.#classes, this.#site, this.#numbers, this.#next);
+    const writer = new RecordWriter(this.#slots, this.#classes, this.#numbers, this.#next);
     try {
       const record = writer.changes(activity, this.#own, journals);
       if (record === undefined) return undefined;
@@ -203,7 +201,7 @@ export class DurableState {
   }
 
   #snapshot(numbers: ContainerNumbers): { readonly record: Uint8Array; readonly writer: RecordWriter } {
-    const writer = new RecordWriter(this.#slots, this.#classes, this.#site, numbers, FIELDS + 1);
+    const writer = new RecordWriter(this.#slots, this.#classes, numbers, FIELDS + 1);
     return { record: writer.snapshot(), writer };
   }
 

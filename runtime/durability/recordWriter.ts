@@ -11,7 +11,7 @@ import { isOwnAccessor } from "../state/walkReferences.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { lastRead } from "../wire/codec/lastRead.ts";
-import { encodeItems, items, type EncodingSite } from "../wire/codec/payloadEncoder.ts";
+import { encodeItems, items } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import { classNameOf, classOf, isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../wire/codec/typedArrays.ts";
@@ -34,7 +34,6 @@ export class RecordWriter implements ChangeListener {
   #fieldBegun = FIELDS;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
-  readonly #site: EncodingSite | undefined;
   readonly #numbers: ContainerNumbers;
   /** Containers from this number on are written whole in this record, so their changes are redundant. */
   readonly #begun: number;
@@ -56,17 +55,9 @@ export class RecordWriter implements ChangeListener {
   /** Containers that were written empty, because they are nested deeply. */
   #unfilled: object[] | undefined;
 
-  /** @param site Caches the shapes of the component's immutable records. */
-  constructor(
-    slots: ReadonlyMap<string, FieldSlot>,
-    classes: StoredClasses,
-    site: EncodingSite | undefined,
-    numbers: ContainerNumbers,
-    next: number,
-  ) {
+  constructor(slots: ReadonlyMap<string, FieldSlot>, classes: StoredClasses, numbers: ContainerNumbers, next: number) {
     this.#slots = slots;
     this.#classes = classes;
-    this.#site = site;
     this.#numbers = numbers;
     this.next = next;
     this.#begun = next;
@@ -278,7 +269,7 @@ export class RecordWriter implements ChangeListener {
   #tagged(tag: number, content: unknown): void {
     items.array(2);
     items.value(tag);
-    items.value(content, this.#site);
+    items.value(content);
   }
 
   /** Returns undefined for a record whose class, if it has one, recovery need not restore. */

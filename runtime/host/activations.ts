@@ -7,7 +7,7 @@ import type { Durability } from "../durability/durability.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
-import { printableError, saveError } from "../continuations/thrownErrors.ts";
+import { printableError } from "../continuations/thrownErrors.ts";
 import { isPromise, type Method } from "../system/componentObject.ts";
 import { NodeReference } from "../system/references.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
@@ -92,7 +92,7 @@ export class Activations {
     if (durability !== undefined) this.#undoStrayWrites(durability);
     const activation = ++counters.activations;
     const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
-    const messages = outbox.open(sender, membrane.compiledLog() === undefined);
+    const messages = outbox.open(sender);
     membrane.begin();
     oneShots?.begin();
     durability?.begin();
@@ -119,13 +119,6 @@ export class Activations {
       durability?.prepare();
     } catch (error) {
       continuations.leave();
-      if (membrane.mustRepeat() && this.#parts.ownership?.violation === undefined) {
-        restoreBuiltIns();
-        this.#undo();
-        durability?.discard();
-        counters.activations--;
-        return this.run(entry, method, from, argument, request);
-      }
       this.#abort(entry.name, error, hasEnded && continuations.hasResumed, request);
       return undefined;
     }
@@ -230,10 +223,8 @@ export class Activations {
     const violation = this.#parts.ownership?.violation;
     if (this.#parts.isServer) restoreBuiltIns();
     this.#parts.outbox.close(); // A getter of the error must not send.
-    // Compiled code logs its writes to the error too, so the rollback could change it.
     const rejection =
       request && violation === undefined ? this.#parts.outbox.shareOfReply(request, { error }) : undefined;
-    const saved = membrane.compiledLog() === undefined ? undefined : saveError(error);
     this.#undo();
     // The log is left alone, because it would record a replicated round as applied.
     if (violation !== undefined) return this.#stop(violation);
@@ -247,7 +238,7 @@ export class Activations {
       else durability.release([rejection], activations);
     }
     // The outbox has reported an InputError.
-    if (!(error instanceof InputError)) this.fail(handler, saved?.() ?? error, true, request?.address !== undefined);
+    if (!(error instanceof InputError)) this.fail(handler, error, true, request?.address !== undefined);
   }
 
   #undo(): void {

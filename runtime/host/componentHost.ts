@@ -6,7 +6,6 @@ import { withBinding, type RoleClass } from "../../decorators/binding.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/schema.ts";
 import type { Trigger } from "../../decorators/markers.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { compiledReadsOf } from "../compiled/compiledClasses.ts";
 import { Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
 import { HostChannels, isEndOfChannels } from "./hostChannels.ts";
@@ -74,8 +73,7 @@ function unwatched(instance: object): StateMembrane {
     conclude: noop,
     peek: noop,
     inspect: () => instance,
-    compiledLog: () => undefined,
-    mustRepeat: () => false,
+    canUndo: true,
     closeRecords: noop,
     fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
   };
@@ -245,10 +243,14 @@ export class ComponentHost {
       (deployed.durable.length > 0 || this.#journals.exist || deployed.remembersStart || own.length > 0);
     this.#durability = stores ? this.#openStorage(deployed.durable, emit, own) : undefined;
     const durable = this.#durability;
+    const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
+    const logsObjects = deployed.durable.some((field) => !primitives.includes(field));
+    // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
+    const tracksAll = options.tracksAll !== false || logsObjects || own.length > 0;
     this.#membrane =
       role.external || deployed.coordinates !== undefined
         ? unwatched(object)
-        : createMembrane(object, { observer: options.observer, guard: ownership, durable, continuations });
+        : createMembrane(object, { observer: options.observer, guard: ownership, durable, continuations, tracksAll });
     ownership?.protectShared(this.#membrane.fields());
     this.#activations = new Activations({
       options,
@@ -269,9 +271,6 @@ export class ComponentHost {
     if (keyProperties !== undefined) checkKeyProperties(instance, this.#membrane.fields(), keyProperties);
     ownership?.protect(this.#membrane.fields());
     this.coordination?.recover();
-    const compiledLog = this.#membrane.compiledLog();
-    if (compiledLog !== undefined) outbox.useCompiledLog(compiledLog);
-    const reads = compiledReadsOf(object.constructor) ?? {};
     this.#startHandlers = (recovers) => [
       ...(this.coordination?.startHandlers ?? []),
       ...(recovers ? handlersFor("recover") : isFirst ? handlersFor("start") : []),
@@ -301,9 +300,7 @@ export class ComponentHost {
         const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
         const parameters = isRelayed ? undefined : role.handlers.get(name)?.parameters;
         const method = takingPayload(own, parameters);
-        // Compiled code lists what a method reads of its first argument.
-        const needed = parameters === undefined && Object.hasOwn(reads, message) ? reads[message] : undefined;
-        const decode = isRelayed ? undecoded : outbox.decoderOf(name, forwarded.has(name), needed);
+        const decode = isRelayed ? undecoded : outbox.decoderOf(name, forwarded.has(name));
         const [ask, scope] = [isRelayed ? undefined : role.handlers.get(name)?.ask, ownership?.scopeOf(name)];
         const [drawTest, isOneShot] = [drawTests.get(name), oneShotHandlers.includes(name)];
         return [name, { name, message, ask, method, decode, scope, drawTest, isOneShot }];
@@ -362,9 +359,9 @@ export class ComponentHost {
     return this.#ownership?.violation;
   }
 
-  /** True while the instance runs compiled code that logs its own writes, instead of running on the membrane's views. */
-  get isCompiled(): boolean {
-    return this.#membrane.compiledLog() !== undefined;
+  /** False if handlers use the volatile state directly, without the membrane's views. */
+  get isTracked(): boolean {
+    return this.#membrane.canUndo;
   }
 
   /** Returns a read-only view of the node between activations. Using the view has no effect on the host. */

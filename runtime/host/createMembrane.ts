@@ -7,7 +7,8 @@
  * creates stays unwrapped until the activation ends, because undoing the statement that stored it also undoes its
  * contents.
  *
- * A compiled class logs its own writes, and its handlers receive no views. See runtime/compiled.
+ * If nothing needs to know its writes, the volatile state is *untracked*: handlers and their continuations use it directly.
+ * Only the fields, the durable collections and the partitioned containers then pass the membrane.
  *
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
@@ -28,7 +29,6 @@ import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchored
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
-import { compiledReadsOf, holdsOnlyCompiled } from "../compiled/compiledClasses.ts";
 import type { Continuations } from "../continuations/continuations.ts";
 import { HeldState } from "../continuations/heldState.ts";
 import { hasFixedProperty } from "../state/trackedRecord.ts";
@@ -39,6 +39,13 @@ export interface MembraneOptions {
   /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
   readonly continuations?:
     Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "hasResumed" | "fail">> | undefined;
+  /**
+   * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the guard or
+   * `@Forget`.
+   *
+   * @defaultValue true
+   */
+  readonly tracksAll?: boolean;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
 }
@@ -58,11 +65,11 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
   );
   const restorable = describeDurableClasses(instance.constructor as RoleClass);
-  tracker.isCompiled =
-    !tracker.seesEveryWrite &&
-    compiledReadsOf(instance.constructor) !== undefined &&
-    holdsOnlyCompiled(initial.values(), restorable);
-  for (const [name, value] of stateOf(instance)) {
+  const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
+  const isTracked = options.tracksAll !== false || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
+  if (!isTracked) tracker.untracked = { isLogged: (holder) => durable?.state.logs(holder) === true };
+  if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;
+  for (const { name, value } of fields) {
     const slot = installField(instance, name, value, tracker);
     durable?.state.adopt(slot);
   }
@@ -85,7 +92,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   if (durable !== undefined)
     guardAliases(instance.constructor.name, initial, durable.state, options.continuations?.wasSuspended);
-  if (hasClosures) {
+  if (hasClosures && isTracked) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);
     for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
@@ -96,7 +103,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const membrane = tracker.membraneOf(instance);
   const held = new HeldState(tracker, durable?.state);
   const overlaps = durable && new OverlappingBytes(tracker, durable.state.names, durable.dependencies);
-  if (options.continuations !== undefined) options.continuations.held = held;
+  if (options.continuations !== undefined && isTracked) options.continuations.held = held;
   const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
   const onConditionError = (error: unknown): void => {
     // An activation that has resumed a continuation cannot be rolled back.
@@ -129,8 +136,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
     },
     peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
     inspect: (id) => inspectState(instance, tracker.slots, id),
-    compiledLog: () => (tracker.isCompiled && guard?.needsViews !== true ? tracker : undefined),
-    mustRepeat: () => tracker.hasLeft,
+    canUndo: isTracked,
     closeRecords: () => tracker.closeRecords(),
     fields: () => tracker.slots.values(),
   };

@@ -72,6 +72,12 @@ export interface ComponentHostOptions {
   readonly onRejected?: ((rejection: string) => void) | undefined;
   /** Observes the reads and writes of handlers. External roles are not observed. */
   readonly observer?: StateObserver | undefined;
+  /**
+   * Tracks the state even if nothing else requires that. The ownership check then also finds writes inside constant fields.
+   *
+   * @defaultValue false
+   */
+  readonly tracksAll?: boolean | undefined;
   /** Opens the instance's storage. It is called once, during construction, if the instance has durable state. */
   readonly storage?: (() => Storage) | undefined;
   /** Fires one-shot timers. Required if a handler sets one. */

@@ -1,20 +1,17 @@
 /** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
-import { LastEncoding } from "../compiled/lastEncoding.ts";
 import { beginRequest, replyTo, type Outcome, type Request } from "../continuations/asks.ts";
 import type { Continuations } from "../continuations/continuations.ts";
 import type { HostedPromise } from "../continuations/hostedPromise.ts";
 import type { Participant } from "../coordination/participant.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
-import type { StateActivity } from "../state/membraneTracker.ts";
-import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
+import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
 import type { Outbox, Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
-import { decodeMessage, decodePayload, DecodingSite } from "../wire/codec/payloadDecoder.ts";
+import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
-import { holdsUnread } from "../wire/codec/unread.ts";
 import type { Description } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
 import type { HostChannels } from "./hostChannels.ts";
@@ -43,12 +40,6 @@ export class HostOutbox implements Outbox {
   #deadLetters: DeadLetter[] = [];
   /** Describes the first message that the running activation could not encode. A `catch` in the handler would hide that. */
   #unencoded: string | undefined;
-  /** Defined while the instance runs compiled code without views. */
-  #lastEncoding: LastEncoding | undefined;
-  /** True while handlers receive the parts of a payload that they only send on as bytes. */
-  #passesBytes = false;
-  /** True if the running activation may have received such a part. */
-  #mayHoldBytes = false;
 
   constructor(
     host: SendingHost,
@@ -67,39 +58,16 @@ export class HostOutbox implements Outbox {
     this.sender = options.instance.node;
   }
 
-  /** Enables the shortcuts that rely on compiled code logging every write. */
-  useCompiledLog(log: StateActivity): void {
-    const { comparesRoutingKeys, deployment } = this.#options;
-    this.#lastEncoding = new LastEncoding(log);
-    this.#passesBytes = comparesRoutingKeys !== true && !hasNestedVariant(deployment);
-  }
-
-  /**
-   * Selects a decoder. NaN is rejected except in forwards, which the node computed itself, and at external roles.
-   *
-   * @param reads The properties that the handler reads, if it only sends the others on.
-   */
-  decoderOf(
-    handler: string,
-    isForwarded: boolean,
-    reads: readonly string[] | undefined,
-  ): (payload: Uint8Array) => unknown {
+  /** Selects a decoder. NaN is rejected except in forwards, which the node computed itself, and at external roles. */
+  decoderOf(handler: string, isForwarded: boolean): (payload: Uint8Array) => unknown {
     const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
     const reading = this.#role.handlers.get(handler)?.shapes.reading;
-    if (reads === undefined || !this.#passesBytes) return (payload) => decode(payload, reading);
-    const passing = new DecodingSite(reads);
-    return (payload) => decode(payload, (this.#mayHoldBytes = this.#passesBytes) ? passing : reading);
+    return (payload) => decode(payload, reading);
   }
 
   /** Begins an activation, and returns the list that receives its messages. */
-  open(sender: DeployedNode, usesViews: boolean): Outgoing[] {
+  open(sender: DeployedNode): Outgoing[] {
     this.sender = sender;
-    if (usesViews) {
-      this.#passesBytes = false; // Only compiled code checks who receives an encoded part.
-      this.#lastEncoding = undefined;
-    }
-    this.#lastEncoding?.clear();
-    this.#mayHoldBytes = false;
     return (this.#messages = []);
   }
 
@@ -161,15 +129,13 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
-  #send(target: Target, handler: DeployedHandler, written: unknown, isNarrowed = false): void {
+  #send(target: Target, handler: DeployedHandler, payload: unknown, isNarrowed = false): void {
     if (this.#messages === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
     const { name, internal } = handler;
     // Encoding may throw, so it runs even if another partition sends.
-    const encoded = this.#encode(target, handler, written);
-    const isInspected = (handler.key ?? handler.above) !== undefined;
-    const payload = isInspected && this.#mayHoldBytes && holdsUnread(written) ? this.#stopPassing(encoded) : written;
+    const encoded = this.#encode(target, handler, payload);
     const sending = this.#host.coordination?.sendingOf(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
@@ -205,18 +171,12 @@ export class HostOutbox implements Outbox {
 
   #encode({ role }: Target, { message, shapes, internal }: DeployedHandler, payload: unknown): Uint8Array {
     try {
-      return this.#lastEncoding?.encode(payload, shapes, internal) ?? encodePayload(payload, shapes.writing, internal);
+      return encodePayload(payload, shapes.writing, internal);
     } catch (error) {
       if (error instanceof PayloadError && !this.#role.external)
         this.#unencoded ??= `${printLogical(this.#instance)} could not send ${role}.${message}: ${error.message}`;
       throw error;
     }
-  }
-
-  /** Decodes a payload whose route depends on it. Decoding such payloads on arrival is cheaper, so that resumes. */
-  #stopPassing(encoded: Uint8Array): unknown {
-    this.#passesBytes = false;
-    return decodePayload(encoded);
   }
 
   /**
@@ -241,11 +201,4 @@ export class HostOutbox implements Outbox {
     this.#host.counters.deadLetters++;
     this.#options.onDeadLetter(letter);
   }
-}
-
-/** A reference reads the discriminant of such a variant before the host sees the payload. */
-function hasNestedVariant({ roles }: Deployment): boolean {
-  return [...roles.values()].some(({ handlers }) =>
-    [...handlers.values()].some(({ variant }) => variant?.path[1] !== undefined),
-  );
 }

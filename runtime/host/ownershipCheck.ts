@@ -7,13 +7,11 @@
  * are found by identity, in the undo log.
  */
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
-import { rethrow } from "../compiled/leaveCompiled.ts";
 import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
 import { containerOf } from "../state/forgetting/entryIndex.ts";
-import type { Place, StateGuard } from "../state/membrane.ts";
-import type { FieldSlot } from "../state/membraneFields.ts";
+import type { Field, Place, StateGuard } from "../state/membrane.ts";
 import { isBound, type ChangeListener, type StateActivity } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { walkReferences } from "../state/walkReferences.ts";
@@ -40,7 +38,6 @@ export class OwnershipCheck implements StateGuard {
   /** The first violation. It is never reset, and outlasts any `catch` in the handler. */
   violation: OwnershipError | undefined;
   followsReplicas = false;
-  needsViews = false;
   /** Changes whenever a key that was approved earlier must be checked again. */
   epoch = 0;
   scope: Scope;
@@ -73,9 +70,6 @@ export class OwnershipCheck implements StateGuard {
       for (const path of [...Object.keys(state), ...replicates]) this.#rules.set(path, { component });
     for (const [path, share] of Object.entries(own?.state ?? {})) this.#rules.set(path, share);
     for (const path of own?.replicates ?? []) this.#rules.set(path, "replica");
-    this.needsViews = [...this.#rules].some(
-      ([path, rule]) => path.includes(".") || (typeof rule === "object" && "at" in rule && Math.max(...rule.at) > 0),
-    );
     for (const { component, trigger } of role.timers.values()) {
       if (trigger.kind !== "after") continue;
       const rule = component === instance.component ? (lookUp(own?.timers, trigger.timer) ?? "whole") : { component };
@@ -101,17 +95,29 @@ export class OwnershipCheck implements StateGuard {
     };
   }
 
+  needsViews(fields: readonly Field[]): boolean {
+    const hasReplicatedObject = fields.some(
+      ({ name, value }) => this.#rules.get(name) === "replica" && Object(value) === value,
+    );
+    return [...this.#rules].some(reachesBelowKeys) || hasReplicatedObject || this.#findShared(fields).size > 0;
+  }
+
   /** Registers the containers that the constant fields hold. It must be called before the first activation. */
-  protect(fields: Iterable<FieldSlot>): void {
+  protect(fields: Iterable<Field>): void {
     const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
     // A constant may refer to a helper object with state, whose own rules apply.
     const helpers = new Set(roots.flatMap(([place, value]) => (place instanceof RecordPlace ? [value] : [])));
     for (const [place, value] of roots) if (place instanceof ConstantPlace) this.#protect(place, value, helpers);
-    for (const [place, value] of roots) if (place instanceof ReplicaPlace) place.noteValue(value);
   }
 
   /** Registers the objects that several partitioned entries share. It must be called while all initial entries are present. */
-  protectShared(fields: Iterable<FieldSlot>): void {
+  protectShared(fields: Iterable<Field>): void {
+    for (const [object, field] of this.#findShared(fields)) this.#markReadOnly(object, new SharedPlace(this, field));
+  }
+
+  /** Maps each object that several partitioned entries share to the field of one of them. */
+  #findShared(fields: Iterable<Field>): ReadonlyMap<object, string> {
+    const shared = new Map<object, string>();
     const roots = [...fields].flatMap(({ name, value }) => withParts(this.field(name), value));
     // The value of a field has the rules of that field.
     const [seen, values] = [new Set<object>(), new Set(roots.map(([, value]) => value))];
@@ -121,11 +127,12 @@ export class OwnershipCheck implements StateGuard {
         const own = new Set<object>();
         walkReferences(entry, (object) => own.add(object), values);
         for (const object of own) {
-          if (seen.has(object) && !values.has(object)) this.#markReadOnly(object, new SharedPlace(this, place.field));
+          if (seen.has(object) && !values.has(object)) shared.set(object, place.field);
           seen.add(object);
         }
       }
     }
+    return shared;
   }
 
   begin(scope: Scope, payload: unknown, from: { readonly id: string } | undefined): void {
@@ -269,6 +276,12 @@ export class OwnershipCheck implements StateGuard {
   }
 }
 
+/** Tests for a rule that a field's accessor and the view of its own container cannot enforce alone. */
+function reachesBelowKeys([path, rule]: readonly [string, Rule]): boolean {
+  const hasInnerKey = typeof rule === "object" && "at" in rule && Math.max(...rule.at) > 0;
+  return path.includes(".") || hasInnerKey || rule === "first";
+}
+
 /** Lists a value with its place, and likewise the properties of a record whose properties have rules of their own. */
 function withParts(place: Place | undefined, value: unknown): readonly (readonly [Place | undefined, unknown])[] {
   if (!(place instanceof RecordPlace) || !isContainer(value)) return [[place, value]];
@@ -313,13 +326,7 @@ class SharedPlace extends UniformPlace {
 }
 
 class ReplicaPlace extends UniformPlace {
-  /** The containers of a replica are found as handlers receive them, which takes views. */
-  noteValue(value: unknown): void {
-    if (typeof value === "object" && value !== null) this.check.needsViews = true;
-  }
-
-  override write(_previous?: unknown, next?: unknown): void {
-    this.noteValue(next);
+  override write(): void {
     if (this.check.scope.isReplicated) return;
     this.check.refuse(this.field, [], `wrote to the replica of ${this.field}, but does not run on all partitions`);
   }
@@ -500,7 +507,6 @@ class KeyedPlace implements Place {
     try {
       return this.check.owns(ownerOf(this.share, keys));
     } catch {
-      rethrow(); // The owner's function may be compiled.
       return this.check.ownsKeyless && !keys.some((key) => typeof key === "object" && key !== null);
     }
   }

@@ -13,6 +13,8 @@ import type { FieldSlot } from "./membraneFields.ts";
 export class FieldDependencies {
   /** True once a container may be reachable from two fields. */
   shared = false;
+  /** True if the volatile state is untracked, so that each activation depends on every earlier record. */
+  areUnknown = false;
   readonly #touched: FieldSlot[] = [];
   #count = 0;
   #activation = 1;
@@ -21,7 +23,6 @@ export class FieldDependencies {
   /** The uses of containers in the running activation. */
   #containerField: FieldSlot | undefined;
   #usesSeveral = false;
-  #stores = false;
 
   touch(slot: FieldSlot): void {
     if (slot.touchedBy === this.#activation) return;
@@ -41,7 +42,6 @@ export class FieldDependencies {
   noteContainerIn(slot: FieldSlot): void {
     if ((this.#containerField ??= slot) === slot) return;
     this.#usesSeveral = true;
-    if (this.#stores) this.shared = true;
   }
 
   /** True if the running activation has used the containers of two fields. */
@@ -49,17 +49,11 @@ export class FieldDependencies {
     return this.#usesSeveral;
   }
 
-  /** Records that compiled code stores a container. Without views, nothing tells where it came from. */
-  noteStored(): void {
-    this.#stores = true;
-    if (this.#usesSeveral) this.shared = true;
-  }
-
   begin(): void {
     this.#activation++;
     this.#count = 0;
     this.#containerField = undefined;
-    this.#usesSeveral = this.#stores = this.#touchesAll = false;
+    this.#usesSeveral = this.#touchesAll = false;
   }
 
   /** The latest record on which any field depends. */

@@ -1,6 +1,8 @@
 import type { FieldSlot } from "./membraneFields.ts";
 import type { StateActivity } from "./membraneTracker.ts";
 
+export type Field = Readonly<Pick<FieldSlot, "name" | "value">>;
+
 export interface Membrane {
   /** The `this` of handlers. */
   readonly view: object;
@@ -20,10 +22,8 @@ export interface StateMembrane extends Membrane {
   peek(field: string): unknown;
   /** Returns a read-only view of the instance between two activations. */
   inspect(id: string): object;
-  /** Returns the undo log if the instance's code logs its own writes, and undefined if it runs on views. */
-  compiledLog(): StateActivity | undefined;
-  /** Tests whether compiled code has given up the running activation, which must be rolled back and repeated. */
-  mustRepeat(): boolean;
+  /** False if the volatile state is untracked, so that {@link rollback} cannot restore it. */
+  readonly canUndo: boolean;
   /** Adds to the undo log what other code has changed in the records that it has looked up since the last activation. */
   closeRecords(): void;
   /** Lists the state fields. The caller must not modify them. */
@@ -36,8 +36,8 @@ export interface StateGuard {
   field(name: string): Place | undefined;
   /** True if {@link follow} must be called for every container that a handler receives. */
   readonly followsReplicas: boolean;
-  /** True once the rules reach below the keys of a field, where compiled code has no views. */
-  readonly needsViews: boolean;
+  /** Tests whether the rules reach below the keys of these initial fields, where untracked state has no views. */
+  needsViews(fields: readonly Field[]): boolean;
   follow(container: object, holder: object): void;
   /** Checks the changes of a handler that has returned. */
   conclude(activity: StateActivity): void;

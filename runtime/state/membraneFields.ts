@@ -72,7 +72,8 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   let view: unknown;
   const lend = (container: object): unknown => {
     const lent = tracker.lend(container, slot, undefined, place);
-    const isPermanent = lent === quickViewOf(container) || isLattice(container);
+    const isUntracked = tracker.untracked !== undefined && !tracker.fresh.has(container);
+    const isPermanent = isUntracked || lent === quickViewOf(container) || isLattice(container);
     if (!tracker.seesEveryWrite && isPermanent) [viewed, view] = [container, lent];
     return lent;
   };
@@ -84,7 +85,6 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
       observer?.onRead({ field: name, keys: [] }, "value", current);
       if (typeof current !== "object" || current === null) return current;
       dependencies?.noteContainerIn(slot);
-      if (tracker.isCompiled && place === undefined) return current;
       return current === viewed ? view : lend(current);
     },
     set: (next: unknown) => {

@@ -1,6 +1,6 @@
 /** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
 import { isProxy } from "node:util/types";
-import { BOUND, runningLog } from "../../decorators/binding.ts";
+import { BOUND } from "../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../decorators/lattice.ts";
 import { isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
 import { bytesOf } from "../wire/codec/typedArrays.ts";
@@ -63,20 +63,19 @@ export interface StateActivity {
   readonly overlaid: readonly TrackedCollection[];
   /** Maps each byte array that the activation could modify to its previous content. */
   readonly bytes: ReadonlyMap<Uint8Array, Uint8Array>;
-  /** True if the instance runs compiled code, whose records have no accessors. */
-  readonly isCompiled?: boolean;
 }
 
 const FEW_CHANGES = 16;
+
+const ONLY_PRIMITIVES =
+  "A durable field that is declared as a primitive, or as a readonly Map or Set of primitives, cannot take an object. " +
+  "Correct the value or the declaration.";
 
 const COLLECTION_KINDS = new Map<unknown, ObjectKind>([
   [Map.prototype, "map"],
   [Set.prototype, "set"],
   [Array.prototype, "array"],
 ]);
-
-/** Holds the tracker whose undo log compiled code appends to, while a handler of a compiled instance runs. */
-export const compiledActivation = runningLog as { tracker: StateTracker | undefined };
 
 /** Tests whether a value came from the topology, and so is configuration instead of state. */
 export function isBound(value: unknown): boolean {
@@ -106,17 +105,12 @@ export class StateTracker implements StateActivity {
   /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
   turns: { noteUse(container: object): void } | undefined = undefined;
   /**
-   * True while the instance's code logs its own writes. Handlers then receive the containers themselves, except for those
-   * whose keys the guard checks.
+   * Defined if the volatile state is untracked. Handlers then receive its containers themselves, except for those whose keys
+   * the guard checks. Only a durable field or collection is logged, and it must not share an object with that state.
    */
-  isCompiled = false;
+  untracked: { isLogged(holder: object): boolean } | undefined = undefined;
   /** The role or component whose state this is. */
   instance: object | undefined = undefined;
-  /** True once compiled code has given up the running activation. */
-  hasLeft = false;
-  /** The number of writes of compiled code in this activation, and the size of the copies that it has logged. */
-  writes = 0;
-  copiedWords = 0;
   readonly overlaid: TrackedCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   /** Maps each regular expression that the activation has read to a copy, because `compile` changes one in place. */
@@ -162,11 +156,8 @@ export class StateTracker implements StateActivity {
         // An overlay that code outside an activation has left would absorb later removals, which no rollback would undo.
         if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
         this.finish();
-        if (this.isCompiled && this.guard?.needsViews === true) this.isCompiled = false;
-        if (this.isCompiled) compiledActivation.tracker = this;
       },
       conclude: () => {
-        if (this.hasLeft) throw new Error("The handler has swallowed the end of its compiled code.");
         this.patterns?.forEach((before, pattern) => {
           if (String(pattern) !== String(before))
             throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
@@ -204,14 +195,13 @@ export class StateTracker implements StateActivity {
   /** Returns the handler's view of the value that `holder` stores under `key`. */
   lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
     if (typeof value !== "object" || value === null) return value;
-    if (this.isCompiled && place === undefined) return value;
+    if (this.untracked !== undefined) return this.lendUntracked(value, holder, place);
     if (this.seesEveryWrite) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
     const held = this.held?.lend(value);
     if (held !== undefined) return held;
     if (place?.holds(value) === true) return this.lendAt(value, holder, place);
-    if (this.isCompiled) return value;
     return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder, key);
   }
 
@@ -221,6 +211,26 @@ export class StateTracker implements StateActivity {
     return (
       this.held?.lend(value) ?? quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, value, undefined)
     );
+  }
+
+  private lendUntracked(value: object, holder: object, place: Place | undefined): object {
+    // A lattice is a holder only while it is being wrapped.
+    if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
+    if (this.untracked?.isLogged(holder) === true) {
+      const isCollection = value instanceof Map || value instanceof Set;
+      if (!(holder instanceof FieldSlot && isCollection)) throw new TypeError(ONLY_PRIMITIVES);
+      return viewOf(value) ?? this.wrap(value, holder);
+    }
+    return place?.holds(value) === true && !this.fresh.has(value) ? this.lendAt(value, holder, place) : value;
+  }
+
+  private adoptUntracked(value: object, holder: object): object {
+    if (this.untracked?.isLogged(holder) === true) throw new TypeError(ONLY_PRIMITIVES);
+    if (!(holder instanceof FieldSlot) || this.guard?.field(holder.name) === undefined) return value;
+    if (rawOf(value) === holder.value) return rawOf(value) ?? value;
+    // After `this.rows = next`, the handler must not know one container both as `next` and by a view.
+    this.fresh.add(value);
+    return value;
   }
 
   private lendFresh(value: object): object {
@@ -258,12 +268,9 @@ export class StateTracker implements StateActivity {
 
   /** Returns the raw value to store when a handler writes `value`, which may be a view. */
   adopt(value: unknown, holder: object, key: CellStep): unknown {
-    if (typeof value === "function") this.noteStored(value);
+    if (typeof value === "function") this.noteStoredCode();
     if (typeof value !== "object" || value === null) return value;
-    if (this.isCompiled) {
-      this.noteStored(value);
-      if (!(holder instanceof FieldSlot) || this.guard?.field(holder.name) === undefined) return value;
-    }
+    if (this.untracked !== undefined) return this.adoptUntracked(value, holder);
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
     if (isLattice(value)) {
@@ -278,10 +285,8 @@ export class StateTracker implements StateActivity {
     return value;
   }
 
-  /** Records a stored value of unknown origin. Another field may hold it too, or hold what a function has captured. */
-  noteStored(value: unknown): void {
-    if (typeof value === "object" && value !== null) this.dependencies?.noteStored();
-    if (typeof value !== "function") return;
+  /** Records that a handler stores a function. Another field may hold what it has captured. */
+  private noteStoredCode(): void {
     this.hasStoredCode = true;
     if (this.dependencies !== undefined) this.dependencies.shared = true;
   }
@@ -349,7 +354,7 @@ export class StateTracker implements StateActivity {
   private commit(): void {
     this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
-    if (this.fresh.size !== 0) {
+    if (this.fresh.size !== 0 && this.untracked === undefined) {
       this.noteNestedAliases();
       settle(this.fresh, this);
     }
@@ -398,9 +403,6 @@ export class StateTracker implements StateActivity {
   }
 
   private finish(): void {
-    compiledActivation.tracker = undefined;
-    if (this.hasLeft) this.hasLeft = this.isCompiled = false;
-    this.writes = this.copiedWords = 0;
     this.closeRecords();
     // Popping preserves the array's capacity, whereas resetting its length releases it.
     if (this.changes.length > FEW_CHANGES) this.changes.length = 0;

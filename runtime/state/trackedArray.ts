@@ -21,7 +21,7 @@ export class RangeChange implements Change {
 
   undo(): void {
     const { array, from, elements } = this;
-    // These writes must not throw, although a `pure` function may have frozen an array that compiled code built.
+    // These writes must not throw, although a `pure` function may have frozen the array.
     Reflect.set(array, "length", this.length);
     for (let offset = 0; offset < elements.length; offset++) {
       if (offset in elements) Reflect.set(array, from + offset, elements[offset]);

@@ -6,7 +6,6 @@ import { roleOf } from "../routing/roleHandlers.ts";
 import { rememberView } from "../state/membraneViews.ts";
 import { howToAddClients } from "./system.ts";
 import { discriminantOf } from "../routing/variants.ts";
-import { TAKES_UNREAD } from "../wire/codec/unread.ts";
 
 /** Collects the messages of the running activation. */
 export interface Outbox {
@@ -49,7 +48,6 @@ export class NodeReference {
     return true;
   }
 }
-Object.defineProperty(NodeReference.prototype, TAKES_UNREAD, { value: true });
 
 /** The references of one host. Each is created once, so delivering a message allocates no `Ref`. */
 export class References {
@@ -106,7 +104,7 @@ export class References {
     const index = role?.components.findIndex((component) => component.name === name) ?? -1;
     if (role === undefined || index < 0) throw new Error(`${this.#self.role} has no component ${name}.`);
     const target = targetOf(role, this.#self.id);
-    const sender = Object.defineProperty({ [BOUND]: true }, TAKES_UNREAD, { value: true });
+    const sender = { [BOUND]: true };
     for (const handler of role.handlers.values()) {
       if (handler.internal && handler.component === index) {
         const send = (payload: unknown): unknown => this.#outbox.send(target, handler, payload);
@@ -179,7 +177,7 @@ class Membership implements Iterable<NodeReference> {
   constructor(members: readonly NodeReference[], find: (id: string) => NodeReference, others: Membership | undefined) {
     this.size = members.length;
     this.ids = Object.freeze(members.map(({ id }) => id));
-    rememberView(this.ids, this.ids); // A handler finds the same list in its state, as it does in compiled code.
+    rememberView(this.ids, this.ids); // A handler finds the same list in its state.
     this.others = others ?? this;
     this.#members = members;
     this.#find = find;

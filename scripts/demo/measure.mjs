@@ -14,8 +14,7 @@ const [WARM_UP, FILL, DRAIN] = [2, 0.1, 0.15];
 
 const [folder, seconds] = [resolve(process.argv[2]), Number(process.argv[3])];
 const io = { cwd: process.cwd(), importModule: importUserModule, err: (text) => process.stderr.write(text) };
-const { system, rewritten, compileHotPath } = await loadSystem(folder, io);
-compileHotPath?.();
+const { system, rewritten } = await loadSystem(folder, io);
 
 async function takeTurn(running) {
   running.load({ kind: "closed", inflight: IN_FLIGHT });

@@ -10,7 +10,6 @@ import { nodeOfProcess, requireProcess } from "../../runtime/cluster/clusterFile
 import { initCluster, queryCluster, type ProcessStatus } from "../../runtime/process/operator.ts";
 import { historyInvariants } from "../../runtime/system/invariants.ts";
 import type { LogRecord } from "../../samples/twopc/protocol.ts";
-import { compileForRuns } from "../../tools/build/compileForRuns.ts";
 import { createBundle } from "../../tools/deploy/bundle.ts";
 import { issueCertificates } from "../../tools/deploy/issueCertificates.ts";
 import { planCluster } from "../../tools/deploy/planCluster.ts";
@@ -76,7 +75,6 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   };
   writeFileSync(join(root, "riven.cluster.json"), JSON.stringify(file));
   await issueCertificates(file, { directory: join(root, "certs"), clients: ["Client/test"] });
-  compileForRuns(resolve("samples", sample));
   const { text, build } = await createBundle({
     modulePath: resolve("samples", sample, "run.ts"),
     rewrittenPath: resolve("samples", sample, "rewritten/index.ts"),

@@ -2,7 +2,6 @@
  * Measures the capacity of each contender with a core for each process, which is that of its slowest process. The machine has
  * too few cores for that, so each process is measured alone, on its recorded traffic.
  */
-import { dirname } from "node:path";
 import { chooseCores } from "../measure/cores.ts";
 import type { Workload } from "../measure/measurements.ts";
 import { withMeasuringProgram } from "../measure/measuringProgram.ts";
@@ -43,8 +42,8 @@ export async function measureCapacity(options: CapacityOptions): Promise<void> {
   const log = new ReplayLog(options, cores.unpinnedBecause ?? null);
   const { system, launch } = contenders.at(-1) as Contender;
   const workload = workloadOf(system, launch, settings.clients);
-  const { tsconfig, modulePath, rewrittenPath } = launch;
-  const sources = { workload, tsconfig, rewritten: { module: rewrittenPath }, compiled: dirname(modulePath), signal };
+  const { tsconfig, rewrittenPath } = launch;
+  const sources = { workload, tsconfig, rewritten: { module: rewrittenPath }, signal };
   try {
     await withMeasuringProgram(sources, async (program) => {
       const finalists: Subject[] = [];

@@ -2,18 +2,15 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
-  type CompiledClass,
   type CompileOptions,
   compileProject,
   type CompileResult,
   deriveSchema,
   emptyResult,
-  hotPathOf,
   openProject,
   type OpenProject,
   withFixes,
 } from "../../plugin/internal.ts";
-import { storeCompiled } from "../loader/compiledModules.ts";
 import { openCompilationCache } from "./compilationCache.ts";
 
 export interface Compilation {
@@ -24,12 +21,6 @@ export interface Compilation {
   readonly diagnosticsWithFixes: () => readonly Diagnostic[];
   /** Returns the schema, which the result lacks if it has errors. */
   readonly schema: () => ProtocolSchema;
-  /**
-   * Compiles the hot path, and stores it where runs and bundles find it.
-   *
-   * @returns the roles and components, each with the reason if it keeps the membrane.
-   */
-  readonly storeHotPath: () => readonly CompiledClass[];
 }
 
 /** The options that leave the result as it is. */
@@ -61,12 +52,6 @@ export function compileCached(folder: string, options: Progress = {}): Compilati
     diagnosticsWithFixes: () =>
       isOpen && result.diagnostics.length > 0 ? remember("fixes", findFixes, options.hasTime) : result.diagnostics,
     schema: () => result.schema ?? remember("schema", () => deriveSchema(project(), result.protocol)),
-    storeHotPath: () => {
-      if (!isOpen) return [];
-      const { modules, classes } = remember("hot path", () => hotPathOf(project(), result));
-      storeCompiled(folder, modules);
-      return classes;
-    },
   };
 }
 

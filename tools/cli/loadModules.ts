@@ -42,8 +42,6 @@ export function rewrittenFile(folder: string): string {
 export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
   readonly system: SystemDefinition;
   readonly rewritten: Rewritten;
-  /** Brings the compiled code up to date. A command calls it before it starts processes or writes a bundle. */
-  readonly compileHotPath?: (() => void) | undefined;
 }
 
 /**
@@ -53,12 +51,11 @@ export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
  * @throws UsageError when the types of a role cannot be read, or the rewrite is missing or out of date.
  */
 export async function loadSystem(folder: string, io: Io, asWritten = false): Promise<LoadedSystem> {
-  const { system, compiled, compileHotPath } = await loadSystemFrom(systemFile(folder), io);
+  const { system, compiled } = await loadSystemFrom(systemFile(folder), io);
   requireTypes(system, compiled, folder, io);
   const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
   return {
     system,
-    compileHotPath,
     rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, compiled, io),
   };
 }
@@ -89,9 +86,9 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
 
 /** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
 export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSystem<RewrittenSystem>> {
-  const { system, compiled, compileHotPath } = await loadSystemFrom(benchFile(folder), io);
+  const { system, compiled } = await loadSystemFrom(benchFile(folder), io);
   requireDriver(system);
-  return { system, compileHotPath, rewritten: await loadCurrentRewrite(folder, compiled, io) };
+  return { system, rewritten: await loadCurrentRewrite(folder, compiled, io) };
 }
 
 /** The information needed to generate a system from a protocol's source. */
@@ -141,18 +138,17 @@ async function loadSystemFrom(
 ): Promise<Omit<LoadedSystem, "rewritten"> & { readonly compiled: CompileResult | undefined }> {
   if (existsSync(file)) {
     const declared = await loadDeclared(file, io);
-    const { source, compiled, compileHotPath } = readSource(dirname(file), io) ?? {};
+    const { source, compiled } = readSource(dirname(file), io) ?? {};
     requireSameClasses(declared, await importAll(source?.modules ?? [], io), displayPath(file, io.cwd));
     return {
       system: source === undefined ? declared : { ...declared, schema: source.spec.schema },
       compiled,
-      compileHotPath,
     };
   }
-  const { source, compiled, compileHotPath } = requireSource(file, io);
+  const { source, compiled } = requireSource(file, io);
   const modules = await importAll(source.modules, io);
   const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load"));
-  return { system: withModules(generated, source), compiled, compileHotPath };
+  return { system: withModules(generated, source), compiled };
 }
 
 /** The schema names roles, so it would also match a subclass, or a class of the same name that is declared elsewhere. */
@@ -172,7 +168,6 @@ function requireSameClasses(system: SystemDefinition, modules: readonly object[]
 interface OpenedSource {
   readonly source: ProtocolSource;
   readonly compiled: CompileResult;
-  readonly compileHotPath: () => void;
 }
 
 async function loadCurrentRewrite(
@@ -228,7 +223,7 @@ async function loadDeclared(file: string, io: Io): Promise<SystemDefinition> {
  * @throws UsageError when the project cannot be opened for another reason, such as an invalid tsconfig.json.
  */
 function readSource(folder: string, io: Io): OpenedSource | undefined {
-  const { result: compiled, isOpen, schema, storeHotPath } = compileCached(folder);
+  const { result: compiled, isOpen, schema } = compileCached(folder);
   if (!isOpen) {
     const problem = compiled.diagnostics.find(({ code }) => code !== "RVN403");
     if (problem === undefined) return undefined;
@@ -238,7 +233,6 @@ function readSource(folder: string, io: Io): OpenedSource | undefined {
   return {
     source: { spec: deriveWorkload(folder, protocol, schema()), modules: roleModules(root, protocol) },
     compiled,
-    compileHotPath: () => void storeHotPath(),
   };
 }
 

@@ -50,7 +50,6 @@ export async function createBundle({
       entry,
       outfile,
       tsconfig,
-      compiled: dirname(modulePath),
       standaloneRoot: dirname(modulePath),
     });
     const text = readFileSync(outfile, "utf8");

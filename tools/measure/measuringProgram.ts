@@ -21,11 +21,9 @@ const TIMEOUT_MINUTES = 10;
 export interface ProgramOptions {
   readonly workload: Workload;
   readonly tsconfig: string | undefined;
-  /** The generated and the compiled files by absolute path, and the one that exports the rewritten system, if any. */
+  /** The generated files by absolute path, and the one that exports the rewritten system, if any. */
   readonly rewritten?:
     { readonly overlay?: { readonly [path: string]: string }; readonly module: string | undefined } | undefined;
-  /** The folder of a protocol whose stored compiled code replaces its source. */
-  readonly compiled?: string | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -56,7 +54,7 @@ export async function withMeasuringProgram<T>(
   options: ProgramOptions,
   use: (program: MeasuringProgram) => Promise<T>,
 ): Promise<T> {
-  const { workload, tsconfig, rewritten, compiled, signal } = options;
+  const { workload, tsconfig, rewritten, signal } = options;
   const temporary = temporaryDirectory("riven-measure-");
   const directory = temporary.path;
   try {
@@ -69,7 +67,7 @@ export async function withMeasuringProgram<T>(
       const modules = { ${imports.join(", ")} };
       void runMeasurement((path) => modules[path]());`;
     const overlay = rewritten?.overlay ?? {};
-    await withUsageErrors(() => bundleModules({ entry, outfile, tsconfig, overlay, compiled }));
+    await withUsageErrors(() => bundleModules({ entry, outfile, tsconfig, overlay }));
     return await use({ directory, run: (job, given = {}) => runJob(outfile, job, given, signal) });
   } finally {
     temporary.release();

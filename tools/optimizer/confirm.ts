@@ -60,7 +60,7 @@ function replayAll(
   compiled: CompileResult,
   options: Confirmation,
 ): Promise<readonly Windows[]> {
-  const rewritten = builtFiles(options.open, compiled);
+  const rewritten = builtFiles(compiled);
   return withMeasuringProgram({ ...options, rewritten }, async (program) => {
     const settings = { ...options, ...LENGTH, rewrittenModule: rewritten.module, cores: chooseCores() };
     const recorded = await recordSystem(program, settings);

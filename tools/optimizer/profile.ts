@@ -2,13 +2,10 @@
  * The first pass: measures what each handler of the original protocol costs and does under the workload. A profile is
  * cached under a digest of the source and the machine, so planning again gives the same result.
  */
-import { realpathSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
 import {
-  compileWithoutPlan,
   type CompileResult,
-  hotPathOf,
   outputIndex,
   deriveSchema,
   deriveWorkload,
@@ -76,34 +73,23 @@ export async function profile(options: ProfileOptions): Promise<Profile> {
   const key = [
     version,
     process.version,
-    isCompiling(),
     cpus()[0]?.model,
     workload,
     modules.map((one) => hashFiles(readImportedFiles(one))),
   ];
   const known = usesCache ? (readCached(folder, "profile", key) as Profile | undefined) : undefined;
   if (known !== undefined) return known;
-  const rewritten = builtFiles(open, compileWithoutPlan(open, options.protocol));
-  const measured = await withMeasuringProgram({ ...options, rewritten }, ({ run }) =>
-    run({ kind: "profile", workload }),
-  );
+  const measured = await withMeasuringProgram(options, ({ run }) => run({ kind: "profile", workload }));
   writeCached(folder, "profile", key, measured);
   return measured;
 }
 
-/** Returns the generated and the compiled files of a build, so that measurements run the code that a deployment runs. */
-export function builtFiles(open: OpenProject, compiled: CompileResult): NonNullable<ProgramOptions["rewritten"]> {
+/** Returns the generated files of a build. */
+export function builtFiles(compiled: CompileResult): NonNullable<ProgramOptions["rewritten"]> {
   const overlay = Object.fromEntries(compiled.files.map(({ path, text }) => [join(compiled.root, path), text]));
   const module =
     compiled.plans.length === 0 ? undefined : outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
-  for (const { path, isGenerated, text } of isCompiling() ? hotPathOf(open, compiled).modules : []) {
-    if (text !== undefined) overlay[isGenerated ? path : realpathSync(path)] = text;
-  }
   return { overlay, module };
-}
-
-function isCompiling(): boolean {
-  return process.env["RIVEN_COMPILE"] !== "0";
 }
 
 export function handlerProfile({ handlers }: RoleProfile, name: string): HandlerProfile | undefined {

@@ -330,6 +330,7 @@ export class SimulatedCluster<Owner> {
         onFailure: ({ error, isRolledBack, isAnswered, handler }) =>
           (this.#failure ??= { error, isRolledBack, ...(isAnswered && !isRolledBack && { request: handler }) }),
         comparesRoutingKeys: true,
+        tracksAll: true,
         onViolation: (error) => {
           this.#failure = { error, isRolledBack: true };
           this.violation ??= error;

@@ -6,6 +6,7 @@ import {
   type NamedSchema,
   type ProtocolSchema,
   type RoleSchema,
+  type Schema,
 } from "../../../decorators/schema.ts";
 import { ts, type ClassDeclaration } from "ts-morph";
 import { usesScheduler, type Effect } from "../../model/effect.ts";
@@ -75,6 +76,9 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
     const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
+    const durablePrimitives = durable
+      .map(({ name }) => name)
+      .filter((name) => holdsOnlyPrimitives(describe(typeOf(name)), isReadonly(instance.getProperty(name))));
     const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const needsLoader =
@@ -93,6 +97,7 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
       ...(intervals > 0 && { intervals }),
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
+      ...(durablePrimitives.length > 0 && { durablePrimitives }),
       handlers: Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(handler)])),
     };
   };
@@ -102,6 +107,32 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
   });
   return { roles: Object.fromEntries(roles), definitions: definitions() };
+}
+
+/** A collection must be `readonly`, because after `this.seen = next` the local `next` would be a second name for it. */
+function holdsOnlyPrimitives(schema: Schema, isFixed: boolean): boolean {
+  if (schema.kind === "map") return isFixed && isPrimitive(schema.value);
+  if (schema.kind === "set") return isFixed && isPrimitive(schema.element);
+  return isPrimitive(schema);
+}
+
+const PRIMITIVE_KINDS: readonly Schema["kind"][] = [
+  "string",
+  "number",
+  "boolean",
+  "bigint",
+  "null",
+  "undefined",
+  "literal",
+];
+
+function isPrimitive(schema: Schema): boolean {
+  return schema.kind === "union" ? schema.members.every(isPrimitive) : PRIMITIVE_KINDS.includes(schema.kind);
+}
+
+function isReadonly(field: ts.Symbol | undefined): boolean {
+  const declaration = field?.valueDeclaration;
+  return declaration !== undefined && (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Readonly) !== 0;
 }
 
 /** Tests whether an internal role may send a payload that does not have the type that `receiver` declares. */

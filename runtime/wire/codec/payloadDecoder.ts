@@ -12,7 +12,6 @@ import { notANumber, PayloadError } from "./payloadError.ts";
 import { frozenMap, frozenSet } from "./frozenCollections.ts";
 import { HEADROOM, MAX_NESTING } from "./plainData.ts";
 import { typedArrayClass } from "./typedArrays.ts";
-import { skipItem, Unread, UNREAD_DEPTH } from "./unread.ts";
 import { decodeWtf8, TAG_WTF8 } from "./wtf8.ts";
 import { dateOfSeconds, TAG_DATE } from "./dates.ts";
 
@@ -106,20 +105,12 @@ type RecordReader = (depth: number, site: DecodingSite) => object;
 
 /** A site whose decoded records mostly have one shape: a message type, or a property of one. */
 export class DecodingSite extends LearnedShapes<RecordReader> {
-  /**
-   * @param needed If it is given, the other properties of a payload that is a record may stay {@link Unread}. The records in
-   *   a payload that is an array or a Map share this site, and are decoded whole.
-   */
-  constructor(needed?: readonly string[], allowance?: Allowance) {
-    super((names, shared) => makeRecordReader(names, needed ?? names, shared), allowance);
+  constructor(allowance?: Allowance) {
+    super(makeRecordReader, allowance);
   }
 }
 
-function makeRecordReader(
-  names: readonly string[],
-  needed: readonly string[],
-  allowance: Allowance,
-): RecordReader | undefined {
+function makeRecordReader(names: readonly string[], allowance: Allowance): RecordReader | undefined {
   const properties = names.map((name, index) => ({ name, value: `v${String(index)}`, site: `p${String(index)}` }));
   const reads = properties.map(({ name, value, site }, index) => {
     const bytes = encodedName(name);
@@ -130,7 +121,7 @@ function makeRecordReader(
     return `position = from.position;
       if (${isOther}) return readOther([${before.join(", ")}], depth, site);
       from.position = position + ${String(bytes.length)};
-      const ${value} = source[from.position] >> 5 === 3 ? readString() : ${needed.includes(name) ? "read" : "(depth === from.headroom ? pass : read)"}(depth + 1, ${site});`;
+      const ${value} = source[from.position] >> 5 === 3 ? readString() : read(depth + 1, ${site});`;
   });
   const readOther = (values: readonly unknown[], depth: number, site: DecodingSite): unknown => {
     const record: Record<string, unknown> = {};
@@ -139,9 +130,9 @@ function makeRecordReader(
     site.learn(Object.keys(record));
     return record;
   };
-  const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite(undefined, allowance)]));
+  const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite(allowance)]));
   return compile(
-    { from, read, readString, pass, readOther, freeze: Object.freeze, ...sites },
+    { from, read, readString, readOther, freeze: Object.freeze, ...sites },
     `(depth, site) => {
       const { source } = from;
       let position;
@@ -180,17 +171,6 @@ function read(depth: number, site: DecodingSite | undefined): unknown {
 /** Reads an item that is known to be text. Unlike {@link read}, this is small enough for V8 to inline it in generated code. */
 function readString(): string {
   return readText(readLength(readByte()));
-}
-
-/** Leaves an array or a record encoded, if it can. */
-function pass(depth: number, site: DecodingSite): unknown {
-  const { source, position } = from;
-  const major = (source[position] ?? 0) >> 5;
-  const end = (major === 4 || major === 5) && depth + UNREAD_DEPTH < MAX_NESTING ? skipItem(source, position, 0) : -1;
-  if (end < 0) return read(depth, site);
-  from.position = end;
-  from.weight += HEAVY;
-  return new Unread(source, position, end);
 }
 
 function readSimple(first: number): unknown {
@@ -252,7 +232,7 @@ function readProperties(record: Record<string, unknown>, length: number, depth: 
     const name = first >> 5 === 3 ? readName(readLength(first)) : readTaggedName(first);
     // V8 keeps the names of all records in one table, so a limit for each record would not prevent collisions.
     if (name.length > LONGEST_HASHED_TEXT && from.isUntrusted) throw malformed("a property name is too long");
-    // The validator would see only the last value, and compiled code could send the bytes of both on.
+    // The validator would see only the last value, and a relay could send the bytes of both on.
     if (Object.hasOwn(record, name)) throw malformed("a record repeats a property");
     const value = read(depth + 1, undefined);
     if (name === "__proto__") defineOwn(record, name, value);

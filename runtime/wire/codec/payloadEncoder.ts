@@ -10,7 +10,6 @@ import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedSh
 import { explainRefusal } from "./payloadError.ts";
 import { kindOf, MAX_NESTING } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
-import { Unread, UNREAD_DEPTH } from "./unread.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 import { isDate, TAG_DATE } from "./dates.ts";
 
@@ -88,9 +87,9 @@ export const items = {
   },
 
   /** @throws PayloadError when the value is not plain data. */
-  value(value: unknown, site?: EncodingSite): void {
+  value(value: unknown): void {
     try {
-      write(value, 0, site);
+      write(value, 0, undefined);
     } catch (error) {
       throw error === REFUSED ? explainRefusal(value) : error;
     }
@@ -202,7 +201,6 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
   const relayed = lastPayload.bytesOf(value, depth);
   if (relayed !== undefined) return writeEncoded(relayed);
-  if (value instanceof Unread) return writeUnread(value, depth);
   switch (kindOf(value)) {
     case "record":
       return writeRecord(value as Readonly<Record<string, unknown>>, depth, site);
@@ -238,11 +236,6 @@ function writeReceived(index: number): void {
   reserve(length);
   lastRead.copy(index, out.slab, out.position);
   out.position += length;
-}
-
-function writeUnread({ source, start, end }: Unread, depth: number): void {
-  if (depth + UNREAD_DEPTH >= MAX_NESTING) throw REFUSED;
-  writeEncoded(source.subarray(start, end));
 }
 
 function writeEncoded(bytes: Uint8Array): void {

@@ -75,11 +75,10 @@ export async function loadProgram(folder: string, io: Io, asWritten?: boolean): 
 export function bundleProgram(
   folder: string,
   io: Io,
-  { system, rewritten, compileHotPath }: LoadedSystem,
+  { system, rewritten }: LoadedSystem,
   external?: readonly string[],
 ): Promise<Bundle> {
   const path = existingFolder(folder, io.cwd);
-  compileHotPath?.();
   return createBundle({
     modulePath: systemFile(path),
     rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),

@@ -81,8 +81,7 @@ export function declare(command: Command, run: Run): void {
 async function measure(folder: string, options: BenchOptions, context: Context): Promise<Outcome> {
   const { io, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten, compileHotPath } = await loadBenchSystem(path, io);
-  compileHotPath?.();
+  const { system, rewritten } = await loadBenchSystem(path, io);
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data =
     options.data === undefined ? undefined : existingFolder(options.data, io.cwd, "Create the folder for --data.");

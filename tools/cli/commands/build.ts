@@ -4,7 +4,6 @@ import { compileCached } from "../../build/compilation.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
   compareEmitted,
-  type CompiledClass,
   type CompileResult,
   type Difference,
   type EmittedFile,
@@ -32,7 +31,6 @@ export function declare(command: Command, run: Run): void {
     .description(
       "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
         "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
-        "Also compiles the hot path of the roles and components, for runs and bundles. " +
         "Writes nothing if the static checker refuses a step or the verifier finds a counterexample.",
     )
     .argument("[folder]", "the protocol's folder", ".")
@@ -58,26 +56,7 @@ async function build(folder: string, options: BuildOptions, context: Context): P
     const { watchAndBuild } = await import("../watch/watchAndBuild.ts");
     return watchAndBuild(path, write, context);
   }
-  const { result: compiled, storeHotPath } = compileCached(path, compilerProgress(context.progress));
-  const outcome = write(compiled);
-  if (options.check === true || outcome.diagnostics.some(({ severity }) => severity === "error")) return outcome;
-  const classes = storeHotPath();
-  const report = describeHotPath(classes, (file) => displayPath(join(compiled.root, file), context.io.cwd));
-  return { ...outcome, text: [outcome.text, ...report].join("\n"), result: { ...outcome.result, compiled: classes } };
-}
-
-function describeHotPath(classes: readonly CompiledClass[], place: (file: string) => string): readonly string[] {
-  const nameOf = ({ role, component }: CompiledClass): string =>
-    component === undefined ? role : `${role}.${component}`;
-  const compiled = classes.filter(({ blocker }) => blocker === undefined).map(nameOf);
-  const others = classes.flatMap((one) => {
-    if (one.blocker === undefined) return [];
-    const { what, span } = one.blocker;
-    return [
-      `${nameOf(one)} runs without the optional fast path, because of ${what} at ${place(span.file)}:${String(span.line)}`,
-    ];
-  });
-  return [...(compiled.length === 0 ? [] : [`compiled ${compiled.join(", ")}`]), ...others];
+  return write(compileCached(path, compilerProgress(context.progress)).result);
 }
 
 function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOptions, context: Context): Outcome {

@@ -79,8 +79,7 @@ async function relay(folder: string, options: RelayCommandOptions, context: Cont
     });
   }
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten, compileHotPath } = await loadSystem(path, io, options.base);
-  compileHotPath?.();
+  const { system, rewritten } = await loadSystem(path, io, options.base);
   const { port, clients, partitions, basePort } = options;
   const result = await withUsageErrors(async () => {
     const running = await RunningSystem.start(system, {

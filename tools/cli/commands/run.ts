@@ -77,9 +77,8 @@ export function declare(command: Command, run: Run): void {
 async function runSystem(folder: string, options: RunCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten, compileHotPath } = await loadSystem(path, io, options.base);
+  const { system, rewritten } = await loadSystem(path, io, options.base);
   requireDriver(system);
-  if (options.transport === "tcp") compileHotPath?.();
   const { clients, inflight, partitions } = options;
   const log = (line: string): void => io.err(`${line}\n`);
   const common = {

@@ -10,7 +10,6 @@ import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
 import { withCheapNames } from "../../loader/binding/keepNames.ts";
 import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
-import { COMPILED_CODE_PATH, lacksCompiled, readCompiled } from "../../loader/compiledModules.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
@@ -23,8 +22,6 @@ export interface BundleOptions {
   readonly rewrite?: (path: string, text: string) => Promise<string>;
   /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
   readonly overlay?: { readonly [path: string]: string };
-  /** The folder of a protocol whose compiled code replaces its source, as far as that code is up to date. */
-  readonly compiled?: string | undefined;
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
   /**
@@ -66,12 +63,10 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
         __filename: `${IMPORT_META}.filename`,
       },
       banner: { js: REQUIRE },
-      plugins: [compiledCode, overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      plugins: [overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
       ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
       ...(tsconfig !== undefined && { tsconfig }),
     });
-    if (options.compiled !== undefined && lacksCompiled(options.compiled, inputs))
-      return await bundleModules({ ...options, compiled: undefined });
     for (const { path, text } of outputFiles) writeFileSync(path, withCheapNames(text));
     const files = [...inputs].sort();
     if (standaloneRoot === undefined) linkPackages(files, dirname(outfile));
@@ -102,15 +97,6 @@ const REQUIRE =
 /** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";
 
-const compiledCode: Plugin = {
-  name: "compiled-code",
-  setup(builder) {
-    builder.onResolve({ filter: /^riven:compiled$/ }, ({ kind }) =>
-      builder.resolve(COMPILED_CODE_PATH, { kind, resolveDir: dirname(COMPILED_CODE_PATH) }),
-    );
-  },
-};
-
 function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   return {
     name: "overlay",
@@ -131,18 +117,14 @@ function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
   };
 }
 
-function sources({ rewrite, overlay, standaloneRoot, tsconfig, compiled }: BundleOptions, inputs: Set<string>): Plugin {
-  const replaced = compiled === undefined ? {} : readCompiled(compiled);
+function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, inputs: Set<string>): Plugin {
   return {
     name: "sources",
     setup(builder) {
       builder.onLoad({ filter: /./, namespace: "file" }, async ({ path }) => {
         if (overlay?.[path] === undefined) inputs.add(path);
         if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
-        const written = (overlay?.[path] ?? replaced[path] ?? (await readFile(path, "utf8"))).replace(
-          /^\uFEFF?#!/,
-          "//",
-        );
+        const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
         const text = (await rewrite?.(path, written)) ?? written;
         const filename = standaloneRoot === undefined ? path : relative(standaloneRoot, path);
         const url = standaloneRoot === undefined ? pathToFileURL(path).href : `bundle:${filename}`;

@@ -18,14 +18,9 @@ export interface Program extends TemporaryDirectory {
  *
  * @param modules The absolute paths of the modules that the processes import.
  * @param tsconfig The configuration that defines their import aliases and compiler options.
- * @param compiled The protocol's folder.
  * @throws Error with the source location when a module cannot be compiled.
  */
-export async function writeProgram(
-  modules: readonly string[],
-  tsconfig: string | undefined,
-  compiled?: string,
-): Promise<Program> {
+export async function writeProgram(modules: readonly string[], tsconfig: string | undefined): Promise<Program> {
   const directory = temporaryDirectory("riven-program-");
   const file = join(directory.path, "child.mjs");
   const imports = modules.map((path) => `${JSON.stringify(path)}: () => import(${JSON.stringify(path)})`);
@@ -33,7 +28,7 @@ export async function writeProgram(
     const modules = { ${imports.join(", ")} };
     runChild((path) => modules[path]());`;
   try {
-    await bundleModules({ entry, outfile: file, tsconfig, compiled });
+    await bundleModules({ entry, outfile: file, tsconfig });
   } catch (error) {
     directory.release();
     throw error;

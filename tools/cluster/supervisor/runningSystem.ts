@@ -127,7 +127,7 @@ export class RunningSystem {
         ...(rewrittenPath === undefined ? [] : [rewrittenPath]),
       ];
       const { tsconfig = manifestIn(dirname(modulePath), "tsconfig.json") } = options;
-      running.#program = await writeProgram(modules, tsconfig, dirname(modulePath));
+      running.#program = await writeProgram(modules, tsconfig);
       if (options.plainTcp !== true) await running.#certify();
       await running.#begin([...running.#plans.values()]);
       await running.#await("running", running.#group.members);

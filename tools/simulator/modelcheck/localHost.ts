@@ -245,6 +245,7 @@ export class LocalHost {
       },
       onFailure: ({ handler, error }) => this.#failures.push(`${handler} threw ${String(error)}`),
       comparesRoutingKeys: true,
+      tracksAll: true,
       onViolation: ({ summary }) => {
         this.#violation = summary;
         this.#failures.push(summary);

@@ -5,7 +5,7 @@ import { nearestConfig } from "../../../../plugin/frontend/config/nearestConfig.
 import { readInputFiles } from "../../../../plugin/frontend/project/inputFiles.ts";
 import { openProject } from "../../../../plugin/frontend/project/openProject.ts";
 import type { OpenProject } from "../../../../plugin/frontend/project/project.ts";
-import { compile, compileProject, hotPathOf } from "../../../../plugin/pipeline.ts";
+import { compile, compileProject } from "../../../../plugin/pipeline.ts";
 import { compileWithPlan, planFile } from "../../../../plugin/withPlan.ts";
 import { NORMAL, storeProtocol } from "./storeProtocol.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
@@ -257,13 +257,6 @@ describe("a workspace package whose sources a type import also reaches", () => {
       expect(codes()).not.toContain("RVN192");
     },
   );
-
-  test("keeps a role off the fast path, because its compiled files would run", () => {
-    write(IDENTITY, HOLDS);
-    const { project } = openProject(join(root, "p")) as { readonly project: OpenProject };
-    const { classes } = hotPathOf(project, compileProject(project));
-    expect(classes.map(({ blocker }) => blocker !== undefined)).toEqual([true, true]);
-  });
 
   test.each([
     ["es2021", ["RVN431"]],

@@ -3,7 +3,6 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryDirectory } from "../../../../runtime/index.ts";
 import { bundleModules } from "../../../../tools/cluster/supervisor/bundleModules.ts";
-import { storeCompiled } from "../../../../tools/loader/compiledModules.ts";
 import { writeFiles } from "../../../support/writeFiles.ts";
 
 const folder = join(process.cwd(), "test/.tmp", `bundle-${String(process.pid)}`);
@@ -53,21 +52,6 @@ it("gives an ES module of a package the default import that Node would", async (
 it("compiles each module with its nearest configuration", async () => {
   await bundle("usesOld.ts");
   expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe("false\n");
-});
-
-it.each([
-  [[], "compiled\n"],
-  [["other.ts"], "written\n"],
-])("uses a compiled module that needs %j only if the bundle has those too", async (needed, output) => {
-  const module = { source: 'console.log("written");', text: 'console.log("compiled");', isGenerated: false };
-  writeFiles(folder, { "role.ts": module.source, "other.ts": module.source });
-  storeCompiled(folder, [
-    { ...module, path: join(folder, "role.ts"), needs: needed.map((name) => join(folder, name)) },
-    { ...module, path: join(folder, "other.ts") },
-  ]);
-  const entry = `import ${JSON.stringify(join(folder, "role.ts"))};`;
-  await bundleModules({ entry, outfile, tsconfig: undefined, compiled: folder });
-  expect(spawnSync(process.execPath, [outfile], { encoding: "utf8" }).stdout).toBe(output);
 });
 
 it("refuses a missing package that the project itself loads", async () => {

@@ -1,7 +1,4 @@
-/**
- * Runs the hosts of a deployment under a seeded schedule, and records everything that they do. Before an activation of a
- * watched instance may succeed, it fails once at each of its fault points.
- */
+/** Runs the hosts of a deployment under a seeded schedule, and records everything that they do. */
 import { decodeRecord } from "../../runtime/durability/durableRecord.ts";
 import { DurableReplay } from "../../runtime/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
@@ -12,10 +9,6 @@ import type { Incoming, Outgoing } from "../../runtime/wire/message.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { seededInputs } from "../../tools/measure/seededInputs.ts";
 import { Random } from "../fuzz/generate/random.ts";
-import type { FaultPoints } from "./faultPoints.ts";
-
-/** Bounds the quadratic cost of an activation with a long loop. */
-const MAX_FAULTS = 60;
 
 class Log {
   readonly records: Uint8Array[] = [];
@@ -32,11 +25,8 @@ class Log {
 
 export class World {
   readonly trace: string[] = [];
-  /** The instances that began with compiled code. */
-  readonly compiled = new Set<number>();
-  faults = 0;
-  /** How often an instance has changed from compiled code to the membrane. */
-  left = 0;
+  /** The instances whose volatile state is untracked. */
+  readonly untracked = new Set<number>();
   readonly #random: Random;
   readonly #logs = new Map<number, Log>();
   #hosts: readonly ComponentHost[] = [];
@@ -46,12 +36,10 @@ export class World {
   #requests = 0;
   #incarnation = 0;
 
-  /** @param watched The instances to inject faults into and to record the state of. By default, the compiled ones. */
   constructor(
     private readonly deployment: Deployment,
-    private readonly points: FaultPoints,
+    private readonly tracksAll: boolean,
     seed: number,
-    private readonly watched?: ReadonlySet<number>,
   ) {
     this.#random = new Random(seed);
   }
@@ -60,13 +48,11 @@ export class World {
   restart(): void {
     [this.#inFlight, this.#timers, this.#syncs] = [[], new Map<string, () => void>(), []];
     this.#incarnation++;
-    this.#hosts = this.deployment.instances.map((instance) =>
-      this.points.attempt(Infinity, () => this.#host(instance)),
-    );
-    for (const host of this.#hosts) if (host.isCompiled) this.compiled.add(host.instance.number);
+    this.#hosts = this.deployment.instances.map((instance) => this.#host(instance));
+    for (const host of this.#hosts) if (!host.isTracked) this.untracked.add(host.instance.number);
     for (const host of this.#hosts) {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
-      if (host.coordination?.isStopped !== true) this.#once(host, Infinity, () => host.start());
+      if (host.coordination?.isStopped !== true) this.#activate(host, () => host.start());
     }
   }
 
@@ -90,7 +76,7 @@ export class World {
     if (timers.length > 0 && (clients.length === 0 || random.chance(0.3))) random.pick(timers)();
     else if (clients.length > 0) {
       const client = random.pick(clients);
-      this.#once(client, Infinity, () => client.request(Math.floor(this.#requests++ / clients.length), random.below));
+      this.#activate(client, () => client.request(Math.floor(this.#requests++ / clients.length), random.below));
     }
   }
 
@@ -99,41 +85,27 @@ export class World {
     if (host === undefined) return;
     const pending = [...(host.channels?.accept(arrival) ?? [arrival])];
     for (const message of pending) {
-      // A round or a forward is applied only once, so its failures happen to a copy without a stamp.
-      if (message.round !== undefined) this.#once(host, this.#random.between(1, 30), () => host.deliver(message));
-      else {
-        this.#withFaults(host, () => host.deliver({ ...message, stamp: undefined }));
-        if (message.stamp !== undefined) this.#once(host, 1, () => host.deliver(message));
-      }
+      this.#activate(host, () => host.deliver(message));
       pending.push(...(host.channels?.takeWoken() ?? []));
     }
     for (const one of host.channels?.takeAcknowledgements() ?? []) this.#hosts[one.sender]?.channels?.acknowledge(one);
   }
 
   #fire(host: ComponentHost, activate: () => unknown): void {
-    if (host.coordination?.isStopped !== true) this.#withFaults(host, activate);
+    if (host.coordination?.isStopped !== true) this.#activate(host, activate);
   }
 
-  #withFaults(host: ComponentHost, activate: () => unknown): void {
-    for (let n = 1; n <= MAX_FAULTS; n++) if (!this.#once(host, n, activate)) return;
-    this.#once(host, Infinity, activate);
-  }
-
-  /** Returns true if the activation reached its n-th fault point. */
-  #once(host: ComponentHost, n: number, activate: () => unknown): boolean {
+  #activate(host: ComponentHost, activate: () => unknown): void {
     const { instance } = host;
-    const isWatched = (this.watched ?? this.compiled).has(instance.number);
-    this.points.attempt(isWatched ? n : Infinity, activate);
-    // Compiled code may make a message wait for more records than the membrane does, so syncs complete at once.
+    activate();
+    // An untracked instance may make a message wait for more records, so syncs complete at once.
     for (const done of this.#syncs) done();
     this.#syncs = [];
-    if (!isWatched) return false;
+    if (this.deployment.roles.get(instance.role)?.external === true) return;
     const fields = host.describe().fields.map(({ name, value }) => [name, value]);
     this.trace.push(`${printInstance(instance)} holds ${print(fields)}`);
     // Either side may log a write that changes nothing, so the records themselves are not compared.
     this.trace.push(`${printInstance(instance)} would recover ${this.#logs.get(instance.number)?.content ?? ""}`);
-    if (this.points.hasFired) this.faults++;
-    return this.points.hasFired;
   }
 
   #host(instance: DeployedInstance): ComponentHost {
@@ -142,20 +114,12 @@ export class World {
     this.#logs.set(instance.number, log);
     const timerOf = (handler: string, key: string | undefined): string =>
       JSON.stringify([instance.number, handler, key]);
-    let isCompiled = false;
     const host: ComponentHost = new ComponentHost({
       deployment: this.deployment,
       instance,
       incarnation: this.#incarnation,
       inputs: seededInputs(instance.number, () => this.trace.length),
-      guard: (run) => {
-        if (isCompiled && !host.isCompiled) {
-          isCompiled = false;
-          this.left++;
-          this.points.restart();
-        }
-        return run();
-      },
+      tracksAll: this.tracksAll,
       emit: (messages) => {
         this.#inFlight.push(...messages);
         for (const { handler, destination, payload } of messages)
@@ -188,7 +152,6 @@ export class World {
         },
       },
     });
-    isCompiled = host.isCompiled;
     return host;
   }
 }
@@ -196,7 +159,7 @@ export class World {
 /** Prints all that code can observe: order, holes, undefined properties, classes, and the identity of mutable objects. */
 function print(value: unknown, seen = new Map<object, number>()): string {
   if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value === "function") return "function"; // its text is compiled
+  if (typeof value === "function") return "function";
   if (typeof value !== "object" || value === null)
     return Object.is(value, -0) ? "-0" : `${String(value)}:${typeof value}`;
   const raw = rawOf(value) ?? value;

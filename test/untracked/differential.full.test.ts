@@ -1,0 +1,84 @@
+/** The verifier tracks all state, so an untracked instance must agree with a tracked one on state, messages and recovery. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { openInMemory } from "../support/openInMemory.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
+import { columnsOf } from "../fuzz/examine.ts";
+import { generateProtocol } from "../fuzz/generate/generateProtocol.ts";
+import { Random } from "../fuzz/generate/random.ts";
+import { sketchOf } from "../fuzz/grammar/derivation.ts";
+import { printProgram } from "../fuzz/grammar/printProgram.ts";
+import { optionsOf, printPlan, samplePlans } from "../fuzz/plans.ts";
+import { printProtocol } from "../fuzz/printProtocol.ts";
+import { hasSystem, readFixture, readFixtures } from "../support/fixtures.ts";
+import { byTier, longOnly } from "../support/tier.ts";
+import { compare, programSubject, protocolSubject, type Subject } from "./differential.ts";
+
+const range = (count: number, first = 0): number[] => Array.from({ length: count }, (_, index) => first + index);
+
+function readFolder(folder: string): { readonly [path: string]: string } {
+  const names = readdirSync(folder).filter((name) => name.endsWith(".ts") && name !== "bench.ts");
+  return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), "utf8")]));
+}
+
+/** Compares each subject, and requires that a fair share of them has an untracked instance. */
+function expectAgreement<T>(cases: readonly T[], subjectOf: (one: T) => Subject, share: number): void {
+  const results = cases.map((one) => ({ one, ...compare(subjectOf(one), [1]) }));
+  const differences = results.flatMap(({ one, difference }) => (difference ? [`${String(one)}: ${difference}`] : []));
+  expect(differences).toEqual([]);
+  expect(results.filter(({ instances }) => instances > 0).length).toBeGreaterThanOrEqual(share * cases.length);
+}
+
+/** Divides many cases into tests that each end well within the time limit. */
+function inBatches<T>(cases: readonly T[], size: number): (readonly [index: number, batch: readonly T[]])[] {
+  return range(Math.ceil(cases.length / size)).map((index) => [index, cases.slice(index * size, (index + 1) * size)]);
+}
+
+beforeAll(() => {
+  for (const method of ["log", "info", "warn", "error", "debug"] as const)
+    jest.spyOn(console, method).mockReturnValue();
+});
+
+const fixtures = readFixtures()
+  .filter(hasSystem)
+  .map(({ name }) => name)
+  .filter((_, index) => index % byTier({ standard: 40, long: 1 }) === 0);
+
+it.each(inBatches(fixtures, 50))("agrees on the fixtures, as written and rewritten (batch %i)", (_, names) => {
+  expectAgreement(names, (name) => protocolSubject(readFixture(name).files, 80), 0.3);
+});
+
+it.each(["voting", ...longOnly("paxos", "twopc", "kvs", "lock-server")])("agrees on the sample %s", (name) => {
+  expectAgreement(
+    [name],
+    () => protocolSubject(readFolder(join("samples", name)), byTier({ standard: 100, long: 1000 })),
+    1,
+  );
+});
+
+it.each(inBatches(range(byTier({ standard: 2, long: 200 }), 20), 25))(
+  "agrees on fuzzed protocols (batch %i)",
+  (_, seeds) => {
+    const subjectOf = (seed: number): Subject => {
+      const tree = generateProtocol(seed);
+      const files = printProtocol(tree);
+      const { exploration } = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] }), {
+        explore: true,
+        emit: false,
+      });
+      const plans = samplePlans(optionsOf(exploration), new Random(seed), 1);
+      return protocolSubject(
+        { ...files, ...Object.fromEntries(plans.map((plan) => ["riven.plan.ts", printPlan(plan, columnsOf(tree))])) },
+        150,
+      );
+    };
+    expectAgreement(seeds, subjectOf, 0.2);
+  },
+);
+
+it.each(inBatches(range(byTier({ standard: 72, long: 4000 })), 250))(
+  "agrees on roles from the grammar (batch %i)",
+  (_, seeds) => {
+    expectAgreement(seeds, (seed) => programSubject(printProgram(sketchOf(seed))), 0.8);
+  },
+);

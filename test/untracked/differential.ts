@@ -1,0 +1,116 @@
+/** Runs a protocol with untracked instances and with all state tracked, and compares the two executions. */
+import * as testing from "riven/testing";
+import { withMutedSinks } from "../../decorators/sink.ts";
+import { openInMemory } from "../support/openInMemory.ts";
+import { compileProject } from "../../plugin/pipeline.ts";
+import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
+import {
+  instances,
+  passiveDriver,
+  type NodeClass,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../runtime/system/system.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { payloadOf } from "../fuzz/grammar/instance.ts";
+import { CLIENTS, type FuzzedProgram } from "../fuzz/grammar/printProgram.ts";
+import { ModulesInMemory } from "../fuzz/inMemory.ts";
+import { World } from "./world.ts";
+
+type Texts = { readonly [path: string]: string };
+
+export interface Subject {
+  readonly sources: Texts;
+  readonly deployments: (modules: ModulesInMemory) => readonly Deployment[];
+  readonly run: (world: World, deployment: Deployment) => void;
+}
+
+export interface Comparison {
+  /** The first event on which the executions differ. */
+  readonly difference: string | undefined;
+  /** The number of untracked instances. */
+  readonly instances: number;
+}
+
+/** A protocol with a `run.ts`, as written and rewritten. A refused plan is forced, so that the ownership check has work. */
+export function protocolSubject(files: Texts, steps: number): Subject {
+  const open = openInMemory(Object.fromEntries(Object.entries(files).filter(([path]) => path !== "run.ts")));
+  const result = compileProject(open, { forceUnsafe: "checked", typeCheckOutput: false });
+  const emitted = result.files.filter(({ path }) => !path.endsWith(".map")).map(({ path, text }) => [path, text]);
+  return {
+    sources: { ...files, ...(Object.fromEntries(emitted) as Texts) },
+    deployments: (modules) => {
+      const system = { ...(modules.loadDefault("run.ts") as SystemDefinition), schema: result.schema };
+      const rewrites = result.plans.length === 0 ? [] : [modules.loadDefault("rewritten/index.ts") as RewrittenSystem];
+      return [undefined, ...rewrites].map((rewritten) => deploy(system, { rewritten, clients: 2 }));
+    },
+    run: (world) => {
+      for (const share of [1, 0.3]) {
+        world.restart();
+        for (let step = 0; step < share * steps; step++) world.step();
+      }
+    },
+  };
+}
+
+/** A role from the grammar of the core's fuzzer. */
+export function programSubject({ source, messages }: FuzzedProgram): Subject {
+  return {
+    sources: { "protocol.ts": source },
+    deployments: (modules) => {
+      const { Server } = modules.load("protocol.ts") as { readonly Server: NodeClass };
+      const clients = { driver: passiveDriver("Client", ["reply", "notice"]), nodes: CLIENTS };
+      return [deploy({ name: "program", roles: [instances(Server, 1)], clients })];
+    },
+    run: (world, { instances: [server] }) => {
+      for (let incarnation = 0; incarnation < 2 && server !== undefined; incarnation++) {
+        world.restart();
+        for (const message of messages) {
+          const from = { role: "Client", id: message.from };
+          world.deliver(server, { handler: message.handler, from, payload: encodePayload(payloadOf(message)) });
+        }
+      }
+    },
+  };
+}
+
+export function compare(subject: Subject, seeds: readonly number[]): Comparison {
+  // Each run gets its own modules, because their constants may be objects.
+  const load = (): readonly Deployment[] =>
+    subject.deployments(new ModulesInMemory(Object.entries(subject.sources), { "riven/testing": testing }));
+  let count = 0;
+  for (const seed of seeds) {
+    const copies = load();
+    for (const [index, deployment] of load().entries()) {
+      const copy = copies[index] ?? deployment;
+      const untracked = execute(subject, new World(deployment, false, seed), deployment);
+      const tracked = execute(subject, new World(copy, true, seed), copy);
+      count += untracked.untracked.size;
+      const difference = findDifference(untracked.trace, tracked.trace);
+      if (difference !== undefined) return { instances: count, difference: `seed ${String(seed)}, ${difference}` };
+    }
+  }
+  return { instances: count, difference: undefined };
+}
+
+function execute({ run }: Subject, world: World, deployment: Deployment): World {
+  try {
+    withMutedSinks(() => run(world, deployment));
+  } catch (error) {
+    world.trace.push(`the run ends: ${String(error)}`); // for example, because a durable field is an alias
+  }
+  return world;
+}
+
+function findDifference(untracked: readonly string[], tracked: readonly string[]): string | undefined {
+  const longer = untracked.length > tracked.length ? untracked : tracked;
+  const at = longer.findIndex((_, index) => untracked[index] !== tracked[index]);
+  if (at < 0) return undefined;
+  const before = untracked.slice(Math.max(0, at - 3), at).map((event) => `  both:     ${event}`);
+  return [
+    `event ${String(at)}`,
+    ...before,
+    `  untracked: ${untracked[at] ?? ""}`,
+    `  tracked: ${tracked[at] ?? ""}`,
+  ].join("\n");
+}

@@ -8,7 +8,7 @@ import { lastPayload } from "./lastPayload.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
-import { kindOf, MAX_NESTING } from "./plainData.ts";
+import { kindOf, MAX_NESTING, VIEWED } from "./plainData.ts";
 import { typedArrayTag } from "./typedArrays.ts";
 import { encodeWtf8, isWellFormed, TAG_WTF8 } from "./wtf8.ts";
 import { isDate, TAG_DATE } from "./dates.ts";
@@ -247,9 +247,11 @@ function writeEncoded(bytes: Uint8Array): void {
 function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, site: EncodingSite | undefined): void {
   const names = Object.keys(value);
   if (site?.codeFor(names.length)?.(value, names, depth) === true) return;
+  // The accessors of an instance in the state may be those of the membrane.
+  const declared = (value as { readonly [VIEWED]?: object })[VIEWED] ?? value;
   let present = 0;
   for (const name of names) {
-    if (Object.getOwnPropertyDescriptor(value, name)?.get !== undefined) throw REFUSED;
+    if (Object.getOwnPropertyDescriptor(declared, name)?.get !== undefined) throw REFUSED;
     if (value[name] !== undefined) present++;
   }
   if (present === names.length) site?.learn(names);

@@ -146,8 +146,8 @@ test("ships every file that its documentation links to", () => {
 const OFFLINE = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
 
 /** Returns a command that installs the tarball. Links to this repository's packages replace the registry. */
-function offlineInstall(): string {
-  const names = [...Object.keys(packageJson.dependencies), "typescript", "@types/node"];
+function offlineInstall(...others: readonly string[]): string {
+  const names = [...Object.keys(packageJson.dependencies), "typescript", "@types/node", ...others];
   const paths = [...names.map((name) => join(root, "node_modules", name)), tarball];
   return `npm install ${paths.map((path) => JSON.stringify(path)).join(" ")}`;
 }
@@ -164,7 +164,7 @@ test("produces the output that the tutorial shows, on Node 24 and starting in an
       writeFiles(cwd, { [step.path]: step.text });
       continue;
     }
-    const command = step.command.startsWith("npm install ") ? offlineInstall() : step.command;
+    const command = step.command.startsWith("npm install ") ? offlineInstall("tsx") : step.command;
     const { status, stdout, stderr } = spawnSync(command, { cwd, env, encoding: "utf8", shell: true });
     const output: unknown = expect.stringMatching(outputPattern(step.output ?? ""));
     const expectedStatus = step.output?.startsWith("error") === true ? 1 : 0;

@@ -1,6 +1,6 @@
 /**
- * Maps keys to partitions without allocating. The function must never change, because clients in other languages
- * implement it and stored data is placed by it. docs/reference/routing-hash.md specifies it and gives test vectors.
+ * Maps keys to partitions without allocating. The function must never change, because stored data is placed by it.
+ * docs/reference/routing-hash.md specifies it.
  */
 import type { KeyValue } from "./routingTable.ts";
 

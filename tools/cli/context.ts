@@ -32,7 +32,7 @@ export type Run = (command: Command, work: (context: Context) => Outcome | Promi
 /** Declares the options that all commands share. */
 export function withSharedOptions(command: Command): Command {
   return command
-    .option("--json", "print one JSON object instead of text (docs/reference/cli.md lists its keys)")
+    .option("--json", "print one JSON object instead of text (docs/reference/cli.md describes it)")
     .option("--no-color", "disable colors (implied by NO_COLOR, or if the output is not a terminal)")
     .option("--verbose", "log progress to standard error, and show why every rule refused a step");
 }

@@ -1,5 +1,5 @@
 /**
- * Reads and writes length-prefixed frames. docs/reference/wire-format.md specifies their layout.
+ * Reads and writes length-prefixed frames. A body consists of LEB128 varints, followed by its payload if it has one.
  *
  * The first varint of a body is either a handler number or one of the larger marker values below. Handlers, nodes and
  * instances are numbered by the deployment, on which the handshake ensures agreement.

@@ -1,34 +1,47 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { runInThisContext } from "node:vm";
 import fc from "fast-check";
 import { hashKey, partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import type { KeyValue } from "../../../runtime/routing/routingTable.ts";
 
 interface Vector {
-  readonly expression: string;
+  readonly value: KeyValue;
   readonly hash: number;
   readonly of3: number;
   readonly of5: number;
 }
 
-/** Reads the test vectors from the reference page. Keys are TypeScript expressions. */
-function readVectors(): readonly Vector[] {
-  const page = readFileSync(join(__dirname, "../../../docs/reference/routing-hash.md"), "utf8");
-  const rows = page
-    .slice(page.indexOf("## Test vectors"))
-    .matchAll(/^\| `(.+)` \| `([0-9a-f]{8})` \| (\d) \| (\d) \|$/gm);
-  return [...rows].map(([, expression = "", hash = "", of3 = "", of5 = ""]) => ({
-    expression,
-    hash: Number.parseInt(hash, 16),
-    of3: Number(of3),
-    of5: Number(of5),
-  }));
-}
-
-function evaluate(expression: string): KeyValue {
-  return runInThisContext(`(${expression})`) as KeyValue;
-}
+/** Stored entries are placed by these results, so they must never change. */
+const VECTORS: readonly Vector[] = [
+  { value: undefined, hash: 0x364b2db0, of3: 2, of5: 0 },
+  { value: null, hash: 0x0d99329b, of3: 2, of5: 1 },
+  { value: true, hash: 0xa582e422, of3: 2, of5: 2 },
+  { value: false, hash: 0xdebabd80, of3: 2, of5: 0 },
+  { value: 0, hash: 0x2f1575eb, of3: 0, of5: 0 },
+  { value: -0, hash: 0x2f1575eb, of3: 0, of5: 0 },
+  { value: 1, hash: 0x08ca198a, of3: 1, of5: 3 },
+  { value: -1, hash: 0x09a19a49, of3: 1, of5: 2 },
+  { value: 0.5, hash: 0x22a285c0, of3: 2, of5: 1 },
+  { value: 9007199254740991, hash: 0xd4bd870e, of3: 1, of5: 0 },
+  { value: Infinity, hash: 0x13bd3452, of3: 0, of5: 2 },
+  { value: NaN, hash: 0xfe8bb430, of3: 0, of5: 1 },
+  { value: 0n, hash: 0x75643a0b, of3: 1, of5: 1 },
+  { value: 1n, hash: 0x567f6f2e, of3: 1, of5: 0 },
+  { value: -1n, hash: 0xc0fe47b5, of3: 2, of5: 3 },
+  { value: 18446744073709551616n, hash: 0x8f49589e, of3: 0, of5: 2 },
+  { value: "", hash: 0x7ebe3e58, of3: 1, of5: 1 },
+  { value: "1", hash: 0x971e06c4, of3: 2, of5: 3 },
+  { value: "a", hash: 0x6d80c141, of3: 0, of5: 0 },
+  { value: "ballot-1", hash: 0x7cf9c0ea, of3: 1, of5: 4 },
+  { value: "client-1:42", hash: 0xbac23b3f, of3: 1, of5: 2 },
+  { value: "zażółć", hash: 0x9958a525, of3: 2, of5: 3 },
+  { value: "🦊", hash: 0x7fbc7265, of3: 2, of5: 0 },
+  { value: "\ud800", hash: 0xc58ec79b, of3: 0, of5: 3 },
+  { value: [], hash: 0x74b8aa5a, of3: 2, of5: 0 },
+  { value: [1], hash: 0x1caaaa6e, of3: 1, of5: 3 },
+  { value: ["a", "b"], hash: 0x6dd6d96b, of3: 2, of5: 2 },
+  { value: ["ab", ""], hash: 0x43009f6d, of3: 2, of5: 0 },
+  { value: ["a", ["b"]], hash: 0x4f580e7f, of3: 2, of5: 3 },
+  { value: ["tenant-1", 7], hash: 0x19a67762, of3: 0, of5: 3 },
+];
 
 const key = fc.letrec<{ key: KeyValue }>((tie) => ({
   key: fc.oneof(
@@ -44,14 +57,7 @@ const key = fc.letrec<{ key: KeyValue }>((tie) => ({
 })).key;
 
 describe("the routing hash", () => {
-  const vectors = readVectors();
-
-  it("has vectors for every type of key", () => {
-    expect(vectors.length).toBeGreaterThanOrEqual(30);
-  });
-
-  it.each(vectors)("hashes $expression as documented", ({ expression, hash, of3, of5 }) => {
-    const value = evaluate(expression);
+  it.each(VECTORS)("gives vector %# the hash $hash", ({ value, hash, of3, of5 }) => {
     expect({ hash: hashKey(value), of3: partitionOf(value, 3), of5: partitionOf(value, 5) }).toEqual({
       hash,
       of3,

@@ -280,10 +280,7 @@ function createWorld(
           declarations.definitions(),
         ),
       ),
-    call: (run, callee, receiver, args) => {
-      [run.discards, run.awaits] = [false, false];
-      return call(run, inline, callee, receiver, args);
-    },
+    call: (run, callee, receiver, args) => call(run, inline, callee, receiver, args),
   };
   return Object.assign(world, { loading: initializeModules(world, span) });
 }

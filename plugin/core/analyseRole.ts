@@ -383,14 +383,14 @@ function activate(
   run.variant = handler.variant;
   run.instruction = handler;
   run.storesFunctions = true;
-  [run.traces, run.discards, run.awaits] = [traces, handler.replies !== true, true];
+  run.traces = traces;
+  const usage = { discards: handler.replies !== true, awaits: true };
   try {
     const result = timer
-      ? fireTimers(run, timer, (callee, receiver, args) => call(run, inline, callee, receiver, args))
-      : call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions));
-    run.awaits = false;
+      ? fireTimers(run, timer, (callee, receiver, args) => call(run, inline, callee, receiver, args, usage))
+      : call(run, inline, method, self, receive(run, `${instance.key} ${handler.name}`, handler, definitions), usage);
     if (handler.replies === true) reply(run, result);
-    [run.traces, run.discards] = [false, false];
+    run.traces = false;
     runStoredFunctions(run, role.fields);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
@@ -481,7 +481,7 @@ function identitiesIn(
   const creators = (test: (object: HeapObject) => boolean): readonly Span[] =>
     sharedObjects(world).flatMap((object) => (test(object) ? (object.createdAt ?? []) : []));
   return {
-    compared: creators(({ comparedAt, flags }) => comparedAt !== undefined || flags.has("tested")),
+    compared: creators(({ witnesses, flags }) => witnesses.comparedAt !== undefined || flags.has("tested")),
     received: creators(({ flags }) => flags.has("received")),
     named: creators(({ flags }) => flags.has("nameRead")),
     primitives: [...(root?.properties ?? [])].flatMap(([name, { objects }]) => (objects.length === 0 ? [name] : [])),

@@ -2,8 +2,17 @@
 import type { Term } from "../../model/term.ts";
 import { decide, termOfConjunct, type Conjunct, type Guard } from "./guard.ts";
 import type { Terms } from "./terms.ts";
-import { ABSENT, ANY, bitsOfKind, FALSY, NULL, TRUTHY, union } from "./types.ts";
-import { bitsOf, isPrimitive, type Choice, type Data, type Place, type Reference, type Value } from "./values.ts";
+import { ABSENT, ANY, FALSY, NULL, TRUTHY, union } from "./types.ts";
+import {
+  bitsOf,
+  isPrimitive,
+  type Choice,
+  type Data,
+  type Place,
+  type Reference,
+  type Value,
+  bitsOfKind,
+} from "./values.ts";
 
 export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
   return a.length === b.length && a.every((key, i) => key === b[i]);
@@ -19,7 +28,7 @@ function isOneValue(a: Data, b: Data): boolean {
   if (a.term.kind !== "pure" || isPrimitive(a) || isPrimitive(b)) return true;
   return (
     a.objects.length === b.objects.length &&
-    a.objects.every((object) => b.objects.includes(object) && object.comparedAt === undefined)
+    a.objects.every((object) => b.objects.includes(object) && object.witnesses.comparedAt === undefined)
   );
 }
 

@@ -11,7 +11,8 @@ import {
   type Schema,
 } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
-import { REST, type Heap, type HeapObject, type ObjectKind, type Origin } from "./heap.ts";
+import { REST, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
+import type { Origin } from "./values.ts";
 import * as types from "./types.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "./types.ts";
 import { classNamesOf } from "./classes.ts";
@@ -68,7 +69,7 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
   switch (schema.kind) {
     case "unknown": {
       const type = heap.anyData(key, origin, declaration.isUnvalidated === true ? "unvalidated" : "plain");
-      for (const object of type.objects) object.untypedAt ??= span;
+      for (const object of type.objects) object.witnesses.untypedAt ??= span;
       return type;
     }
     case "union":

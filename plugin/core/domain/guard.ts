@@ -2,7 +2,7 @@
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { constantOf, type Implication, type Iteration, type Terms } from "./terms.ts";
-import { ANY, bitsOfConstant, FALSY, NULLISH, TRUTHY, UNDEFINED } from "./types.ts";
+import { ANY, bitsOfConstant, FALSY, NULLISH, TRUTHY, UNDEFINED } from "./bits.ts";
 
 /** One conjunct of a path condition. */
 export interface Conjunct {

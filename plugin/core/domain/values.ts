@@ -1,14 +1,19 @@
 /**
  * Abstract values. Execution is predicated: an assignment under a condition yields a {@link Choice} between the new and the
  * old value, and a read resolves the choices that its own guard decides. No state is copied or merged at branches.
+ *
+ * Types and heap objects are declared here too, because the three are mutually recursive: a value has a type, a type
+ * points to heap objects, and a function among those has captured values. `types.ts` and `heap.ts` operate on them.
  */
+import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import type { Code, Slot } from "../ir/ir.ts";
+import type { Row } from "../library/row.ts";
+import { ANY, ARRAY, FUNCTION, OBJECT } from "./bits.ts";
 import type { Conjunct, Guard } from "./guard.ts";
-import type { Escape, HeapObject, ObjectKind } from "./heap.ts";
+import type { Flag, Witnesses } from "./flags.ts";
 import type { Iteration } from "./terms.ts";
-import { allBits, bitsOfKind, type Type } from "./types.ts";
 
 /** `site` is the expression that last produced an object. A read of the object as a whole is attributed to it. */
 export type Value = (Data | Reference | Choice) & { readonly site?: Span };
@@ -145,8 +150,159 @@ export interface Additions {
   readonly loop: Iteration | undefined;
 }
 
+export interface Type {
+  /** The primitives, and {@link ABSENT}. */
+  readonly bits: number;
+  readonly objects: readonly HeapObject[];
+}
+
+/** Stands for all objects of one allocation site and call string, or of one position in a declared type. */
+export interface HeapObject {
+  readonly id: number;
+  readonly kind: ObjectKind;
+  readonly origin: Origin;
+  /** Objects of the program, or the name of a library class. Undefined for a null prototype. */
+  prototype: Type | string | undefined;
+  /** The values under constant keys, of a record or a tuple. */
+  readonly properties: Map<string, Type>;
+  /** The values under all other keys. For an array, {@link ABSENT} means that it may have holes. */
+  elements: Type;
+  /** The keys of a map, or the members of a set. */
+  keys: Type;
+  /** The properties in which every value that a map has received held its key; see `keyProperties.ts`. */
+  keyProperties?: KeyProperties;
+  /** Set if the map starts with entries that no handler has stored, and that the runtime can check. */
+  assumedKeys?: AssumedKeys;
+  /** The properties that may change after the object's construction, or {@link EVERY_KEY}. */
+  readonly written: Set<string | typeof EVERY_KEY>;
+  readonly flags: Set<Flag>;
+  readonly witnesses: Witnesses;
+  /** Set if unanalysed code may change the object, and for a foreign value. */
+  escape?: Escape;
+  /** Set for a function that unanalysed code can reach. That code may store data in it. */
+  exposure?: Escape;
+  /** Set for a class with an opaque decorator; see `escapeDecorated`. */
+  decorated?: Escape;
+  /** The top-level code of a module that has created the object. */
+  readonly createdAt: Span | undefined;
+  /** The fields from which the object is reachable when the constructor returns. */
+  readonly homes: string[];
+  /** The values that each discriminant of a message's variant may have. */
+  tags?: ReadonlyMap<string, readonly (string | number | boolean)[]>;
+  /** The properties of a module's object that are literals, such as the members of an enum. Any change to the object drops them. */
+  constants?: ReadonlyMap<string, Term> | undefined;
+  /** The field that the object is, if it is a helper; see `helpers.ts`. */
+  helper?: string | undefined;
+  /** The properties whose initial value comes from the clock or from a draw. */
+  drawn?: Set<string | typeof EVERY_KEY>;
+  /** For a borrowed object, the unanalysed `pure` functions that return it, and the constants among their arguments. */
+  lenders?: Type;
+  /** The clones that may have kept an alias of the object, each with the place that creates it. */
+  clones?: Map<HeapObject, Span>;
+  /** Set for an arrow member of the instances that handlers create. This variable of `callee` is the instance. */
+  self?: Slot;
+  callee?: Callee;
+  /** Set for `this`: the constructor's timers, with their callbacks and arguments. */
+  callbacks?: readonly HeapObject[];
+  /** The module-level name of a function, as in terms. */
+  name?: string;
+  handle?: Handle;
+  regexp?: { readonly pattern: string; readonly flags: string };
+}
+
+export type ObjectKind =
+  | ("record" | "array" | "map" | "set" | "bytes")
+  | ("function" | "accessor" | "iterator" | "regexp")
+  /** The cells that continuations wait on: a promise, and the result of `setTimeout`. */
+  | ("promise" | "timeout")
+  /** An immutable object of the library, such as a `URL`. */
+  | "instance"
+  /** A part of the runtime; see {@link Handle}. */
+  | "handle"
+  /** Any value at all, produced by code that is not analysed. */
+  | "foreign";
+
+/** The phase of the program that created an object. */
+export type Origin = "library" | "module" | "constructor" | "message" | "restored" | "handler";
+
+export type Handle =
+  /** `of` is set for the `others` of another set of peers. */
+  | { readonly kind: "peers"; readonly role: string; readonly of?: HeapObject }
+  /** `of` is the `peers` object that the node is a member of. */
+  | { readonly kind: "member"; readonly role: string; readonly of: HeapObject }
+  | { readonly kind: "only"; readonly role: string }
+  /** `isKept` is set for the sender of any activation, as opposed to that of the running one. */
+  | { readonly kind: "sender"; readonly roles: readonly string[]; readonly isKept?: true }
+  | { readonly kind: "self" | "journal" | "timers" }
+  | { readonly kind: "timer"; readonly name: string; readonly of: HeapObject };
+
+/** What calling a function object does. */
+export type Callee =
+  | { readonly kind: "closure"; readonly closure: Closure }
+  | { readonly kind: "library"; readonly name: string; readonly row: Row }
+  /** The result of `pure(f)` or `injective(f)`. */
+  | {
+      readonly kind: "trusted";
+      readonly inner: Value;
+      readonly injective: boolean;
+      readonly result: Type;
+      readonly declaredAt: Span;
+    }
+  | { readonly kind: "resolver"; readonly target: HeapObject; readonly rejects: boolean }
+  /** A closure that a handler has stored; see `storedFunctions.ts`. */
+  | { readonly kind: "stored"; readonly cell: HeapObject }
+  | { readonly kind: "send"; readonly message: string };
+
+/** `reported` is set if a handler is already opaque for this reason. */
+export interface Escape extends OpaqueConstruct {
+  readonly reported: boolean;
+  /** The earlier escape that explains this one better. */
+  readonly causedBy?: OpaqueConstruct | undefined;
+  /** The code replaces no member of a class that it receives. */
+  readonly keepsClasses?: true;
+  /** The value is one of Node's own promises or schedulers, which would run code outside an activation. */
+  readonly isNative?: true;
+  /** The code neither changes nor returns the prototypes of an instance that it receives. */
+  readonly keepsPrototypes?: true;
+  /** The code is behind a sink, so nothing that it does with a string is part of the history. */
+  readonly isSink?: true;
+  /** The value is the role's class, or a text that contains its name. Both differ in a component. */
+  readonly ofRole?: "class" | "name";
+  /** The code is Riven's own, or only reads metadata, so it leaves the static data of a role alone too. */
+  readonly keepsRoles?: true;
+  /** The code may create an instance of any role that it can reach. */
+  readonly createsRoles?: true;
+  /** The class and the prototype of a role that the code receives. That role is reported as a whole, so they stay described. */
+  readonly spares?: readonly HeapObject[];
+  /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */
+  readonly isAfterLoading?: true;
+}
+
+export interface AssumedKeys {
+  readonly field: string;
+  /** The properties that some store fills with the key, without relying on an earlier entry, with the version of the heap then. */
+  readonly established: Map<string, number>;
+  /** The properties on which the analysis has relied. */
+  readonly used: Set<string>;
+}
+
+/** `all` holds vacuously, for a map that has received no value. */
+export type KeyProperties = readonly string[] | "all";
+
+export const EVERY_KEY = Symbol("every key");
+
 export function single(...values: readonly Value[]): Additions {
   return { values, loop: undefined };
+}
+
+export function bitsOfKind(kind: ObjectKind): number {
+  if (kind === "foreign") return ANY;
+  return kind === "array" ? ARRAY : kind === "function" ? FUNCTION : OBJECT;
+}
+
+/** Returns the bits of a type's primitives and objects. */
+export function allBits({ bits, objects }: Type): number {
+  return objects.reduce((all, { kind }) => all | bitsOfKind(kind), bits);
 }
 
 export function bitsOf(value: Value): number {

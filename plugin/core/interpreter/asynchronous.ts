@@ -2,8 +2,8 @@
 import { ERROR_CODES } from "../../../decorators/schema.ts";
 import type { Reason } from "../../model/reason.ts";
 import { CONTINUATION, REPLY } from "../../model/effect.ts";
-import type { Callee, HeapObject } from "../domain/heap.ts";
-import { isPrimitive, type Closure, type Data, type Value } from "../domain/values.ts";
+import type { HeapObject } from "../domain/heap.ts";
+import { isPrimitive, type Closure, type Data, type Value, type Callee } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
 import { detach } from "../memory/sharing.ts";
 import { argumentAt, type Given } from "../operations/arguments.ts";

@@ -1,8 +1,8 @@
 /** Calls and `new`, by the kind of the callee. */
 import { reasonParts } from "../../model/reason.ts";
-import type { Callee, HeapObject } from "../domain/heap.ts";
+import type { HeapObject } from "../domain/heap.ts";
 import { ARRAY, FUNCTION, NULLISH, PRIMITIVE, primitive, UNDEFINED } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type Value, type Callee } from "../domain/values.ts";
 import { usesReceiver } from "../ir/uses.ts";
 import type { ModelRow, Row } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
@@ -11,8 +11,8 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { operandTerm, peek } from "../memory/observe.ts";
 import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { inspect, useEscaped } from "../memory/state.ts";
-import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
-import { callLibrary } from "../operations/libraryCalls.ts";
+import { allArguments, argumentAt, restFrom, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
+import { callLibrary, createError } from "../operations/libraryCalls.ts";
 import { allocate } from "../operations/objects.ts";
 import { objectsOf, unanalysed } from "../operations/operators.ts";
 import { kindOf, load, unanalysedQuietly } from "../operations/properties.ts";
@@ -36,7 +36,6 @@ function eachCallee(
   operands: readonly Value[],
   apply: (callee: Callee, one: Case) => Value,
 ): Value {
-  const { discards, awaits } = run;
   if ((bitsOf(run.refine(value)) & ~NULLISH) === 0) return unanalysed(run, UNKNOWN_FUNCTION, operands);
   let count = 0;
   return dispatch(run, required(run, value), (one) => {
@@ -53,7 +52,6 @@ function eachCallee(
     // A call loads no member, so it names one that nothing replaces.
     if (object !== undefined) inspect(run, [object], "length");
     const callee = calleeOf(one);
-    [run.discards, run.awaits] = [discards, awaits];
     if (callee !== undefined) {
       // Initialisation describes each object on its own, so the alternatives must not allocate at the same sites.
       const { context } = run;
@@ -69,23 +67,28 @@ function eachCallee(
   });
 }
 
-export function call(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given): Value {
+export function call(
+  run: Activation,
+  inline: Inline,
+  value: Value,
+  receiver: Value,
+  args: Given,
+  usage = ANY_USE,
+): Value {
   const objects = objectsOf(run, receiver);
   const isAnyData = objects.length > 1 && objects.some(({ flags, kind }) => kind === "array" && flags.has("untyped"));
   const bits = bitsOf(run.refine(receiver));
   const isMixed = ((bits & ARRAY) !== 0 || objects.length === 0) && (bits & PRIMITIVE & ~NULLISH) !== 0;
-  if (!isAnyData && !isMixed) return callOn(run, inline, value, receiver, args);
+  if (!isAnyData && !isMixed) return callOn(run, inline, value, receiver, args, usage);
   // The kind of such a receiver decides which of its methods exist, and the choice of the callee alone has forgotten that kind.
-  const { discards, awaits } = run;
-  return dispatch(run, receiver, (one) => {
-    [run.discards, run.awaits] = [discards, awaits];
-    return (bitsOf(run.refine(value)) & ~NULLISH) === 0
+  return dispatch(run, receiver, (one) =>
+    (bitsOf(run.refine(value)) & ~NULLISH) === 0
       ? run.fail("the value may not be a function, and then this throws")
-      : callOn(run, inline, value, one, args);
-  });
+      : callOn(run, inline, value, one, args, usage),
+  );
 }
 
-function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given): Value {
+function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, args: Given, usage: Usage): Value {
   return eachCallee(run, value, [receiver, ...allArguments(args)], (callee, one) => {
     const self = run.refine(receiver);
     const name = one.kind === "data" ? one.objects[0]?.name : undefined;
@@ -95,27 +98,28 @@ function callOn(run: Activation, inline: Inline, value: Value, receiver: Value, 
       case "resolver":
         return one.kind === "data" ? callResolver(run, callee, one, argumentAt(run, args, 0)) : run.never;
       case "stored":
-        return callStored(run, callee.cell, args);
+        return callStored(run, callee.cell, args, usage);
       case "library":
-        return callRow(run, inline, callee.name, callee.row, self, args);
+        return callRow(run, inline, callee.name, callee.row, self, args, usage);
       case "trusted":
         // A term of the arguments describes neither a promise nor a function of the receiver.
         if (closuresOf(run, callee.inner).some(({ code }) => code().isAsync === true || usesReceiver(code())))
-          return withoutTrust(run, () => call(run, inline, callee.inner, self, args));
+          return withoutTrust(run, () => call(run, inline, callee.inner, self, args, usage));
         return callTrusted(
           run,
-          (given) => call(run, inline, callee.inner, run.undefined, given),
+          (given, use) => call(run, inline, callee.inner, run.undefined, given, use),
           callee,
           name ?? `pure ${String(one.kind === "data" && one.objects[0]?.id)}`,
           args,
+          usage,
         );
       case "closure": {
         const { kind, isAsync } = callee.closure.code();
         if (kind === "base" || kind === "derived") return run.fail("a class throws if it is called without `new`");
         // A term that names an async function would denote the promise, and not the awaited value.
         return name === undefined || isAsync === true || bitsOf(self) !== run.undefined.bits
-          ? enter(run, inline, callee.closure, self, args)
-          : callNamed(run, inline, callee.closure, name, args);
+          ? enter(run, inline, callee.closure, self, args, usage)
+          : callNamed(run, inline, callee.closure, name, args, usage);
       }
     }
   });
@@ -137,14 +141,13 @@ const WRAP_INSIDE =
   "apply `pure` only to a function that is not `async` and does not use `this`, because it has no effect on others";
 
 export function construct(run: Activation, inline: Inline, value: Value, args: Given, target?: Value): Value {
-  [run.discards, run.awaits] = [false, false];
   return eachCallee(run, value, [...allArguments(args), ...(target === undefined ? [] : [target])], (callee, one) => {
     const role = target?.kind === "data" && target.objects[0] === run.role?.target ? run.role?.class : undefined;
     const prototype = (): Value => load(run, role ?? target ?? one, run.constant("prototype"));
     const kind = callee.kind === "closure" ? callee.closure.code().kind : undefined;
     if (callee.kind === "closure" && (kind === "base" || kind === "derived")) {
       const self = kind === "base" ? allocate(run, "record", "instance", prototype()) : run.undefined;
-      return enter(run, inline, callee.closure, self, args, target ?? one);
+      return enter(run, inline, callee.closure, self, args, ANY_USE, target ?? one);
     }
     const name = callee.kind === "library" ? `new ${callee.name}` : undefined;
     const row = name === undefined ? undefined : findRow(name);
@@ -154,9 +157,9 @@ export function construct(run: Activation, inline: Inline, value: Value, args: G
         one,
         ...allArguments(args),
       ]);
-    if (target === undefined) return callRow(run, inline, name, row, run.undefined, args);
+    if (target === undefined) return callRow(run, inline, name, row, run.undefined, args, ANY_USE);
     return isError
-      ? callLibrary(run, name, row, run.undefined, args, prototype())
+      ? createError(run, name, args, prototype())
       : unanalysed(run, "a class that extends a class of the library", allArguments(args));
   });
 }
@@ -180,14 +183,22 @@ function requiresArray({ callee }: HeapObject): boolean {
 
 const models = new Map<string, Closure>();
 
-function callRow(run: Activation, inline: Inline, name: string, row: Row, receiver: Value, args: Given): Value {
+function callRow(
+  run: Activation,
+  inline: Inline,
+  name: string,
+  row: Row,
+  receiver: Value,
+  args: Given,
+  usage: Usage,
+): Value {
   if (row.class === "memory" && row.primitive === "call") {
     if (objectsOf(run, receiver).some(isCollectionMethod) && bitsOf(argumentAt(run, args, 0)) & PRIMITIVE)
       return unanalysed(run, "a method of a collection that is applied to a primitive", allArguments(args));
     if (objectsOf(run, receiver).some(requiresArray) && bitsOf(argumentAt(run, args, 0)) !== ARRAY)
       return unanalysed(run, "an array method on a value that is not an array", allArguments(args));
     const rest = "spread" in args ? { spread: restFrom(run, args, 1) } : args.slice(1);
-    const result = call(run, inline, receiver, argumentAt(run, args, 0), rest);
+    const result = call(run, inline, receiver, argumentAt(run, args, 0), rest, usage);
     // The term of a method names only the member, so it denotes the receiver's own method.
     const isBorrowed = objectsOf(run, receiver).some(
       ({ callee }) => callee?.kind === "library" && callee.row.class === "pure" && callee.name.includes(".prototype."),
@@ -206,10 +217,10 @@ function callRow(run: Activation, inline: Inline, name: string, row: Row, receiv
     hasCallback &&
     objectsOf(run, argumentAt(run, args, 0)).every(isOrdinary)
   )
-    return callModel(run, inline, row.withCallback, { class: "model" }, receiver, args);
+    return callModel(run, inline, row.withCallback, { class: "model" }, receiver, args, usage);
   return row.class === "model"
-    ? callModel(run, inline, name, row, receiver, args)
-    : callLibrary(run, name, row, receiver, args);
+    ? callModel(run, inline, name, row, receiver, args, usage)
+    : callLibrary(run, name, row, receiver, args, usage);
 }
 
 function callModel(
@@ -219,6 +230,7 @@ function callModel(
   { term, callback }: ModelRow,
   receiver: Value,
   args: Given,
+  usage: Usage,
 ): Value {
   const permitted = FUNCTION | (callback?.isOptional === true ? UNDEFINED : 0);
   if (callback !== undefined && bitsOf(argumentAt(run, args, callback.at)) & ~permitted)
@@ -226,7 +238,7 @@ function callModel(
   const { model } = run.world.program;
   const closure = models.get(name) ?? { code: () => model(name), bindings: new Map() };
   models.set(name, closure);
-  const result = enter(run, inline, closure, receiver, args);
+  const result = enter(run, inline, closure, receiver, args, usage);
   const operands = [receiver, ...allArguments(args)];
   // The term names the method of an array, which another receiver may have borrowed.
   const isOpaque =

@@ -15,11 +15,18 @@ import { peek } from "../memory/observe.ts";
 import { escape } from "../memory/publish.ts";
 import { UNSTABLE } from "../memory/state.ts";
 import { Widened } from "../memory/widening.ts";
-import { allArguments, type Given } from "../operations/arguments.ts";
+import { allArguments, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
 
 /** Executes a function's body. `target` is `new.target`. */
-export type Inline = (run: Activation, closure: Closure, receiver: Value, args: Given, target?: Value) => Value;
+export type Inline = (
+  run: Activation,
+  closure: Closure,
+  receiver: Value,
+  args: Given,
+  usage: Usage,
+  target?: Value,
+) => Value;
 
 /** Tests whether some code has neither observed nor changed anything outside itself. */
 export function isQuiet(events: readonly Event[], { born }: Pick<Mark, "born">): boolean {
@@ -83,6 +90,7 @@ export function enter(
   closure: Closure,
   receiver: Value,
   args: Given,
+  usage: Usage,
   target?: Value,
 ): Value {
   const calls: Calls = callsOf.get(run) ?? { active: [], counts: new Map(), costly: new Set(), generics: new Map() };
@@ -133,7 +141,7 @@ export function enter(
   const { steps } = run;
   const result = isGeneric
     ? callGeneric(run, inline, generics, closure, [receiver, ...args])
-    : inline(run, closure, receiver, args, target);
+    : inline(run, closure, receiver, args, usage, target);
   active.pop();
   if (run.steps - steps > (run.isSummary ? COSTLY_CALL_IN_SUMMARY : COSTLY_CALL)) costly.add(code);
   return result;
@@ -276,13 +284,11 @@ function execute(
     generic.hasGrown = false;
     run.control.guard = ALWAYS;
     run.control.reachable = true;
-    run.discards = false;
-    run.awaits = false;
     run.assume(unknown(), false);
     const [receiver = run.undefined, ...args] = generic.operands.map((one) =>
       one instanceof Widened ? one.value(run, unknown, run.scope) : one,
     );
-    const result = inline(run, closure, receiver, args);
+    const result = inline(run, closure, receiver, args, ANY_USE);
     const boundary = {
       born: 0,
       varies: (key: Term) => key.kind !== "literal" && key.kind !== "payload",

@@ -30,7 +30,7 @@ import { closuresOf } from "../memory/unanalysed/escape.ts";
 import { escape, loseTrack } from "../memory/publish.ts";
 import { boundByPath, nativeAlias } from "../memory/unanalysed/nativeAliases.ts";
 import { noteUnanalysed } from "../memory/unanalysed/unanalysedCode.ts";
-import { allArguments, argumentAt, restFrom, type Given } from "../operations/arguments.ts";
+import { allArguments, argumentAt, restFrom, type Given, ANY_USE } from "../operations/arguments.ts";
 import { awaitValue } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
 import { useDecorated } from "../operations/decorators.ts";
@@ -64,18 +64,15 @@ export function observeResults(observe: typeof observer): void {
 }
 
 /** Runs the body of a function in place of its call. */
-export const inline: Inline = (run, closure, receiver, args, target) => {
-  const { awaits } = run;
-  run.awaits = false;
-  if (closure.code().isAsync !== true) return runBody(awaits, run, closure, receiver, args, target);
+export const inline: Inline = (run, closure, receiver, args, usage, target) => {
+  if (closure.code().isAsync !== true) return runBody(run, closure, receiver, args, usage, target);
   // The result may be a promise, whose outcome matters even if its value is unused.
-  run.discards = false;
-  return callAsync(run, closure, [receiver, ...allArguments(args)], awaits, () =>
-    runBody(awaits, run, closure, receiver, args),
+  return callAsync(run, closure, [receiver, ...allArguments(args)], usage.awaits, () =>
+    runBody(run, closure, receiver, args, { ...usage, discards: false }),
   );
 };
 
-const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: Parameters<Inline>): Value => {
+const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, target) => {
   const code = closure.code();
   const isModel = code.span.file === LIBRARY_FILE;
   if (run.phase !== "module") run.world.called.add(code.span);
@@ -94,8 +91,8 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
     temps: [],
     bindings: new Map(closure.bindings),
     targets: new Map(),
-    discards: run.discards,
-    isAwaited: isAwaited && !isModel && target === undefined,
+    discards,
+    isAwaited: awaits && !isModel && target === undefined,
     unrolls,
   };
   if (!isModel && !run.speculates) run.calls.push({ run, code, temps: own.temps, bindings: own.bindings });
@@ -159,7 +156,7 @@ const runBody = (isAwaited: boolean, ...[run, closure, receiver, args, target]: 
 /** Runs a function that captures nothing, such as the top level of a module. */
 export function runCode(run: Activation, code: Code): Value {
   run.instruction = code;
-  return inline(run, { code: () => code, bindings: new Map() }, run.undefined, []);
+  return inline(run, { code: () => code, bindings: new Map() }, run.undefined, [], ANY_USE);
 }
 
 function region(run: Activation, frame: Frame, code: Region): Value {
@@ -319,12 +316,12 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (!isStale) return reference;
       const why = site.decorated?.why ?? "a function whose properties change while other code may use it";
       escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
-      const unknown = run.meetUnknown(why, run.span, site.decorated?.span, { isBuiltIn: true });
+      const unknown = run.meetUnknown(why, run.span, site.decorated?.span);
       // A decorator may replace its class with any other.
       if (run.phase !== "module" || site.decorated !== undefined) return unknown;
       const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
       const causedBy = parts.flatMap((part) => part.escape ?? []).find((cause) => !isSameReason(cause.why, why));
-      return run.foreign({ why, span: run.span, reported: false, isBuiltIn: true, causedBy });
+      return run.foreign({ why, span: run.span, reported: false, causedBy });
     }
     case "alloc":
       return allocateWith(run, instruction.kind, optional(instruction.prototype));
@@ -390,11 +387,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
         ? resolvedAtOnce(run, value(instruction.callee), optional(instruction.receiver), args)
         : undefined;
       if (settled !== undefined) return settled;
-      run.discards = isUnused(frame, instruction.to);
-      run.awaits = instruction.awaited === true || (isAwaited && passesPromiseOn(run, frame));
+      const discards = isUnused(frame, instruction.to);
+      const awaits = instruction.awaited === true || (isAwaited && passesPromiseOn(run, frame));
       const receiver = optional(instruction.receiver) ?? run.undefined;
-      const result = call(run, inline, value(instruction.callee), receiver, args);
-      [run.discards, run.awaits] = [false, false];
+      const result = call(run, inline, value(instruction.callee), receiver, args, { discards, awaits });
       noteUnanalysedCall(run, instruction, result, receiver, args);
       return result;
     }

@@ -101,7 +101,6 @@ export function fireTimers(
   call: (callee: Value, receiver: Value, args: readonly Value[]) => void,
 ): Value {
   const fire = ({ object, operands: [callee = run.undefined, ...args] }: InitialTimer): void => {
-    [run.discards, run.awaits] = [true, true];
     call(callee, handleOf(run, object), args);
   };
   const [only, other] = timers;

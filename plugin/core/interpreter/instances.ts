@@ -97,7 +97,7 @@ export function distinguishedMethods({ root }: Instance): readonly OpaqueConstru
     .flatMap(({ properties }) =>
       [...properties].flatMap(([name, { objects }]) => (name === "constructor" ? [] : objects)),
     );
-  return methods.flatMap(({ callee, comparedAt, properties, elements }) => {
+  return methods.flatMap(({ callee, witnesses: { comparedAt }, properties, elements }) => {
     if (callee?.kind !== "closure") return [];
     if (comparedAt !== undefined)
       return [{ why: "a comparison by identity with a method of the role", span: comparedAt }];
@@ -150,7 +150,7 @@ export function comparedConstants(
     mayBeConstant(one) || (isPlain(one) && captured.has(one)) || instance.captured?.has(one) === true;
   return [...new Set(held)]
     .filter((one) => VIEWED_KINDS.has(one.kind) && isHeldTwice(one))
-    .flatMap(({ comparedAt: span, flags }) =>
+    .flatMap(({ witnesses: { comparedAt: span }, flags }) =>
       span === undefined ? [] : [{ span, isUndeclared: flags.has("undeclared") }],
     );
 }

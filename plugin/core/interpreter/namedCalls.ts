@@ -5,7 +5,7 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { prototypesOf } from "../domain/classes.ts";
 import { ALWAYS } from "../domain/guard.ts";
-import { isWritten, mayBeConstant, reachable, REST, type Callee, type HeapObject } from "../domain/heap.ts";
+import { isWritten, mayBeConstant, reachable, REST, type HeapObject } from "../domain/heap.ts";
 import type { Details } from "../domain/terms.ts";
 import {
   BIGINT,
@@ -19,13 +19,13 @@ import {
   union,
   type Type,
 } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Closure, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Closure, type Value, type Callee } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import { mayHoldAliases } from "../memory/aliases.ts";
 import { codeWithin, contentsOf, operandTerm, peek } from "../memory/observe.ts";
 import { share, summarise } from "../memory/publish.ts";
 import { isState, primitiveOf } from "../memory/state.ts";
-import { allArguments, type Given } from "../operations/arguments.ts";
+import { allArguments, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
 import { noteView } from "../operations/bytes.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
@@ -206,11 +206,18 @@ function meaning(result: Term, [argument, ...others]: readonly Term[]): Term | u
   return argument === undefined || argument.kind === "literal" || others.length > 0 ? undefined : replace(result);
 }
 
-export function callNamed(run: Activation, inline: Inline, closure: Closure, name: string, args: Given): Value {
+export function callNamed(
+  run: Activation,
+  inline: Inline,
+  closure: Closure,
+  name: string,
+  args: Given,
+  usage: Usage,
+): Value {
   const [mark, before, { endless }] = [run.mark(), run.inFunction, run];
   const isFunction = !("spread" in args) && args.every((arg) => isImmutable(run, arg));
   run.inFunction = true;
-  const result = enter(run, inline, closure, run.undefined, args);
+  const result = enter(run, inline, closure, run.undefined, args, usage);
   run.inFunction = before;
   const events = run.log.since(mark);
   if (!isFunction || !run.control.reachable || run.phase === "module" || !isQuiet(events, mark)) return result;
@@ -244,7 +251,7 @@ export function callNamed(run: Activation, inline: Inline, closure: Closure, nam
       ? {}
       : withoutGuard(run, args, (any, start) => {
           const count = run.endless;
-          return describe(start, enter(run, inline, closure, run.undefined, any), count);
+          return describe(start, enter(run, inline, closure, run.undefined, any, ANY_USE), count);
         });
   // The messages of this handler lack the values for which only the repetition fails, but those of another may have them.
   const { failsAt: failure, partialAt = failure, mayGive = 0 } = general;
@@ -276,10 +283,11 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
 /** Calls the result of `pure(f)`. The author's word counts for exceptions, and for all of `f` if it cannot be analysed. */
 export function callTrusted(
   run: Activation,
-  callInner: (args: Given) => Value,
+  callInner: (args: Given, usage?: Usage) => Value,
   { inner, injective, result: declared, declaredAt }: Extract<Callee, { kind: "trusted" }>,
   name: string,
   args: Given,
+  usage: Usage,
 ): Value {
   const [mark, { speculates, traces, endless }] = [run.mark(), run];
   const termsOf = (): readonly Term[] =>
@@ -287,7 +295,7 @@ export function callTrusted(
       "spread" in args ? run.terms.pure("...", [operandTerm(run, arg, true)]) : operandTerm(run, arg, true),
     );
   [run.speculates, run.traces] = [true, false];
-  const result = callInner(args);
+  const result = callInner(args, usage);
   [run.speculates, run.traces] = [speculates, traces];
   const events = run.log.since(mark);
   const isFollowed = events.every(({ kind }) => kind !== "opaque");
@@ -358,7 +366,7 @@ export function callTrusted(
   if (parts.some(mayHaveStack))
     return unanalysed(run, "an error that is passed to a `pure` function, which may read its `stack`", inspected);
   for (const prototype of parts.flatMap((object) => prototypesOf(object) ?? [])) run.heap.flag(prototype, "tested");
-  for (const part of parts) ("site" in part ? part.site : part).passedAt ??= run.span;
+  for (const part of parts) ("site" in part ? part.site : part).witnesses.passedAt ??= run.span;
   const compares = mayHoldAliases(run, inspected);
   if (compares) run.record({ kind: "comparison" });
   const fresh = isAnalysed ? finished(run, type) : withAliases(run, type, summarise(run, inner), allArguments(args));

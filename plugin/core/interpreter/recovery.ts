@@ -10,7 +10,8 @@
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { memberOfField, type RestartObservation } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { isClassPrototype, isWritten, reachable, type Flag, type HeapObject } from "../domain/heap.ts";
+import { isClassPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import type { Flag } from "../domain/flags.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
 import { ownedBy, partsOfHelper, usableFrom } from "../memory/helpers.ts";
@@ -62,63 +63,37 @@ export function examineRecovery(
   return { opaque, observation: observations.find(({ isSuspected }) => isSuspected !== true) ?? observations[0] };
 }
 
-/** Whether recovery is exact for a container with each flag. A new flag must be classified here. */
-const IS_EXACT: { readonly [flag in Flag]: boolean } = {
+/**
+ * The flags that leave the recovery of a container exact. `frozen`, for example, does not: the log stores a small frozen
+ * record by value, and restores any other frozen object as a writable one.
+ */
+const EXACT_FLAGS: ReadonlySet<Flag> = new Set([
   // These describe the references to an object, or its content.
-  shared: true,
-  unkeyed: true,
-  copied: true,
-  single: true,
-  exclusive: true,
-  open: true,
-  untyped: true,
-  parsed: true,
-  cloned: true,
-  cyclic: true,
-  deep: true,
-  unchecked: true,
-  filled: true,
+  ...(["shared", "unkeyed", "copied", "single", "exclusive"] as const),
+  ...(["open", "untyped", "parsed", "cloned", "cyclic", "deep", "unchecked", "filled"] as const),
   // The runtime gives a constructor writable copies of its arguments.
-  given: true,
-  // The log stores a small frozen record by value, and restores any other frozen object as a writable one.
-  frozen: false,
-  borrowed: false,
-  undeclared: false,
-  loaded: false,
-  exotic: false,
-  named: false,
-  hidden: false,
-  // No container has these.
-  valid: false,
-  mayBeBuffer: false,
-  tested: false,
-  nameRead: false,
-  received: false,
-  used: false,
-  assigned: false,
-  outruns: false,
-};
+  "given",
+]);
 
 /** The log numbers the mutable containers of a node, and so restores their aliases and cycles too. */
-function isRestoredExactly(object: HeapObject): boolean {
-  const { kind, origin, flags } = object;
-  return (
-    (kind === "record" || kind === "array" || kind === "map" || kind === "set") &&
-    (origin === "constructor" || origin === "handler" || origin === "restored") &&
-    [...flags].every((flag) => IS_EXACT[flag])
-  );
+function isRestoredExactly({ kind, origin, flags }: HeapObject): boolean {
+  const isContainer = kind === "record" || kind === "array" || kind === "map" || kind === "set";
+  const isOfNode = origin === "constructor" || origin === "handler" || origin === "restored";
+  return isContainer && isOfNode && [...flags].every((flag) => EXACT_FLAGS.has(flag));
 }
 
 /** Lists the uses of an object, and of the clones that keep its aliases, that depend on more than its content. */
 function observationsOf(object: HeapObject, field: string): readonly RestartObservation[] {
   const copy = `an object in ${field}, which a restart replaces by a copy`;
   const clones = [...(object.clones ?? [])].map(([clone, span]) => ({ parts: partsOfClone(clone), span }));
-  const revealing = clones.filter(({ parts }) => parts.some((one) => isWritten(one) || one.comparedAt !== undefined));
-  const passed = [object, ...clones.flatMap(({ parts }) => parts)].flatMap(({ passedAt }) => passedAt ?? []);
+  const revealing = clones.filter(({ parts }) =>
+    parts.some((one) => isWritten(one) || one.witnesses.comparedAt !== undefined),
+  );
+  const passed = [object, ...clones.flatMap(({ parts }) => parts)].flatMap(({ witnesses }) => witnesses.passedAt ?? []);
   return [
-    ...(object.comparedAt === undefined
+    ...(object.witnesses.comparedAt === undefined
       ? []
-      : [{ why: `a comparison by identity with ${copy}`, span: object.comparedAt }]),
+      : [{ why: `a comparison by identity with ${copy}`, span: object.witnesses.comparedAt }]),
     ...revealing.map(({ span }) => ({ why: `a clone that keeps the aliases of ${copy}`, span })),
     ...passed.map((span) => ({ why: `a \`pure\` function that receives ${copy}`, span, isSuspected: true as const })),
   ];
@@ -131,8 +106,8 @@ function partsOfClone(clone: HeapObject): readonly HeapObject[] {
 }
 
 function lostContent(object: HeapObject, field: string, role: Span): OpaqueConstruct | undefined {
-  const { testedAt, refusedAt, viewedAt, namedAt, flags, kind } = object;
-  if (testedAt !== undefined && flags.has("borrowed") && kind === "record")
+  const { testedAt, refusedAt, viewedAt, namedAt } = object.witnesses;
+  if (testedAt !== undefined && object.flags.has("borrowed") && object.kind === "record")
     return {
       why: `a test of the class of a \`pure\` function's result in ${field}, which a restart may turn into a record`,
       span: testedAt,

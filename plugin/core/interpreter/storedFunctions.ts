@@ -17,7 +17,7 @@ import { branch, isReachable } from "../memory/branches.ts";
 import { ownedBy } from "../memory/helpers.ts";
 import { partsOf, publish } from "../memory/publish.ts";
 import { held, visitLocals } from "../memory/sharing.ts";
-import { allArguments, type Given } from "../operations/arguments.ts";
+import { allArguments, type Given, type Usage } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
 import { heldBy } from "./instances.ts";
@@ -36,10 +36,9 @@ const POSITIONS = Array.from({ length: MAX_ARGUMENTS }, (_, i) => String(i));
 /** The property of a cell that holds the objects among all arguments, including those that the analysis refuses to pass. */
 const OFFERED = "offered";
 
-export function callStored(run: Activation, cell: HeapObject, args: Given): Value {
+export function callStored(run: Activation, cell: HeapObject, args: Given, { discards }: Usage): Value {
   if ("spread" in args || args.length > MAX_ARGUMENTS)
     return unanalysed(run, "a stored function with so many arguments", allArguments(args));
-  const { discards } = run;
   run.inexact("a call of a stored function");
   if (!discards) run.heap.flag(cell, "used");
   for (const [i, name] of POSITIONS.entries()) {

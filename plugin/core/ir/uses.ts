@@ -76,16 +76,6 @@ export function constructedBy(code: Code): readonly (Slot | undefined)[] {
   });
 }
 
-/** Tests whether a function, or one that it creates, loads the `prototype` of something other than a class of the library. */
-export const loadsOwnPrototype = memoise((code: Code): boolean => {
-  const all = instructionsOf(code.region);
-  return all.some((one) => {
-    if (one.op !== "load") return one.op === "closure" && loadsOwnPrototype(one.code());
-    const key = definitionOf(all, one.key);
-    return key?.op === "const" && key.value === "prototype" && definitionOf(all, one.object)?.op !== "library";
-  });
-});
-
 /** Tests whether a function, or one that it creates, may assign a `#` member. */
 export function mayAssignPrivate({ region }: Code): boolean {
   const all = instructionsOf(region);

@@ -169,10 +169,6 @@ export class Activation {
   operands: () => readonly Term[] | undefined = () => undefined;
   /** Set if the analysis has given up on the current instruction. */
   abandoned: Escape | undefined;
-  /** Nothing uses the result of the current call. */
-  discards = false;
-  /** The result of the current call is awaited at once. */
-  awaits = false;
   /** The execution is inside a function of a module. */
   inFunction = false;
   /** A comparator is running. The rules read its order from the operators in its result, which a name would hide. */
@@ -396,18 +392,13 @@ export class Activation {
   /** Gives up on the current instruction, and returns its value. All that the instruction uses escapes when it ends. */
   giveUp(why: Reason, span = this.span, { cause = span }: { cause?: Span | undefined } = {}): Data {
     this.abandoned ??= { why, span, reported: this.phase === "handler", keepsClasses: true };
-    return this.meetUnknown(why, span, cause, { isBuiltIn: true });
+    return this.meetUnknown(why, span, cause);
   }
 
   /** Records that a value is not analysed, and returns it. Initialisation may contain such values. */
-  meetUnknown(why: Reason, span = this.span, cause = span, { isBuiltIn, isNative }: Partial<Escape> = {}): Data {
+  meetUnknown(why: Reason, span = this.span, cause = span, { isNative }: Partial<Escape> = {}): Data {
     this.record({ kind: "opaque", construct: { why, span, ...causeOf(span, cause), ...(isNative && { isNative }) } });
-    return this.foreign({
-      why,
-      span: cause,
-      reported: this.phase === "handler",
-      ...(isBuiltIn && { isBuiltIn }),
-    });
+    return this.foreign({ why, span: cause, reported: this.phase === "handler" });
   }
 
   foreign(escape: Escape): Data {

@@ -177,7 +177,7 @@ export function demote({ heap, instance }: Context, name: string | undefined): v
     for (const object of ownedBy(instance, [helper])) {
       if (helper.flags.has("shared")) {
         heap.flag(object, "shared");
-        delete object.sharedAt;
+        delete object.witnesses.sharedAt;
       }
       if (object !== helper && object.origin === "constructor" && object.kind !== "handle")
         object.homes.push(...helper.homes);

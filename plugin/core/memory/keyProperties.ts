@@ -11,9 +11,9 @@
  */
 import { termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
-import { isWritten, keyPropertiesOf, type AssumedKeys, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
+import { isWritten, keyPropertiesOf, type Heap, type HeapObject, type Name } from "../domain/heap.ts";
 import { NULLISH, type Type } from "../domain/types.ts";
-import { isPrimitive, type Data, type Place, type Reference, type Value } from "../domain/values.ts";
+import { isPrimitive, type Data, type Place, type Reference, type Value, type AssumedKeys } from "../domain/values.ts";
 import type { Activation, Instance } from "./activation.ts";
 import { lookup } from "./locals.ts";
 import { fieldOf, isDurable } from "./state.ts";

@@ -2,16 +2,7 @@
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
-import {
-  EVERY_KEY,
-  INDEX,
-  isOfModule,
-  type Escape,
-  reachable,
-  REST,
-  type HeapObject,
-  type Name,
-} from "../domain/heap.ts";
+import { INDEX, isOfModule, type Escape, reachable, REST, type HeapObject, type Name } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
@@ -23,6 +14,7 @@ import {
   type Entry,
   type Local,
   type Value,
+  EVERY_KEY,
 } from "../domain/values.ts";
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
@@ -103,7 +95,7 @@ export function share(run: Activation, { objects }: Type): void {
     run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
   const reached = reachable(objects, enters);
   for (const object of reached) {
-    if (run.phase === "handler" && !object.flags.has("shared")) object.sharedAt = run.span;
+    if (run.phase === "handler" && !object.flags.has("shared")) object.witnesses.sharedAt = run.span;
     run.heap.flag(object, "shared");
   }
   demoteShared(run, reached);

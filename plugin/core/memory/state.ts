@@ -14,7 +14,6 @@ import { leavesOf, samePath } from "../domain/choices.ts";
 import { addFacts, beyond, conjunct, holds, type Guard } from "../domain/guard.ts";
 import {
   isOfModule,
-  EVERY_KEY,
   holdsCode,
   isWritten,
   reachable,
@@ -25,7 +24,7 @@ import {
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import { ABSENT, ANY, loaded, NULLISH, present, primitive, UNDEFINED, type Type } from "../domain/types.ts";
-import { bitsOf, type Binding, type Data, type Place, type Value } from "../domain/values.ts";
+import { bitsOf, type Binding, type Data, type Place, type Value, EVERY_KEY } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "./activation.ts";
 import type { Event, Sequential } from "./events.ts";
 import { withGuard } from "./branches.ts";
@@ -291,7 +290,7 @@ export function touch(
   sequential?: Sequential,
   via?: Place,
 ): void {
-  run.inexact(why, span, sequential, objects.find(({ sharedAt }) => sharedAt)?.sharedAt);
+  run.inexact(why, span, sequential, objects.find(({ witnesses }) => witnesses.sharedAt)?.witnesses.sharedAt);
   run.record({ kind: "touch", objects, writes, guard: run.control.guard, via }, span);
 }
 
@@ -357,7 +356,7 @@ export function update(run: Activation, container: Data, { key, name, operation,
 export function throwIfFrozen(run: Activation, objects: readonly HeapObject[]): readonly HeapObject[] {
   const frozen = objects.filter(({ flags }) => flags.has("frozen"));
   if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
-  if (run.phase === "handler") for (const object of frozen) object.refusedAt ??= run.span;
+  if (run.phase === "handler") for (const object of frozen) object.witnesses.refusedAt ??= run.span;
   return frozen;
 }
 
@@ -621,7 +620,7 @@ export function accountForUntracked(run: Activation): void {
     // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that it has created.
     const isListed = (object: HeapObject, home: string): boolean =>
       object.flags.has("given") &&
-      object.sharedAt !== undefined &&
+      object.witnesses.sharedAt !== undefined &&
       !object.flags.has("single") &&
       !object.flags.has("unkeyed") &&
       (home === entryOf ||

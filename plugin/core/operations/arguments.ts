@@ -28,3 +28,14 @@ export function restFrom(run: Activation, args: Given, index: number): Value {
     return array;
   });
 }
+
+/** What the caller does with the result of a call. */
+export interface Usage {
+  /** Nothing uses the result, so `this.jobs.delete(id);` does not read whether the entry existed. */
+  readonly discards: boolean;
+  /** The result is awaited at once, so `await this.save()` runs in sequence and needs no promise. */
+  readonly awaits: boolean;
+}
+
+/** Assumes nothing about the caller. */
+export const ANY_USE: Usage = { discards: false, awaits: false };

@@ -73,7 +73,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     const original = originals.get(object) ?? object;
     return run.site(object.kind, `clone of ${String(original.id)}`, (copy) => {
       originals.set(copy, original);
-      if (original.untypedAt !== undefined) copy.untypedAt = original.untypedAt;
+      if (original.witnesses.untypedAt !== undefined) copy.witnesses.untypedAt = original.witnesses.untypedAt;
       if (object.kind === "instance") copy.prototype = object.prototype;
       for (const [name, { bits }] of object.properties) copy.properties.set(name, primitive(bits));
       // A clone keeps the aliases and the cycles of its original.
@@ -88,7 +88,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
     if (mayGrow(object)) heap.flag(copy, "deep");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);
     // The clones of two views share their memory too.
-    const viewedAt = repeated.has(object) ? (object.viewedAt ?? run.viewed.get(object)) : undefined;
+    const viewedAt = repeated.has(object) ? (object.witnesses.viewedAt ?? run.viewed.get(object)) : undefined;
     if (viewedAt !== undefined) run.viewed.set(copy, viewedAt);
     for (const name of new Set([...object.properties.keys(), ...copy.properties.keys()])) {
       heap.add(copy, name, copied(object.properties.get(name) ?? primitive(ABSENT)));

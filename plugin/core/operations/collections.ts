@@ -24,7 +24,7 @@ import { repeat } from "../memory/loops.ts";
 import { observe, peek } from "../memory/observe.ts";
 import { publish } from "../memory/publish.ts";
 import { currentRead, query, throwIfFrozen, update } from "../memory/state.ts";
-import { allArguments, type Given } from "./arguments.ts";
+import { allArguments, type Given, type Usage } from "./arguments.ts";
 import { forEach, sample, withSource, type Source } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
@@ -98,8 +98,8 @@ export function insert(run: Activation, collection: Case, key: Data, value?: Val
   );
 }
 
-export function deleteEntry(run: Activation, collection: Case, key: Data): Value {
-  const existed = run.discards ? run.undefined : includes(run, collection, key);
+export function deleteEntry(run: Activation, collection: Case, key: Data, { discards }: Usage): Value {
+  const existed = discards ? run.undefined : includes(run, collection, key);
   if (collection.kind === "local") run.mutate(collection.object, { kind: "remove", key });
   else update(run, collection, { key: key.term, operation: "delete" });
   return existed;
@@ -111,8 +111,8 @@ export function clear(run: Activation, collection: Case): void {
     run.mutate(collection.object, { kind: "scramble", keys: NOTHING, by: run.terms.literal(undefined), ...single() });
 }
 
-export function push(run: Activation, array: Case, args: Given): Value {
-  const { terms, discards } = run;
+export function push(run: Activation, array: Case, args: Given, { discards }: Usage): Value {
+  const { terms } = run;
   const lengthTerm = (one: Data): Term =>
     query(run, one, { aspect: "size", type: primitive(NUMBER), pure: (term) => sizeTerm(run, term, "length") }).term;
   let length: Term | undefined;

@@ -4,9 +4,9 @@
  * and objects that the continuation shares with its creator to the flow-insensitive heap.
  */
 import { CONTINUATION } from "../../model/effect.ts";
-import { reachable, type Callee, type HeapObject } from "../domain/heap.ts";
+import { reachable, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union } from "../domain/types.ts";
-import { bitsOf, isPrimitive, type Data, type Value } from "../domain/values.ts";
+import { bitsOf, isPrimitive, type Data, type Value, type Callee } from "../domain/values.ts";
 import type { ContinuationPrimitive } from "../library/row.ts";
 import type { Activation } from "../memory/activation.ts";
 import { branch } from "../memory/branches.ts";

@@ -118,7 +118,8 @@ export function mayOwnObject(
 
 function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: Contents): boolean {
   if (method.kind !== "function" || running.has(method)) return false;
-  const [mark, { terms, discards, awaits }] = [run.mark(), run];
+  const { terms } = run;
+  const mark = run.mark();
   const why = "a conversion that calls a method of a class";
   const hidden: Reason[] = [];
   run.inexact(why);
@@ -142,7 +143,6 @@ function onlyReads(run: Activation, method: HeapObject, receiver: Value, outer: 
   } finally {
     running.delete(method);
   }
-  [run.discards, run.awaits] = [discards, awaits];
   return hidden.length === 0 && !run.log.since(mark).some((event) => changes(event, mark.born));
 }
 

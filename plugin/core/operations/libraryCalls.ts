@@ -11,7 +11,7 @@ import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { mayHaveHoles } from "../memory/locals.ts";
 import { contentsOf, observe } from "../memory/observe.ts";
 import { touch } from "../memory/state.ts";
-import { allArguments, argumentAt, type Given } from "./arguments.ts";
+import { allArguments, argumentAt, type Given, type Usage } from "./arguments.ts";
 import { callDigest, likeTyped, view } from "./bytes.ts";
 import * as collections from "./collections.ts";
 import { callContinuation } from "./continuations.ts";
@@ -39,14 +39,13 @@ import { callInput, callPure } from "./pureCalls.ts";
 import { callRiven } from "./rivenCalls.ts";
 import { callSink } from "./sinks.ts";
 
-/** @param prototype The prototype of the result, if a subclass calls the member as its base constructor. */
 export function callLibrary(
   run: Activation,
   name: string,
   row: Exclude<Row, ModelRow>,
   receiver: Value,
   args: Given,
-  prototype?: Value,
+  usage: Usage,
 ): Value {
   switch (row.class) {
     case "pure":
@@ -63,7 +62,7 @@ export function callLibrary(
     case "continuation":
       return callContinuation(run, row.primitive, receiver, args);
     case "memory":
-      return callPrimitive(run, name, row.primitive, receiver, args, prototype);
+      return callPrimitive(run, name, row.primitive, receiver, args, usage);
     case "input":
       return callInput(run, name, row, args);
     case "sink":
@@ -85,7 +84,7 @@ function callPrimitive(
   operation: Primitive,
   receiver: Value,
   args: Given,
-  prototype: Value | undefined,
+  usage: Usage,
 ): Value {
   const arg = (index: number): Value => argumentAt(run, args, index);
   const key = (): ReturnType<typeof collections.entryKey> => collections.entryKey(run, arg(0));
@@ -121,11 +120,11 @@ function callPrimitive(
       on(["set"], true, (set) => collections.insert(run, set, key()));
       return receiver;
     case "delete":
-      return on(["map", "set"], true, (collection) => collections.deleteEntry(run, collection, key()));
+      return on(["map", "set"], true, (collection) => collections.deleteEntry(run, collection, key(), usage));
     case "clear":
       return on(["map", "set"], true, (collection) => collections.clear(run, collection));
     case "push":
-      return on(["array"], true, (array) => collections.push(run, array, args));
+      return on(["array"], true, (array) => collections.push(run, array, args, usage));
     case "sort":
       on(["array"], true, (array) => collections.sort(run, array, arg(1)), arg(0));
       return arg(0);
@@ -223,44 +222,50 @@ function callPrimitive(
             : leaf.objects.some(({ elements, escape }) => (elements.bits & ABSENT) !== 0 || escape !== undefined),
         ),
       );
-    case "error": {
-      const escaped = objectsOf(run, prototype ?? run.never)
-        .flatMap(chainOf)
-        .find((one) => one.escape)?.escape;
-      if (escaped !== undefined) return unanalysed(run, escaped.why, allArguments(args), escaped.span);
-      // The own `stack` is not described, and neither is the way in which the library reads the other two.
-      if (prototype !== undefined && shadowsErrorProperty(run, prototype))
-        return unanalysed(
-          run,
-          {
-            what: "an error class that defines `message`, `cause` or `stack`, or computes its `name`",
-            fix: "assign that property in the constructor",
-          },
-          allArguments(args),
-        );
-      const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
-      // A property that is not given must stay absent, because a prototype may gain it later.
-      const defineIf = (isGiven: Value, key: Value, value: () => Value): Value => {
-        const add = (): Value => {
-          define(run, error, key, value(), true);
-          return run.undefined;
-        };
-        return branch(run, truth(run, isGiven), add, () => run.undefined);
-      };
-      const [message, cause] = [run.constant("message"), run.constant("cause")];
-      defineIf(binary(run, "!==", arg(0), run.undefined), message, () => toText(run, arg(0)));
-      dispatch(run, arg(1), (options) =>
-        isPrimitive(options)
-          ? run.undefined
-          : defineIf(has(run, options, cause, false), cause, () => load(run, options, cause)),
-      );
-      return error;
-    }
+    case "error":
+      return createError(run, name, args);
     case "call":
       throw new Error("The interpreter implements `call` itself.");
     default:
       return callRiven(run, name, operation, receiver, args);
   }
+}
+
+/** @param prototype The prototype of the result, if a subclass calls the class of the error as its base. */
+export function createError(run: Activation, name: string, args: Given, prototype?: Value): Value {
+  const arg = (index: number): Value => argumentAt(run, args, index);
+  const escaped = objectsOf(run, prototype ?? run.never)
+    .flatMap(chainOf)
+    .find((one) => one.escape)?.escape;
+  if (escaped !== undefined) return unanalysed(run, escaped.why, allArguments(args), escaped.span);
+  // The own `stack` is not described, and neither is the way in which the library reads the other two.
+  if (prototype !== undefined && shadowsErrorProperty(run, prototype))
+    return unanalysed(
+      run,
+      {
+        what: "an error class that defines `message`, `cause` or `stack`, or computes its `name`",
+        fix: "assign that property in the constructor",
+      },
+      allArguments(args),
+    );
+  const error = allocate(run, "record", "error", prototype ?? name.replace("new ", ""));
+  // A property that is not given must stay absent, because a prototype may gain it later.
+  const defineIf = (isGiven: Value, key: Value, value: () => Value): Value => {
+    const add = (): Value => {
+      define(run, error, key, value(), true);
+      return run.undefined;
+    };
+    return branch(run, truth(run, isGiven), add, () => run.undefined);
+  };
+  const message = run.constant("message");
+  const cause = run.constant("cause");
+  defineIf(binary(run, "!==", arg(0), run.undefined), message, () => toText(run, arg(0)));
+  dispatch(run, arg(1), (options) =>
+    isPrimitive(options)
+      ? run.undefined
+      : defineIf(has(run, options, cause, false), cause, () => load(run, options, cause)),
+  );
+  return error;
 }
 
 /** Node runs the getters of an assertion's operands, and prints the stacks of errors. A timer and a promise have only private fields. */

@@ -4,15 +4,13 @@ import {
   defaultPrototype,
   hasMember,
   isWritten,
-  type Callee,
   type Escape,
-  type Handle,
   type HeapObject,
   type ObjectKind,
   isSender,
 } from "../domain/heap.ts";
 import { NUMBER, pointerTo, primitive, STRING } from "../domain/types.ts";
-import type { Data, Local, Value } from "../domain/values.ts";
+import type { Data, Local, Value, Callee, Handle } from "../domain/values.ts";
 import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -94,7 +92,7 @@ export function libraryValue(run: Activation, given: string): Data {
             what: `\`${own}\`, which is not known to be a function of the message and the state`,
             fix: ALTERNATIVES.get(own),
           };
-  const cause: Escape = { why, span: run.span, reported: false, ...(!name.includes("#") && { isBuiltIn: true }) };
+  const cause: Escape = { why, span: run.span, reported: false };
   if (/^Reflect\.get(?:Own)?Metadata$/.test(name))
     storeMetadata(run, [], { ...cause, keepsClasses: true, keepsRoles: true });
   // A decorator that code calls by hand changes the class that it receives. Riven's other functions only inspect one.

@@ -248,8 +248,8 @@ export function noteComparison(run: Activation, sides: readonly (readonly HeapOb
   run.record({ kind: "comparison" });
   for (const object of sides.flat()) {
     const occurs = (side: readonly HeapObject[]): boolean => side.some((other) => mayCoincide(object, other));
-    if (object.comparedAt !== undefined || sides.filter(occurs).length < 2) continue;
-    object.comparedAt = run.span;
+    if (object.witnesses.comparedAt !== undefined || sides.filter(occurs).length < 2) continue;
+    object.witnesses.comparedAt = run.span;
     run.heap.version += 1;
   }
 }
@@ -279,7 +279,7 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
   )) {
     run.heap.flag(prototype, "tested");
     if (mayBeArgument) prototype.flags.add("received");
-    for (const object of objectsOf(run, value)) object.testedAt ??= run.span;
+    for (const object of objectsOf(run, value)) object.witnesses.testedAt ??= run.span;
   }
   // A class may define `Symbol.hasInstance`, which makes it escape, and its heirs inherit that method.
   const patched = ancestryOf(run, type).filter((ancestor) => ancestor.escape !== undefined);

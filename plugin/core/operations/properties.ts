@@ -130,7 +130,7 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
 /** Gives up on a computed name in a container that is no record, and blames the declaration that has left its type open. */
 function refuseName(run: Activation, container: Case): Data {
   const objects = container.kind === "data" ? container.objects : [];
-  const declaration = objects.find(({ untypedAt }) => untypedAt !== undefined)?.untypedAt;
+  const declaration = objects.find(({ witnesses }) => witnesses.untypedAt !== undefined)?.witnesses.untypedAt;
   if (declaration !== undefined) return unanalysed(run, UNTYPED, [container], declaration);
   const isCollection = kindOf(container) === "map" || kindOf(container) === "set";
   const isTyped = objects.every(({ flags }) => !flags.has("untyped"));
@@ -144,7 +144,7 @@ function anyName(run: Activation, container: Data, key: Data, writes: boolean): 
   if (container.objects.length > 0) query(run, container, { aspect: "order", type: container, pure: (term) => term });
   if (writes) {
     for (const object of writable(run, container)) {
-      object.namedAt ??= run.span;
+      object.witnesses.namedAt ??= run.span;
       for (const flag of ["named", "exotic"] as const) run.heap.flag(object, flag);
     }
     if (container.objects.length > 0) moveElements(run, container, [key.term], holes(run));
@@ -229,12 +229,12 @@ export function access(
 
 /**
  * Lets values escape into an unknown value that has already been reported. After initialisation, the prototypes of
- * instances are frozen, so a package cannot change them.
+ * instances are frozen, so no code can change them.
  */
 export function unanalysedQuietly(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
   const cause = unknown?.objects[0]?.escape;
   if (cause === undefined) return;
-  const keepsPrototypes = run.phase === "handler" && cause.isBuiltIn !== true;
+  const keepsPrototypes = run.phase === "handler";
   escape(run, values, [], { ...cause, ...(keepsPrototypes && { keepsPrototypes }) });
 }
 

@@ -6,7 +6,7 @@ import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } 
 import { NOTHING, type Type } from "../../domain/types.ts";
 import { type Binding, type Closure, type Data, type Value } from "../../domain/values.ts";
 import type { Slot } from "../../ir/ir.ts";
-import { constructedBy, isAssignable, loadsOwnPrototype } from "../../ir/uses.ts";
+import { constructedBy, isAssignable } from "../../ir/uses.ts";
 import type { Activation } from "../activation.ts";
 import { exposedParts, type Describe } from "./readOnlyUses.ts";
 import { noteUnanalysed } from "./unanalysedCode.ts";
@@ -86,10 +86,9 @@ export function markReachable(
     }
   }
 
-  /** Tests whether a function has a `new` whose class may be a role, or loads a prototype that may be that of one. */
+  /** Tests whether a function has a `new` whose class may be a role. */
   function mayCreateRole({ callee }: HeapObject): boolean {
     if (callee?.kind !== "closure" || roles.has(callee.closure)) return false;
-    if (loadsOwnPrototype(callee.closure.code())) return true;
     return constructedBy(callee.closure.code()).some((slot) => {
       const value = slot === undefined || isAssignable(slot) ? undefined : world.globals.get(slot)?.value;
       return value === undefined || closuresOf(run, value).some((one) => roles.has(one));

@@ -1,0 +1,130 @@
+/**
+ * What the heap learns about an object besides its content. Each comment shows protocol code that establishes the fact,
+ * and what would go wrong without it. In the examples, `parse` is a `pure` function whose code is not analysed.
+ */
+import type { Span } from "../../model/span.ts";
+
+export type Flag =
+  // Two paths may lead to it. Unmarked, this write would seem to leave `b` alone, and a plan could separate the fields.
+  //   this.b.set(m.id, this.a.get(m.id));
+  //   this.a.get(m.id).done = true;
+  | "shared"
+  // It is an initial object that was passed on without a key. Unmarked, each partition would count in its own copy.
+  //   this.users.set(m.id, this.injected.guest);
+  //   this.users.get(m.id).visits++;
+  | "unkeyed"
+  // Its precise description has been duplicated. Unmarked, a write would miss one copy, and hide a live branch.
+  //   const job = { done: false }; setTimeout(() => job.done && from.finished({}), 10);
+  //   job.done = true;
+  | "copied"
+  // It stands for at most one object per node. Only then can it be a helper, or all stores would count as one field.
+  //   store = new Store();
+  | "single"
+  // It is a helper only until it is shared. Unmarked, a write through `last` would not count for `tables.users`.
+  //   tables = { users: new Map() };
+  //   this.last = this.tables;
+  | "exclusive"
+  // It is a container in an argument of the constructor. Unmarked, this map would seem to hold only what handlers store.
+  //   constructor(private users: Map<string, User>) {}
+  | "given"
+  // A write may throw. Unmarked, code that fails here could move away from the code that the failure skips.
+  //   this.jobs.set(m.id, Object.freeze({ done: false }));
+  //   this.jobs.get(m.id).done = true;
+  | "frozen"
+  // It may have properties that its type does not list. Unmarked, this write would be dead code, and need no key.
+  //   @On() put(m: { id: string }) { if ("all" in m) this.users.clear(); }
+  | "open"
+  // It is the value of such a property. One object stands for all of these, so a write could miss an alias.
+  //   (structuredClone(m) as any).extra.count++;
+  | "undeclared"
+  // It is one of the kinds that any plain data may have. Unmarked, this would pass for a write to a record.
+  //   const value = JSON.parse(m.text);
+  //   value[m.name] = 0; // truncates an array if the name is "length"
+  | "untyped"
+  // It is an untyped array that such a write has reached. Unmarked, `value.total` would miss the written value.
+  | "named"
+  // The codec would not reproduce it. Unmarked, this list could be forwarded, and would arrive without its total.
+  //   const page = Object.assign([m.id], { total: 1 });
+  | "exotic"
+  // It is a prototype or a class. Unmarked, this copy would seem to have the methods, which are not enumerable.
+  //   const copy = { ...Job.prototype };
+  | "hidden"
+  // It is a date that began with a time other than NaN. Unmarked, this would seem to throw, and block safe plans.
+  //   @On() put(m: { at: Date }) { this.last = m.at.toISOString(); }
+  | "valid"
+  // It is a `Uint8Array` from outside. Unmarked, this would seem to copy, but the `slice` of a `Buffer` shares its bytes.
+  //   const head = m.bytes.slice(0, 4);
+  | "mayBeBuffer"
+  // It is a set that a `GrowMap` creates with members. Unmarked, `at` would seem to add an empty set.
+  //   votes = new GrowMap(() => new GrowSet(["self"]));
+  | "filled"
+  // It is an iterator whose array may shrink. Unmarked, `job` would never seem undefined, nor `job.done` to throw.
+  //   jobs.find((job) => { jobs.pop(); return job.done; });
+  | "outruns"
+
+  // Encoding throws for a cycle and for a very deep value. The next four flags decide whether a send of `value` may fail.
+  // It is a clone, which has no cycle unless its original has. Unmarked, safe sends would seem to throw.
+  //   const value = structuredClone(m);
+  | "cloned"
+  // It is a clone or a summary of a value that may contain a cycle.
+  //   node.next = node;
+  //   const value = structuredClone(node);
+  | "cyclic"
+  // It is a clone of an object whose depth has no limit.
+  //   const value = (this.last = structuredClone({ previous: this.last }));
+  | "deep"
+  // Only a text limits its depth.
+  //   const value = JSON.parse(m.text);
+  | "parsed"
+
+  // It may be a constant, an argument, or another part of the result. Unmarked, this write would seem to be local.
+  //   const options = parse(m.text);
+  //   options.count++;
+  | "borrowed"
+  // It is borrowed by a module. Unmarked, it would not count as an object that all nodes of a process share.
+  //   const DEFAULTS = parse("{}");
+  | "loaded"
+  // It is a borrowed open record, or an undeclared value in one. Unmarked, this send would seem unable to fail.
+  //   from.parsed(parse(m.text)); // an undeclared property may hold a function
+  | "unchecked"
+  // It is the cell of a stored function whose result some caller uses. Unmarked, the result would count as undefined.
+  //   this.checks.set(m.id, () => true);
+  //   if (this.checks.get(m.id)()) this.passed++;
+  | "used"
+  // It comes from unanalysed code, and a handler changes it. Unmarked, this write could bypass the log unreported.
+  //   const job = lodash.first(this.durableJobs);
+  //   this.finish = () => { job.done = true; };
+  | "assigned"
+
+  // It is a prototype that some code tests for. Unmarked, a copy of the class or of the instance would fail the test.
+  //   if (job instanceof Retry) this.retries++;
+  | "tested"
+  // It is a prototype that an argument may have. Unmarked, a component could copy the class that `run.ts` instantiates.
+  //   constructor(private policy: Policy) {}
+  | "received"
+  // It is a class, its prototype or a function, and code reads the name. Unmarked, a component could rename it.
+  //   from.failed({ kind: Timeout.name });
+  | "nameRead";
+
+/**
+ * The facts that a message must point at, each with one place that has established it. An analysis asks only whether
+ * there is a witness; which place it is never changes a verdict.
+ */
+export interface Witnesses {
+  /** `this.current === job`: a forward or a restart that copies the object would change the result. */
+  comparedAt?: Span;
+  /** `parse(job)`: the function may make such a comparison unseen. */
+  passedAt?: Span;
+  /** `this.parsed instanceof Job`: a restart may turn a borrowed instance into a record. */
+  testedAt?: Span;
+  /** `this.anything[m.name] = 1`: a restart drops that property if the value is an array. */
+  namedAt?: Span;
+  /** `this.frozen.count++`: the write throws, but may succeed after a restart. */
+  refusedAt?: Span;
+  /** `this.head = this.bytes.subarray(0, 4)`: a restart separates the view from its bytes. */
+  viewedAt?: Span;
+  /** `this.b = this.a` in a handler. An object that starts with two paths has no such place. */
+  sharedAt?: Span;
+  /** `value: unknown`: the declaration to make precise, of the object or of the original of a clone. */
+  untypedAt?: Span;
+}

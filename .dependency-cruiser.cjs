@@ -131,9 +131,15 @@ module.exports = {
     },
     forbid(
       "no-module-cycles",
-      "Modules of one folder may refer to each other's types, but not to each other's values.",
+      "No modules refer to each other's values, in tests and scripts either.",
       {},
       { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
+    ),
+    forbid(
+      "no-circular",
+      "In the product, not even types form a cycle. Only the membrane's tracker and its views name each other's types.",
+      { path: "^(decorators|plugin|runtime|tools)/", pathNot: "^runtime/state/" },
+      { circular: true },
     ),
     forbid("resolvable", "Every import must resolve.", {}, { couldNotResolve: true }),
     forbid(

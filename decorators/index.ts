@@ -20,9 +20,9 @@ export {
   Determines,
   type AskOptions,
   type DurableOptions,
-  type OnOptions,
   type RoleOptions,
 } from "./markers.ts";
+export type { OnOptions } from "./metadata.ts";
 export { Invariant } from "./invariant.ts";
 export type { ExternalEvent, NodeSnapshot, Snapshot } from "./snapshot.ts";
 export {

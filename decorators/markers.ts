@@ -4,53 +4,24 @@
  * Marks are stored by class and member name, so they survive decorators that wrap a member or the class.
  */
 import type { AnyClass, RoleClass } from "./binding.ts";
-import { ancestorsOf, declaringMarks, marksToExtend, memberName, type Marks, type MemberContext } from "./metadata.ts";
+import {
+  ancestorsOf,
+  declaringMarks,
+  marksToExtend,
+  memberName,
+  type Marks,
+  type MemberContext,
+  type RoleDescription,
+  type OnOptions,
+  type Trigger,
+  type Dependency,
+  type ForgetCondition,
+} from "./metadata.ts";
 
-/** The event that activates a handler. */
-export type Trigger =
-  /** `deadline`, in milliseconds, is present exactly when the handler replies (`@Ask`). */
-  | ({ readonly kind: "message"; readonly fifo: boolean; readonly deadline?: number } & OnOptions)
-  | { readonly kind: "every"; readonly milliseconds: number }
-  /** A one-shot timer, scheduled by `this.timers.<timer>.set(…)`. */
-  | { readonly kind: "after"; readonly timer: string }
-  | { readonly kind: "start" }
-  | { readonly kind: "recover" };
-
-/** The metadata that `@Role` records. */
-export interface RoleDescription {
-  readonly name: string;
-  readonly external: boolean;
-  /** The deadline, in milliseconds, of each handler of an external role that replies. */
-  readonly asks?: ReadonlyMap<string, number>;
-}
+export type { Dependency, ForgetCondition, RoleDescription, Trigger };
 
 /** In milliseconds. */
 export const DEFAULT_DEADLINE = 5000;
-
-/** The options of {@link On}. */
-export interface OnOptions {
-  /**
-   * The names of the method's parameters, if it takes anything other than one object and the sender. Callers then pass
-   * separate arguments, and the payload has one property for each.
-   *
-   * @example
-   * ```ts
-   * @Ask({ parameters: ["key", "seconds"] }) lock(key: string, seconds = 30): boolean
-   * ```
-   */
-  readonly parameters?: readonly string[];
-  /**
-   * Accepts the message from the external roles although roles send it too. Without this option, such a handler accepts only
-   * those roles. A handler that takes a sender names its senders in the type of that parameter instead.
-   *
-   * @defaultValue false
-   * @example
-   * ```ts
-   * @Ask({ parameters: ["key"], external: true }) get(key: string): string | undefined
-   * ```
-   */
-  readonly external?: boolean;
-}
 
 /** The options of {@link Ask}. */
 export interface AskOptions extends OnOptions {
@@ -107,20 +78,6 @@ export interface MethodMarker {
 export interface FieldMarker {
   (value: undefined, context: ClassFieldDecoratorContext): void;
   (prototype: object, name: string | symbol): void;
-}
-
-/**
- * Tests whether an entry can be deleted. It must be an arrow function whose parameter, the entry's value, has a type
- * annotation.
- */
-export type ForgetCondition = (entry: never) => boolean;
-
-/** A functional dependency between the columns of messages: equal values of all of `from` imply equal values of `to`. */
-export interface Dependency {
-  readonly from: readonly string[];
-  readonly to: string;
-  /** The handlers, in alphabetical order, whose messages obey one and the same function. */
-  readonly handlers: readonly string[];
 }
 
 /**

@@ -122,15 +122,8 @@ export {
   listEntries,
   ownersWithin,
 } from "./system/ownership.ts";
-export {
-  type NodeSnapshot,
-  type Snapshot,
-  type SnapshotInvariant,
-  allInvariants,
-  historyInvariants,
-  invariantsOf,
-  snapshotInvariants,
-} from "./system/invariants.ts";
+export { type NodeSnapshot, type Snapshot, allInvariants, historyInvariants, invariantsOf, snapshotInvariants } from "./system/invariants.ts";
+export type { SnapshotInvariant } from "./system/system.ts";
 export {
   type Choose,
   type ClientDriver,

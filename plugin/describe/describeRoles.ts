@@ -3,7 +3,8 @@ import { printReason, type Reason } from "../model/reason.ts";
 import { printEffect, usesDrawn, printSend, type Access, type HandlerBody, type WriteEffect } from "../model/effect.ts";
 import type { Field, Handler, Protocol, Role } from "../model/protocol.ts";
 import { printPlace, type Span } from "../model/span.ts";
-import { printCell, printTerm, type Cell } from "../model/term.ts";
+import type { Cell } from "../model/term.ts";
+import { printCell, printTerm } from "../model/printTerm.ts";
 
 export type RoleDescription = {
   readonly name: string;

@@ -5,7 +5,8 @@
  */
 import { hasKind, type Reason } from "./reason.ts";
 import { contains, isSameSpan, type Span } from "./span.ts";
-import { printCell, printTerm, type Cell, type Input, type Term, type TermPrinter } from "./term.ts";
+import type { Cell, Input, Term } from "./term.ts";
+import { printCell, printTerm, type TermPrinter } from "./printTerm.ts";
 
 /** A read of mutable state. */
 export interface Access {

@@ -7,7 +7,8 @@ import type { Handler } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep } from "./rule.ts";
 import type { Split } from "./split.ts";
-import { printTerm, sameTerm, termsWithin, type Term } from "../model/term.ts";
+import { sameTerm, termsWithin, type Term } from "../model/term.ts";
+import { printTerm } from "../model/printTerm.ts";
 import type { Ambiguity } from "../analysis/dependencies/compoundKeys.ts";
 
 const MAX_HEADLINE_LENGTH = 100;

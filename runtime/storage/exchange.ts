@@ -9,8 +9,8 @@ import type { InstanceAddress } from "../wire/address.ts";
 import { lockDirectory } from "./directoryLock.ts";
 import { diskFiles, replaceFile, type FileOperations } from "./fileOperations.ts";
 import { logPath } from "./instanceDirectory.ts";
-import { LAYOUT_FILE, readLayout, writeLayout, type Layout } from "./layout.ts";
-import { markOf, type LogMark } from "./logMark.ts";
+import { LAYOUT_FILE, readLayout, writeLayout, type Layout, type LogMark } from "./layout.ts";
+import { markOf } from "./logMark.ts";
 import { writeWholeLog } from "./wholeLog.ts";
 
 const EXCHANGE_FILE = "exchange.json";

@@ -6,13 +6,19 @@ import { memberOf } from "../routing/fieldPaths.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Definitions, RoleSchema } from "../../decorators/schema.ts";
-import type { DeployedComponent, DeployedRole, Deployment } from "../system/deployment.ts";
+import type { DeployedRole, Deployment, DeployedComponent } from "../system/deployment.ts";
 import { sampleOwners } from "../system/placement.ts";
 import type { InstanceAddress } from "../wire/address.ts";
 import { digest } from "../routing/tableVersion.ts";
 import { parseJson, replaceFile, type FileOperations } from "./fileOperations.ts";
 import { checkLogPaths, findLogs } from "./instanceDirectory.ts";
-import type { LogMark } from "./logMark.ts";
+
+/** The id of a log, and the position in its last segment that the log is known to have reached. */
+export interface LogMark {
+  readonly id: string;
+  readonly first: number;
+  readonly bytes: number;
+}
 
 export const LAYOUT_FILE = "layout.json";
 const FORMAT = 3;

@@ -8,16 +8,9 @@ import { join } from "node:path";
 import { printInstance } from "../wire/address.ts";
 import { diskFiles } from "./fileOperations.ts";
 import { addressOfLog, findLogs } from "./instanceDirectory.ts";
-import type { Layout } from "./layout.ts";
+import type { Layout, LogMark } from "./layout.ts";
 import { readManifest, type Manifest } from "./logManifest.ts";
 import { catchDamage, DamagedLogError } from "./readLog.ts";
-
-/** The id of a log, and the position in its last segment that the log is known to have reached. */
-export interface LogMark {
-  readonly id: string;
-  readonly first: number;
-  readonly bytes: number;
-}
 
 export function markOf({ id, segments }: Manifest): LogMark {
   const { first = 0, bytes = 0 } = segments.at(-1) ?? {};

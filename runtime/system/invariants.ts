@@ -1,17 +1,9 @@
 /** Collects the invariants of a system. */
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeInvariants } from "../../decorators/invariant.ts";
-import type { Snapshot } from "../../decorators/snapshot.ts";
-import type { Invariant, SystemDefinition } from "./system.ts";
+import type { Invariant, SystemDefinition, SnapshotInvariant } from "./system.ts";
 
 export type { NodeSnapshot, Snapshot } from "../../decorators/snapshot.ts";
-
-/** A condition over all nodes that must hold at every moment of every run of the protocol as written. */
-export interface SnapshotInvariant {
-  readonly name: string;
-  /** Tests the condition. Throwing counts as a violation, with the error as its reason. */
-  readonly always: (snapshot: Snapshot) => boolean;
-}
 
 /**
  * Lists the `@Invariant()` methods of a class, in the form that a system's `invariants` takes.

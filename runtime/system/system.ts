@@ -3,10 +3,9 @@ import type { ModuleConstant } from "../constants/moduleConstant.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
 import { describeRole, Role, type RoleOptions } from "../../decorators/markers.ts";
 import type { ProtocolSchema, WorkloadSpec } from "../../decorators/schema.ts";
-import type { ExternalEvent } from "../../decorators/snapshot.ts";
+import type { ExternalEvent, Snapshot } from "../../decorators/snapshot.ts";
 import { ISSUE_OPERATION, issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
-import type { SnapshotInvariant } from "./invariants.ts";
 
 /** A constructible class: a role that is not external, or one of its components. */
 export type NodeClass = new (...args: never[]) => object;
@@ -102,6 +101,13 @@ export interface SystemDefinition {
 }
 
 export type { ExternalEvent } from "../../decorators/snapshot.ts";
+
+/** A condition over all nodes that must hold at every moment of every run of the protocol as written. */
+export interface SnapshotInvariant {
+  readonly name: string;
+  /** Tests the condition. Throwing counts as a violation, with the error as its reason. */
+  readonly always: (snapshot: Snapshot) => boolean;
+}
 
 /** A condition on the history that external nodes observed, checked at the end of every run. */
 export interface Invariant {

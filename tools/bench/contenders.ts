@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import type { LaunchOptions } from "../cluster/supervisor/launch.ts";
+import type { LaunchOptions } from "../cluster/supervisor/runningSystem.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/index.ts";
 import { nearestConfig } from "../../plugin/internal.ts";
 

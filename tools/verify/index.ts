@@ -1,6 +1,7 @@
 /** The entry file of the verifier, which checks that a rewritten system refines the original. */
 export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
-export { verifySystem, type VerifyOptions } from "./campaign/verifySystem.ts";
+export { verifySystem } from "./campaign/verifySystem.ts";
+export type { VerifyOptions } from "./campaign/verifyOptions.ts";
 export { mergeReach, type Reach, type Rejected } from "./reach.ts";
 export {
   generateWorkload,

@@ -5,7 +5,8 @@
  */
 import type { KeySegment } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { termSignature, termsWithin, sameTerm, type Term } from "../../model/term.ts";
+import { termsWithin, sameTerm, type Term } from "../../model/term.ts";
+import { termSignature } from "../../model/printTerm.ts";
 import { compoundOf, readSegment } from "./compoundKeys.ts";
 import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.ts";
 import { primitiveIfPresent } from "./primitives.ts";

@@ -39,21 +39,6 @@ export interface PlacedDraws {
   readonly blockers: readonly DrawBlocker[];
 }
 
-/** Tests whether the first variable key of an access is random, and owes nothing to the message or the state. */
-export function isDrawn({ cell }: StateAccess): boolean {
-  const leaves = leavesOf(cell.keys[firstVariable(cell.keys)] ?? ID);
-  return (
-    leaves.some((leaf) => leaf.kind === "opaque" && leaf.input?.source === "random") &&
-    leaves.every((leaf) =>
-      leaf.kind === "opaque" ? leaf.input !== undefined : ["configuration", "self"].includes(leaf.kind),
-    )
-  );
-}
-
-function firstVariable(keys: readonly Term[]): number {
-  return keys.findIndex(({ kind }) => kind !== "literal");
-}
-
 /**
  * Finds the condition that each handler's draws must satisfy, given how the other accesses have partitioned the fields.
  *
@@ -66,7 +51,7 @@ export function placeDraws(problem: KeyProblem, policies: readonly (readonly Key
 
   function place(access: StateAccess): DrawBlocker["reason"] | undefined {
     const { field, keys } = access.cell;
-    const position = firstVariable(keys);
+    const position = keys.findIndex(({ kind }) => kind !== "literal");
     const found = withId(keys[position] ?? ID);
     const inputs = leavesOf(keys[position] ?? ID).flatMap((leaf) => (leaf.kind === "opaque" ? (leaf.input ?? []) : []));
     if (found === undefined)

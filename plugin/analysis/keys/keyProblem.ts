@@ -1,7 +1,7 @@
 import type { Handler, Role } from "../../model/protocol.ts";
 import { inferFootprint, type Footprint, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
-import { isDrawn } from "./drawnKeys.ts";
+import { leavesOf } from "../dependencies/equations.ts";
 
 /** The input of the search for routing keys: a component's handlers and their footprints. */
 export interface KeyProblem {
@@ -31,4 +31,16 @@ export function keyProblem(role: Role, handlers: readonly string[], scope?: KeyS
     footprints: new Map(footprints.map(({ handler, footprint }) => [handler.name, withoutDrawn(footprint)])),
     scope,
   };
+}
+
+/** Tests whether the first variable key of an access is random, and owes nothing to the message or the state. */
+function isDrawn({ cell }: StateAccess): boolean {
+  const key = cell.keys.find(({ kind }) => kind !== "literal");
+  const leaves = key === undefined ? [] : leavesOf(key);
+  return (
+    leaves.some((leaf) => leaf.kind === "opaque" && leaf.input?.source === "random") &&
+    leaves.every((leaf) =>
+      leaf.kind === "opaque" ? leaf.input !== undefined : ["configuration", "self"].includes(leaf.kind),
+    )
+  );
 }

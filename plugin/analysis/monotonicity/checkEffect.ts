@@ -1,6 +1,7 @@
 import type { Effect } from "../../model/effect.ts";
 import { sortOf } from "../../model/comprehension.ts";
-import { cellsRead, printCell, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { printCell } from "../../model/printTerm.ts";
 import { cellsTouched, type ComponentView } from "./component.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isInside, locationOf } from "./terms/locations.ts";

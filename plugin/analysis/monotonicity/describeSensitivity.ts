@@ -1,4 +1,4 @@
-import { printTerm } from "../../model/term.ts";
+import { printTerm } from "../../model/printTerm.ts";
 import { names } from "../quote.ts";
 import type { ComponentView } from "./component.ts";
 import { locationOf } from "./terms/locations.ts";

@@ -11,7 +11,8 @@ import {
   type UntrackedWrite,
 } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
-import { cellsRead, printCell, termSignature, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { printCell, termSignature } from "../../model/printTerm.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "../memory/activation.ts";

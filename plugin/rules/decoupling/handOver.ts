@@ -3,7 +3,7 @@ import { names } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { exactly } from "../../model/exact.ts";
-import { printTerm } from "../../model/term.ts";
+import { printTerm } from "../../model/printTerm.ts";
 import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
 import type { Split } from "../split.ts";
 import { addHold, cannotMove, describeSplit, requestedAt } from "../wording.ts";

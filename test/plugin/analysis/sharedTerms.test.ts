@@ -6,7 +6,8 @@ import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inf
 import { checkReplicated } from "../../../plugin/analysis/replication/replicatedHandler.ts";
 import { findOrderDependence } from "../../../plugin/analysis/replication/sealConsumers.ts";
 import { printEffect, type Effect } from "../../../plugin/model/effect.ts";
-import { termSignature, type Term } from "../../../plugin/model/term.ts";
+import type { Term } from "../../../plugin/model/term.ts";
+import { termSignature } from "../../../plugin/model/printTerm.ts";
 import { cell, column, freshSpan, handler, mapField, opaque, protocolOf, pure, role } from "../../support/model.ts";
 
 const ALL: Term = { kind: "read", cell: cell("rows", [], "order") };

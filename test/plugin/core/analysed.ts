@@ -1,7 +1,7 @@
 import { printReason } from "../../../plugin/model/reason.ts";
 import type { HandlerBody } from "../../../plugin/model/effect.ts";
 import { printEffect } from "../../../plugin/model/effect.ts";
-import { printCell, termSignature } from "../../../plugin/model/term.ts";
+import { printCell, termSignature } from "../../../plugin/model/printTerm.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Protocol } from "../../../plugin/model/protocol.ts";

@@ -1,5 +1,6 @@
 import { comprehensionOf, tupleOf } from "../../../plugin/model/comprehension.ts";
-import { printTerm, type Term } from "../../../plugin/model/term.ts";
+import type { Term } from "../../../plugin/model/term.ts";
+import { printTerm } from "../../../plugin/model/printTerm.ts";
 import { cell, column, pure } from "../../support/model.ts";
 
 const [A, B] = [column("a"), column("b")];

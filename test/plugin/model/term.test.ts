@@ -1,4 +1,5 @@
-import { printTerm, printTermWith, termSignature, type Term } from "../../../plugin/model/term.ts";
+import type { Term } from "../../../plugin/model/term.ts";
+import { printTerm, printTermWith, termSignature } from "../../../plugin/model/printTerm.ts";
 import { column, opaque, sender } from "../../support/model.ts";
 
 const pure = (name: string, ...args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });

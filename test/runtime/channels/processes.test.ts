@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import { printRunResult } from "../../../tools/cluster/printRunResult.ts";
 import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
-import type { LaunchOptions } from "../../../tools/cluster/supervisor/launch.ts";
-import { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
+import { RunningSystem, type LaunchOptions } from "../../../tools/cluster/supervisor/runningSystem.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 import { longOnly } from "../../support/tier.ts";
 import { measureProgress, progressOf } from "../../support/cluster/measureProgress.ts";

@@ -3,8 +3,14 @@
  * only on its local state and its input, so each such pair is executed once, however many global states contain it.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type DeployedInstance, type Deployment, type ExternalEvent, printInstance } from "../../../runtime/index.ts";
-import { printEvent } from "./histories.ts";
+import {
+  type DeployedInstance,
+  type Deployment,
+  type ExternalEvent,
+  printInstance,
+  printInOrder,
+  printLogical,
+} from "../../../runtime/index.ts";
 import { identifyMove, type Input } from "./input.ts";
 import { LocalHost, type LocalLimits, type Outcome } from "./localHost.ts";
 import { PairTable } from "./pairTable.ts";
@@ -253,4 +259,12 @@ function hiddenStateError(instance: DeployedInstance): Error {
 
 function throwUnknownInstance(number: number): never {
   throw new Error(`There is no instance ${String(number)}.`);
+}
+
+/** Prints an event injectively, as in `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`. */
+export function printEvent({ kind, node, other, message, payload, request }: ExternalEvent): string {
+  const text = `${message}(${printInOrder(payload)})${request === undefined ? "" : ` #${request}`}`;
+  return kind === "sent"
+    ? `${printLogical(node)} sent ${text} to ${printLogical(other)}`
+    : `${printLogical(node)} received ${text} from ${printLogical(other)}`;
 }

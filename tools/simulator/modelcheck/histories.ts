@@ -1,6 +1,6 @@
 /** Interns histories of external events, so that a state can refer to its history by number. */
-import { type ExternalEvent, printInOrder, printLogical } from "../../../runtime/index.ts";
-import type { Reaction } from "./automaton.ts";
+import type { ExternalEvent } from "../../../runtime/index.ts";
+import { type Reaction, printEvent } from "./automaton.ts";
 import { canonicalText } from "./canonicalText.ts";
 import { PairTable } from "./pairTable.ts";
 
@@ -14,14 +14,6 @@ export interface HistorySummary<History = unknown> {
    * Returns the summary after `event`. It is a method so that any summary is assignable to `HistorySummary<unknown>`.
    */
   after(history: History, event: ExternalEvent): History;
-}
-
-/** Prints an event injectively, as in `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`. */
-export function printEvent({ kind, node, other, message, payload, request }: ExternalEvent): string {
-  const text = `${message}(${printInOrder(payload)})${request === undefined ? "" : ` #${request}`}`;
-  return kind === "sent"
-    ? `${printLogical(node)} sent ${text} to ${printLogical(other)}`
-    : `${printLogical(node)} received ${text} from ${printLogical(other)}`;
 }
 
 /** Reports that an invariant read a history that is not recorded. */

@@ -1,5 +1,5 @@
 import type { Deployment } from "../../../runtime/index.ts";
-import { printEvent } from "./histories.ts";
+import { printEvent } from "./automaton.ts";
 import { createWorld, type StateSpaceOptions } from "./options.ts";
 import { StateStore } from "./states.ts";
 import type { StateNumber, Transition, TransitionSystem } from "./transitionSystem.ts";

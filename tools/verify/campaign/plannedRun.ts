@@ -3,7 +3,7 @@ import { deploy, type Deployment } from "../../../runtime/index.ts";
 import type { SimulationOptions } from "../../simulator/index.ts";
 import { schedulerOf, createScheduler, type SchedulerName } from "../portfolio.ts";
 import { saltRouting } from "./saltRouting.ts";
-import type { VerifyOptions } from "./verifySystem.ts";
+import type { VerifyOptions } from "./verifyOptions.ts";
 
 export interface PlannedRun {
   /** The scheduler in these options is stateful, so they serve for one run only. */

@@ -1,7 +1,7 @@
 /** A recorded run together with the violation that it exhibits. */
 import type { Activation, SimulatedRun } from "../../simulator/index.ts";
 import type { Problem, Violation } from "../verdict.ts";
-import type { VerifyOptions } from "../campaign/verifySystem.ts";
+import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 import type { Diagram } from "./diagram/diagram.ts";
 import { drawRun } from "./diagram/drawRun.ts";
 import { EvidenceCollector } from "./evidence.ts";

@@ -1,8 +1,7 @@
 /** Records the cycles and replays behind a verdict, from which diagrams are built. */
 import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "../refinement/compareActivation.ts";
-import type { CycleEdge } from "../refinement/explainCycle.ts";
-import type { VerifierObserver } from "../refinement/verifierObserver.ts";
+import type { VerifierObserver, CycleEdge } from "../refinement/verifierObserver.ts";
 import type { ReplayAction } from "../refinement/replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 

@@ -14,7 +14,7 @@ import type { VerifierObserver } from "../refinement/verifierObserver.ts";
 import { simulateAndVerify } from "../campaign/simulateAndVerify.ts";
 import { planRuns, type PlannedRuns } from "../campaign/plannedRun.ts";
 import type { Problem } from "../verdict.ts";
-import type { VerifyOptions } from "../campaign/verifySystem.ts";
+import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 
 /** The parameters of a run, other than the scheduler's choices. */
 export interface RunSetup {

@@ -3,7 +3,7 @@ import type { Access, LogicalMessage, SimulatedRun } from "../../simulator/index
 import type { ActivationGraph, Reason, ActivationAccess, Vertex } from "./order/activationGraph.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { findShortestCycle } from "./order/findCycle.ts";
-import type { VerifierObserver } from "./verifierObserver.ts";
+import type { VerifierObserver, CycleEdge } from "./verifierObserver.ts";
 import type { Problem } from "../verdict.ts";
 
 /** Returns the violation for a shortest cycle, or undefined if the graph is acyclic. */
@@ -21,13 +21,6 @@ export function explainShortestCycle(
   const problem: Problem = { kind: "cycle", summary, trace };
   observer?.onCycle(problem, edges);
   return problem;
-}
-
-/** The reason why one activation or restart must precede another. */
-export interface CycleEdge {
-  readonly from: Vertex;
-  readonly to: Vertex;
-  readonly text: string;
 }
 
 /** Returns one sentence per edge. A path through external steps counts as one edge of the external order. */

@@ -1,9 +1,16 @@
 /** Observes the verification of a run, for reporting. An observer cannot affect the verdict. */
 import type { Activation, Step } from "../../simulator/index.ts";
 import type { Difference } from "./compareActivation.ts";
-import type { CycleEdge } from "./explainCycle.ts";
 import type { ReplayAction, ReplayObserver } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
+import type { Vertex } from "./order/activationGraph.ts";
+
+/** The reason why one activation or restart must precede another. */
+export interface CycleEdge {
+  readonly from: Vertex;
+  readonly to: Vertex;
+  readonly text: string;
+}
 
 export interface VerifierObserver {
   /** Called when the activation order has a cycle. */

@@ -4,7 +4,8 @@ import { withHostTraps } from "../../simulator/index.ts";
 import { explainCounterexample, shrinkViolation, type Counterexample } from "../counterexample/counterexample.ts";
 import { mergeReach } from "../reach.ts";
 import type { Violation } from "../verdict.ts";
-import { verifySystem, type VerifyOptions } from "../campaign/verifySystem.ts";
+import { verifySystem } from "../campaign/verifySystem.ts";
+import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 import { findStartFailure, skipsInvariants, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
 

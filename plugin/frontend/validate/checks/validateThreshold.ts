@@ -1,7 +1,8 @@
 import type { Analysed } from "../../../core/declarations.ts";
 import type { Condition, Effect } from "../../../model/effect.ts";
 import { contains } from "../../../model/span.ts";
-import { cellsRead, termSignature, type Cell, type Term } from "../../../model/term.ts";
+import { cellsRead, type Cell, type Term } from "../../../model/term.ts";
+import { termSignature } from "../../../model/printTerm.ts";
 import { quoteSpan } from "../../syntax/source/quoteNode.ts";
 import { handlersOf, type Check, type Validator } from "../check.ts";
 

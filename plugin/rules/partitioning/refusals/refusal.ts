@@ -5,7 +5,8 @@ import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
-import { printTerm, type Term, termsWithin } from "../../../model/term.ts";
+import { type Term, termsWithin } from "../../../model/term.ts";
+import { printTerm } from "../../../model/printTerm.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt, headline } from "../../wording.ts";
 

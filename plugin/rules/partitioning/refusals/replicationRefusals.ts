@@ -3,7 +3,7 @@ import { inferFootprint, type StateAccess } from "../../../analysis/footprints/i
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { printReason, reasonParts, type ReasonKind } from "../../../model/reason.ts";
-import { printTerm } from "../../../model/term.ts";
+import { printTerm } from "../../../model/printTerm.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { isWhole, shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";

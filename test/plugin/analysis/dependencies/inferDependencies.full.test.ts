@@ -1,6 +1,7 @@
 import { inferDependencies, isFunction } from "../../../../plugin/analysis/dependencies/inferDependencies.ts";
 import type { Equation } from "../../../../plugin/analysis/dependencies/equations.ts";
-import { termSignature, type Term } from "../../../../plugin/model/term.ts";
+import type { Term } from "../../../../plugin/model/term.ts";
+import { termSignature } from "../../../../plugin/model/printTerm.ts";
 import { column } from "../../../support/model.ts";
 import { readSource } from "../../../support/protocolInMemory.ts";
 

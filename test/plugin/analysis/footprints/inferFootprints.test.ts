@@ -5,7 +5,8 @@ import {
   stateFields,
 } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import type { Effect } from "../../../../plugin/model/effect.ts";
-import { printCell, type Term } from "../../../../plugin/model/term.ts";
+import type { Term } from "../../../../plugin/model/term.ts";
+import { printCell } from "../../../../plugin/model/printTerm.ts";
 import { handlerOf, readSource, roleOf } from "../../../support/protocolInMemory.ts";
 import { cell, column, handler, mapField, role, freshSpan, write } from "../../../support/model.ts";
 

@@ -1,5 +1,5 @@
 import type { Role } from "../../../../plugin/model/protocol.ts";
-import { printTerm } from "../../../../plugin/model/term.ts";
+import { printTerm } from "../../../../plugin/model/printTerm.ts";
 import { componentOf, linesOf, sensitivityOf } from "./support/component.ts";
 
 const COLLECT = `private readonly votes = new Map<string, Set<string>>(); private readonly decided = new Set<string>();

@@ -4,7 +4,8 @@ import { projectComponent } from "../../../../plugin/analysis/slicing/projectCom
 import { isForwarded, isForwardedValue } from "../../../../plugin/analysis/footprints/forwardedValue.ts";
 import type { Effect, Region } from "../../../../plugin/model/effect.ts";
 import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
-import { printCell, termSignature, type Term } from "../../../../plugin/model/term.ts";
+import type { Term } from "../../../../plugin/model/term.ts";
+import { printCell, termSignature } from "../../../../plugin/model/printTerm.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
 const OWNED = ["done", "votes", "timers.expire"];

@@ -1,6 +1,6 @@
 import { printReason } from "../../../../plugin/model/reason.ts";
 import { printEffect } from "../../../../plugin/model/effect.ts";
-import { termSignature } from "../../../../plugin/model/term.ts";
+import { termSignature } from "../../../../plugin/model/printTerm.ts";
 import { findHandler, findRole, type Role } from "../../../../plugin/model/protocol.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";

@@ -1,7 +1,7 @@
 import { openInMemory } from "../../../support/openInMemory.ts";
 import { readPlans } from "../../../../plugin/frontend/read/readPlans.ts";
 import { roleDeclarations } from "../../../../plugin/frontend/syntax/riven/roleDeclarations.ts";
-import { termSignature } from "../../../../plugin/model/term.ts";
+import { termSignature } from "../../../../plugin/model/printTerm.ts";
 
 const protocol = `
 import { On, Role, injective, pure } from "riven";

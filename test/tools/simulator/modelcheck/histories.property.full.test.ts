@@ -9,7 +9,7 @@ import {
   type StateNumber,
   type StateSpaceOptions,
 } from "../../../../tools/simulator/index.ts";
-import { printEvent } from "../../../../tools/simulator/modelcheck/histories.ts";
+import { printEvent } from "../../../../tools/simulator/modelcheck/automaton.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
 import { ballots, heldBackAbove } from "../../../fixtures/verify/ballots.ts";
 import { bank, askedDirectlyAndHeld } from "../../../fixtures/verify/bank.ts";

@@ -8,8 +8,13 @@ import {
   type Progress,
 } from "../../../../tools/simulator/index.ts";
 import { deploy } from "../../../../runtime/system/deployment.ts";
-import type { SnapshotInvariant } from "../../../../runtime/system/invariants.ts";
-import { instances, system, type Invariant, type SystemDefinition } from "../../../../runtime/system/system.ts";
+import {
+  instances,
+  system,
+  type Invariant,
+  type SystemDefinition,
+  type SnapshotInvariant,
+} from "../../../../runtime/system/system.ts";
 import { replica, throughProxies } from "../../../fixtures/verify/replica.ts";
 import { bank, relayed } from "../../../fixtures/verify/bank.ts";
 import {

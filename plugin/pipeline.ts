@@ -8,6 +8,7 @@ import { inferRewrites, type RoleRewrites } from "./planner/inferRewrites.ts";
 import { hintAtLoggedState } from "./planner/hintAtLoggedState.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { withLineEndings } from "./diagnostics/applyEdits.ts";
+import { followsFrom } from "./diagnostics/causes.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
 import type { Diagnostic } from "./diagnostics/diagnostic.ts";
@@ -40,7 +41,7 @@ import { textsOf } from "./frontend/project/withEdits.ts";
 import { offerFixes, withoutBrokenFixes } from "./fixes/offerFixes.ts";
 import type { Rewrite } from "./model/component.ts";
 import type { Handler, Protocol, Role } from "./model/protocol.ts";
-import { contains, overlap } from "./model/span.ts";
+import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
@@ -228,17 +229,11 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
         ...warnOfUnreachableRecovery(protocol),
-        ...warnOfOpaqueRoles(
-          protocol,
-          [...language, ...applied.diagnostics.filter((one) => !repeatsLanguageError(one, language))]
-            .filter((one) => explainsOpacity(one) || one.code === "RVN184")
-            .map(({ span }) => span),
-          language.some(explainsOpacity),
-        ).filter((one) => !repeatsLanguageError(one, language)),
+        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
         ...reviewPlans(protocol, requested.plans, applied).filter(
-          (one) => !repeatsLanguageError(one, language) && !concernsUnreadablePlan(one, requested),
+          (refusal) => !followsFrom(language, refusal) && !concernsUnreadablePlan(refusal, requested),
         ),
       ]);
   const result: CompileResult = {
@@ -289,11 +284,6 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   return needsPrecision(complete) ? runPasses(open, { ...options, emit: true, precise: true }) : complete;
 }
 
-/** Tests for a violation of the language after which other code is opaque too, which says nothing new. */
-function explainsOpacity({ severity, code }: Diagnostic): boolean {
-  return severity === "error" || code === "RVN129" || code === "RVN138";
-}
-
 function isForced({ forceUnsafe = false }: CompileOptions): boolean {
   return forceUnsafe !== false;
 }
@@ -306,19 +296,6 @@ function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]
     ...diagnostic,
     fixes: diagnostic.fixes.map((fix) => withLineEndings(fix, texts)),
   }));
-}
-
-/** Tests whether a diagnostic about opaque code merely repeats a language error, which gives the better reason. */
-function repeatsLanguageError({ code, span, related }: Diagnostic, language: readonly Diagnostic[]): boolean {
-  const errors = language.filter(({ severity }) => severity === "error");
-  // Code that is loaded at run time may change anything, and an unknown reply makes the code after it seem unreachable.
-  if (errors.some((one) => one.code === "RVN128" || one.code === "RVN191"))
-    return ["RVN185", "RVN212", "RVN315"].includes(code);
-  // A socket, a file, a `#` member or a field of a foreign class is reported where it is created, but is opaque where it is used.
-  const places = [span, ...related.map((one) => one.span)];
-  const repeats = (one: Diagnostic): boolean =>
-    ["RVN103", "RVN109", "RVN122"].includes(one.code) || places.some((place) => overlap(place, one.span));
-  return (code === "RVN212" || code === "RVN315") && errors.some(repeats);
 }
 
 /** Tests whether a diagnostic concerns a component whose request could not be read completely. */

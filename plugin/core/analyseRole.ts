@@ -1,6 +1,6 @@
 /** Constructs one role, runs its handlers for each round of `fixpoint.ts`, and describes the result. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
-import { isSameReason, withDefaultFix, type Reason } from "../model/reason.ts";
+import { hasKind, withDefaultFix, type Reason } from "../model/reason.ts";
 import { causeOf } from "../model/effect.ts";
 import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -446,7 +446,7 @@ export function analyseKey(world: World, code: Code, message: Message, definitio
     const problems = [
       ...opaque,
       ...inexact.map((construct) =>
-        run.log.events.some((event) => event.kind === "zone" && isSameReason(event.why, construct.why))
+        hasKind(construct.why, "zone")
           ? { ...construct, why: withDefaultFix(construct.why, "use a UTC method, or one that ignores the locale") }
           : construct,
       ),

@@ -5,6 +5,16 @@ export type Severity = "error" | "warning" | "hint";
 
 export type Group = "language" | "decoupling" | "partitioning" | "plan";
 
+export type Reach =
+  /** Only the construct itself, such as a comparison. */
+  | "itself"
+  /** Also code that depends on it, such as the methods of a class whose base is unknown. */
+  | "dependents"
+  /** Also distant uses: a socket is reported where it is created, but is opaque wherever a handler uses it. */
+  | "uses"
+  /** Any code: `eval` may change anything, and an unknown reply makes the code after it seem unreachable. */
+  | "everything";
+
 /**
  * The properties that all diagnostics with one code share. If a code has several messages, the label and the help fit
  * the most common one, and the others bring their own.
@@ -18,6 +28,10 @@ export interface DiagnosticEntry {
   readonly label: string;
   /** One sentence that says what to change, for diagnostics that have no help of their own. */
   readonly help: string;
+  /** How far the reported construct makes code opaque. The default is `dependents` for an error, and otherwise nowhere. */
+  readonly obscures?: Reach;
+  /** The diagnostic reports opaque code, so one that reports the cause of that opacity replaces it. */
+  readonly reportsOpacity?: true;
 }
 
 const entries = {
@@ -46,6 +60,7 @@ const entries = {
     name: "input-or-output",
     severity: "error",
     group: "language",
+    obscures: "uses",
     label: "handlers cannot perform I/O",
     help: "move the I/O to an external role, and send that role a message.",
   },
@@ -74,6 +89,7 @@ const entries = {
     name: "hash-private",
     severity: "error",
     group: "language",
+    obscures: "uses",
     label: "the runtime cannot observe this member",
     help: "use the `private` modifier instead of `#`.",
   },
@@ -116,6 +132,7 @@ const entries = {
     name: "state-not-plain",
     severity: "error",
     group: "language",
+    obscures: "uses",
     label: "the runtime cannot track this field",
     help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`. Model a database or a socket as an external role.",
   },
@@ -151,6 +168,7 @@ const entries = {
     name: "code-at-run-time",
     severity: "error",
     group: "language",
+    obscures: "everything",
     label: "this code is only known at run time",
     help: "write the code in the source, or import it statically.",
   },
@@ -158,6 +176,7 @@ const entries = {
     name: "dynamic-member",
     severity: "warning",
     group: "language",
+    obscures: "dependents",
     label: "this may access any member",
     help: "name the member, or store the values in a `Map`.",
   },
@@ -200,6 +219,7 @@ const entries = {
     name: "foreign-base",
     severity: "warning",
     group: "language",
+    obscures: "dependents",
     label: "the compiler cannot analyse this base class",
     help: "extend a class of the project, or use this class outside the role.",
   },
@@ -326,6 +346,7 @@ const entries = {
     name: "constant-compared",
     severity: "warning",
     group: "language",
+    obscures: "itself",
     label: "this may find no match, although the state holds the constant",
     help: "compare a property that identifies the constant, such as its name, or store that property instead.",
   },
@@ -375,6 +396,7 @@ const entries = {
     name: "role-outside-the-protocol",
     severity: "error",
     group: "language",
+    obscures: "everything",
     label: "the compiler does not know what this role sends or replies",
     help: "declare the class with `@Role()`, in a module inside the protocol's folder.",
   },
@@ -466,6 +488,7 @@ const entries = {
     name: "separated-opaque-code",
     severity: "error",
     group: "decoupling",
+    reportsOpacity: true,
     label: "this code may access any field",
     help: "rewrite this code so that the compiler can analyse it.",
   },
@@ -704,6 +727,7 @@ const entries = {
     name: "opaque-partitioned-code",
     severity: "error",
     group: "partitioning",
+    reportsOpacity: true,
     label: "Riven cannot analyse this",
     help: "Read and write the entry for the message's key directly, or keep the handler in an unpartitioned component.",
   },

@@ -1,23 +1,25 @@
 /** Warns of code that runs but rules out every rewrite, so that an author learns of it before writing a plan. */
+import { followsFrom, reachOf } from "../diagnostics/causes.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { explainOpaque, rootCauses } from "../diagnostics/explainOpaque.ts";
-import { isSameReason, reasonParts } from "../model/reason.ts";
+import { hasKind, isSameReason } from "../model/reason.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
-import { overlap, type Span } from "../model/span.ts";
+import { overlap } from "../model/span.ts";
 
-/**
- * Gives one warning for each cause, at its first place.
- *
- * @param errors The places that errors already report.
- * @param breaksLanguage Other code may be opaque merely because of a violation. A member that the library lacks is a cause of its own.
- */
+/** Gives one warning for each cause, at its first place, unless a violation of the language or a refusal reports it. */
 export function warnOfOpaqueRoles(
   { roles }: Protocol,
-  errors: readonly Span[],
-  breaksLanguage: boolean,
+  violations: readonly Diagnostic[],
+  refusals: readonly Diagnostic[],
 ): readonly Diagnostic[] {
+  const reaches = violations.flatMap((violation) => reachOf(violation) ?? []);
+  if (reaches.includes("everything")) return [];
+  const mayBeConsequence = reaches.some((reach) => reach !== "itself");
+  const errors = [...violations, ...refusals.filter((refusal) => !followsFrom(violations, refusal))]
+    .filter((diagnostic) => reachOf(diagnostic) !== undefined)
+    .map(({ span }) => span);
   const found = roles
     .filter(({ external }) => !external)
     .flatMap((role) =>
@@ -27,7 +29,8 @@ export function warnOfOpaqueRoles(
         ...construct,
       })),
     )
-    .filter(({ why }) => !breaksLanguage || reasonParts(why).what.startsWith("`"));
+    // A member that the library lacks is a cause of its own.
+    .filter(({ why }) => !mayBeConsequence || hasKind(why, "unknown-member"));
   const reported = found.filter(({ span, cause = span }) =>
     errors.some((error) => overlap(error, span) || overlap(error, cause)),
   );

@@ -12,7 +12,16 @@ export interface ReasonParts {
   readonly fix?: string | undefined;
 }
 
-export type ReasonKind = "aliased" | "continuation" | "drawn" | "escaped-module-object" | "reply" | "try";
+export type ReasonKind =
+  | "aliased"
+  | "continuation"
+  | "drawn"
+  | "escaped-module-object"
+  | "reply"
+  | "stale-function"
+  | "try"
+  | "unknown-member"
+  | "zone";
 
 export function reasonParts(reason: Reason): ReasonParts {
   return typeof reason === "string" ? { what: reason } : reason;

@@ -152,11 +152,9 @@ export function construct(run: Activation, inline: Inline, value: Value, args: G
     const name = callee.kind === "library" ? `new ${callee.name}` : undefined;
     const row = name === undefined ? undefined : findRow(name);
     const isError = row?.class === "memory" && row.primitive === "error";
-    if (name === undefined || row === undefined)
-      return unanalysed(run, name === undefined ? "`new` on a function that is not a class" : `\`${name}\``, [
-        one,
-        ...allArguments(args),
-      ]);
+    const operands = [one, ...allArguments(args)];
+    if (name === undefined) return unanalysed(run, "`new` on a function that is not a class", operands);
+    if (row === undefined) return unanalysed(run, { kind: "unknown-member", what: `\`${name}\`` }, operands);
     if (target === undefined) return callRow(run, inline, name, row, run.undefined, args, ANY_USE);
     return isError
       ? createError(run, name, args, prototype())

@@ -1,5 +1,5 @@
 /** Executes instructions abstractly. */
-import { hasKind, isSameReason } from "../../model/reason.ts";
+import { hasKind } from "../../model/reason.ts";
 import { escapeTemplate } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -55,6 +55,11 @@ const MAX_STEPS = 400_000;
 /** Some searches of the events are quadratic, so their number is limited too. */
 const MAX_EVENTS = 25_000;
 const MAX_UNROLLED = 64;
+
+const STALE_FUNCTION = {
+  kind: "stale-function",
+  what: "a function whose properties change while other code may use it",
+} as const;
 
 let observer: ((run: Activation, instruction: Instruction, result: Value | undefined) => void) | undefined;
 
@@ -314,13 +319,15 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       // The heap takes over any other object whose description goes stale, but it cannot hold a closure.
       const isStale = site.flags.has("copied") && isWritten(site);
       if (!isStale) return reference;
-      const why = site.decorated?.why ?? "a function whose properties change while other code may use it";
+      const why = site.decorated?.why ?? STALE_FUNCTION;
       escape(run, [reference], [], { why, span: site.decorated?.span ?? run.span, reported: run.phase === "handler" });
       const unknown = run.meetUnknown(why, run.span, site.decorated?.span);
       // A decorator may replace its class with any other.
       if (run.phase !== "module" || site.decorated !== undefined) return unknown;
       const parts = [site, ...(site.properties.get("prototype")?.objects ?? [])];
-      const causedBy = parts.flatMap((part) => part.escape ?? []).find((cause) => !isSameReason(cause.why, why));
+      const causedBy = parts
+        .flatMap((part) => part.escape ?? [])
+        .find((cause) => !hasKind(cause.why, "stale-function"));
       return run.foreign({ why, span: run.span, reported: false, causedBy });
     }
     case "alloc":

@@ -15,6 +15,7 @@ import { DECORATORS } from "../library/decoratorRows.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { Activation } from "../memory/activation.ts";
 import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publish.ts";
+import type { Reason } from "../../model/reason.ts";
 
 /**
  * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes after
@@ -76,10 +77,11 @@ export function libraryValue(run: Activation, given: string): Data {
     .replace(/#(?:default)?$/, "")
     .replace(/^.*#/, "")
     .replace(".prototype.", ".");
-  const why = name.includes(".json#")
+  const why: Reason = name.includes(".json#")
     ? IMPORTED_JSON
     : name.includes("#")
       ? {
+          kind: "unknown-member",
           what: `\`${own}\`, whose code is not part of this project`,
           fix: run.afterDecorator === undefined ? WRAP_FUNCTION : WRAP_DECORATOR,
         }
@@ -89,6 +91,7 @@ export function libraryValue(run: Activation, given: string): Data {
             fix: "declare the type of the field or the payload that holds the value, or call the member on `[...value]`, and store that copy if it changes",
           }
         : {
+            kind: "unknown-member",
             what: `\`${own}\`, which is not known to be a function of the message and the state`,
             fix: ALTERNATIVES.get(own),
           };

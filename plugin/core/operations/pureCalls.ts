@@ -88,7 +88,7 @@ export function callPure(
   }
   const local =
     row.local?.(self, listed, each) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
-  if (local !== undefined) run.record({ kind: "zone", why: local });
+  if (local !== undefined) run.record({ kind: "zone", why: { kind: "zone", what: local } });
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
   const stateful = patterns.filter(
     ({ regexp }) =>
@@ -123,7 +123,7 @@ export function callPure(
     else if (run.phase === "handler")
       run.record({
         kind: "zone",
-        why: { what: PARSED_DATE, fix: "pass the time as a number, or parse it in a `pure` function" },
+        why: { kind: "zone", what: PARSED_DATE, fix: "pass the time as a number, or parse it in a `pure` function" },
       });
     else return unanalysed(run, { what: PARSED_DATE, fix: "write it with the suffix `Z`, or as a number" }, operands);
   }

@@ -122,7 +122,14 @@ export {
   listEntries,
   ownersWithin,
 } from "./system/ownership.ts";
-export { type NodeSnapshot, type Snapshot, allInvariants, historyInvariants, invariantsOf, snapshotInvariants } from "./system/invariants.ts";
+export {
+  type NodeSnapshot,
+  type Snapshot,
+  allInvariants,
+  historyInvariants,
+  invariantsOf,
+  snapshotInvariants,
+} from "./system/invariants.ts";
 export type { SnapshotInvariant } from "./system/system.ts";
 export {
   type Choose,

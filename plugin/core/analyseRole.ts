@@ -72,6 +72,24 @@ const COMPARED_UNDECLARED = {
   fix: "declare that property in the type of the payload or the result, which may be a union. If only some members of a union have it, give it the optional type `undefined` in the others",
 };
 
+/** A role after its constructor, with the facts about that moment that the handlers will blur in the heap. */
+interface Constructed {
+  readonly world: World;
+  readonly role: RoleDeclaration;
+  readonly instance: Instance;
+  readonly construction: Activation;
+  readonly initial: ReadonlyMap<string, Term>;
+  readonly initialObjects: ReadonlyMap<string, readonly HeapObject[]>;
+  readonly aliases: AnalysedRole["initialAliases"];
+  readonly durable: readonly string[];
+  readonly stored: LoggedClasses;
+  readonly escapedBefore: ReadonlySet<HeapObject>;
+  /** The places where the constructor lets a module's object escape, and where it loses track of an input. */
+  readonly written: AnalysedRole["opaque"];
+  readonly untracked: AnalysedRole["opaque"];
+  readonly createsEmpty: (type: Type) => boolean;
+}
+
 export function prepare(
   world: World,
   role: RoleDeclaration,
@@ -154,6 +172,29 @@ export function prepare(
     declared: role.handlers.flatMap((handler) => handler.variants ?? handler),
     isPeriodic: role.runs === undefined ? arePeriodic(instance) : !role.runs.includes(ALL_INITIAL_TIMERS),
   };
+  const constructed: Constructed = {
+    world,
+    role,
+    instance,
+    construction,
+    initial,
+    initialObjects,
+    aliases,
+    durable,
+    stored,
+    escapedBefore,
+    written,
+    untracked,
+    createsEmpty,
+  };
+  const runRound = roundsOf(constructed, hypotheses, definitions);
+  return () => describeRole(constructed, hypotheses, converge(hypotheses, runRound));
+}
+
+/** Returns a function that runs all handlers under the current hypotheses. */
+function roundsOf(constructed: Constructed, hypotheses: Hypotheses, definitions: Definitions): () => Round {
+  const { world, role, instance, stored } = constructed;
+  const { heap } = world;
   const explored = new Set<string>();
   const suspects = new Set<Instruction>();
 
@@ -183,7 +224,7 @@ export function prepare(
     return new Map([...runs].map(([handler, { run }]) => [handler, run]));
   }
 
-  function runRound(): Round {
+  return () => {
     const timers = timerHandlers(instance, hypotheses.isPeriodic).filter(
       ({ name }) => role.runs?.includes(name) ?? true,
     );
@@ -193,118 +234,122 @@ export function prepare(
       if (role.state === undefined) distrustSkippedState([...runs.values()], suspects);
       return new Map([...runs].map(([{ name, replies }, run]) => [name, resultsOf(run, replies)]));
     });
-    return { timers, handlers, fields: lazy(() => describeFields(hasOpaqueHandler({ handlers }))) };
-  }
+    return { timers, handlers, fields: lazy(() => describeFields(constructed, hasOpaqueHandler({ handlers }))) };
+  };
+}
 
-  function describeFields(isOpaque: boolean): AnalysedRole["fields"] {
-    const helpers = [...(instance.helpers ?? [])];
-    return new Map([
-      ...role.fields.map(
-        ({ name, timers }) =>
-          [name, describeField(name, root?.properties.get(name) ?? NOTHING, timers, isOpaque)] as const,
-      ),
-      ...helpers
-        .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
-        .map(([name, type]) => [name, describeField(name, type, () => [], false)] as const),
-    ]);
-  }
+function describeFields(constructed: Constructed, isOpaque: boolean): AnalysedRole["fields"] {
+  const { role, instance } = constructed;
+  const helpers = [...(instance.helpers ?? [])];
+  return new Map([
+    ...role.fields.map(
+      ({ name, timers }) =>
+        [
+          name,
+          describeField(constructed, name, instance.root?.properties.get(name) ?? NOTHING, timers, isOpaque),
+        ] as const,
+    ),
+    ...helpers
+      .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
+      .map(([name, type]) => [name, describeField(constructed, name, type, () => [], false)] as const),
+  ]);
+}
 
-  function describeRole(round: Round): AnalysedRole {
-    const { timers } = round;
-    const handlers = round.handlers();
-    const fields = round.fields();
-    const isOpaque = hasOpaqueHandler(round);
-    const helpers = [...(instance.helpers ?? [])];
-    const started = strayContinuation(instance, round);
-    const used = [...instance.moduleObjects].flatMap(([object, span]) =>
-      object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
-        ? []
-        : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
-    );
-    const isState = (name: string): boolean => fields.get(name)?.is.kind === "state";
-    const recovery = examineRecovery(instance, durable, initialObjects, isState, role.span);
-    const compared = comparedConstants(instance);
-    const keyProperties = assumedKeyProperties(assumed);
-    return {
-      ...(keyProperties && { keyProperties }),
-      ...(instance.precision === "summary" && { isSummary: true }),
-      fields,
-      handlers,
-      timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
-      ...(role.omitted && { omitted: role.omitted }),
-      decorators: world.decorators,
-      helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
-      classes: heldClasses(instance, initialObjects),
-      closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
-      closuresWithDurableState: closuresWithDurableState(instance, durable),
-      timersWithDurableState: timersWithDurableState(
-        instance,
-        [...initialObjects].filter(([field]) => durable.includes(field)),
-      ),
-      callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
-      initialAliases: aliases,
-      comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
-      ...(recovery.observation && { observesRestart: recovery.observation }),
-      properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
-      identities: identitiesIn(world, construction, isOpaque),
-      opaque: [
-        ...(started ? [started] : []),
-        ...untracked,
-        ...(instance.leaked ? [instance.leaked] : []),
-        ...written,
-        ...used,
-        ...privateMembers(instance, role.span),
-        ...compared.map(({ span, isUndeclared }) => ({
-          why: isUndeclared ? COMPARED_UNDECLARED : COMPARED_CONSTANT,
-          span,
-        })),
-        ...recovery.opaque,
-        ...stored.lost(role.span),
-        ...distinguishedMethods(instance),
-        ...undeclaredFields(instance, fields, handlers, role.span),
-      ]
-        .slice(0, 1)
-        .map(({ why, span }) => ({ why, span })),
-    };
-  }
+function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round: Round): AnalysedRole {
+  const { world, role, instance, construction, initialObjects, durable, stored, escapedBefore } = constructed;
+  const { timers } = round;
+  const handlers = round.handlers();
+  const fields = round.fields();
+  const isOpaque = hasOpaqueHandler(round);
+  const helpers = [...(instance.helpers ?? [])];
+  const started = strayContinuation(instance, round);
+  const used = [...instance.moduleObjects].flatMap(([object, span]) =>
+    object.escape === undefined || object.kind === "foreign" || escapedBefore.has(object)
+      ? []
+      : [{ why: escapedModuleObject(object.escape), span, ...causeOf(span, object.escape.span) }],
+  );
+  const isState = (name: string): boolean => fields.get(name)?.is.kind === "state";
+  const recovery = examineRecovery(instance, durable, initialObjects, isState, role.span);
+  const compared = comparedConstants(instance);
+  const keyProperties = assumedKeyProperties(keyedMaps);
+  return {
+    ...(keyProperties && { keyProperties }),
+    ...(instance.precision === "summary" && { isSummary: true }),
+    fields,
+    handlers,
+    timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
+    ...(role.omitted && { omitted: role.omitted }),
+    decorators: world.decorators,
+    helpers: new Map(helpers.map(([name, objects]) => [name, objects.flatMap(classNamesOf)[0] ?? ""])),
+    classes: heldClasses(instance, initialObjects),
+    closuresWithState: closuresWithState(instance, instance.initial ?? [], role.span),
+    closuresWithDurableState: closuresWithDurableState(instance, durable),
+    timersWithDurableState: timersWithDurableState(
+      instance,
+      [...initialObjects].filter(([field]) => durable.includes(field)),
+    ),
+    callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
+    initialAliases: constructed.aliases,
+    comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
+    ...(recovery.observation && { observesRestart: recovery.observation }),
+    properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
+    identities: identitiesIn(world, construction, isOpaque),
+    opaque: [
+      ...(started ? [started] : []),
+      ...constructed.untracked,
+      ...(instance.leaked ? [instance.leaked] : []),
+      ...constructed.written,
+      ...used,
+      ...privateMembers(instance, role.span),
+      ...compared.map(({ span, isUndeclared }) => ({
+        why: isUndeclared ? COMPARED_UNDECLARED : COMPARED_CONSTANT,
+        span,
+      })),
+      ...recovery.opaque,
+      ...stored.lost(role.span),
+      ...distinguishedMethods(instance),
+      ...undeclaredFields(instance, fields, handlers, role.span),
+    ]
+      .slice(0, 1)
+      .map(({ why, span }) => ({ why, span })),
+  };
+}
 
-  function describeField(
-    name: string,
-    type: Type,
-    timers: () => readonly string[],
-    isOpaque: boolean,
-  ): Pick<Field, "is" | "initial" | "mayStartEmpty"> {
-    const isHandle =
-      type.objects.length > 0 &&
-      type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
-    // Opaque code may write any field.
-    const mayChange = isOpaque
-      ? !isHandle
-      : ownedBy(instance, type.objects).some((object) => object.origin === "constructor" && object.written.size > 0);
-    const is = fieldRole(type, instance.state.has(name) || mayChange, timers);
-    const [member = "", ...parts] = initial.has(name) ? [name] : name.split(".");
-    const value =
-      parts.reduce(
-        (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
-        initial.get(member),
-      ) ?? world.terms.unknown("an initial value that is not written out");
-    // An injected store usually starts empty, whereas a record of options usually carries entries.
-    const holders = instance.helpers?.get(name.slice(0, name.lastIndexOf("."))) ?? [];
-    const isInStore = parts.length > 0 && holders.some(({ prototype }) => typeof prototype === "object");
-    const isGiven = isInStore && type.objects.some(({ flags }) => flags.has("given"));
-    const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
-    return {
-      is,
-      ...(mayStartEmpty && { mayStartEmpty }),
-      initial: withInherited(
-        world,
-        value,
-        is.kind === "state" && is.shape.kind === "map" && type.objects.some(({ prototype }) => prototype === "Object"),
-      ),
-    };
-  }
-
-  return () => describeRole(converge(hypotheses, runRound));
+function describeField(
+  { world, instance, initial, createsEmpty }: Constructed,
+  name: string,
+  type: Type,
+  timers: () => readonly string[],
+  isOpaque: boolean,
+): Pick<Field, "is" | "initial" | "mayStartEmpty"> {
+  const isHandle =
+    type.objects.length > 0 &&
+    type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
+  // Opaque code may write any field.
+  const mayChange = isOpaque
+    ? !isHandle
+    : ownedBy(instance, type.objects).some((object) => object.origin === "constructor" && object.written.size > 0);
+  const is = fieldRole(type, instance.state.has(name) || mayChange, timers);
+  const [member = "", ...parts] = initial.has(name) ? [name] : name.split(".");
+  const value =
+    parts.reduce(
+      (term, part) => (term?.kind === "record" ? (term.fields[part] ?? world.terms.literal(undefined)) : undefined),
+      initial.get(member),
+    ) ?? world.terms.unknown("an initial value that is not written out");
+  // An injected store usually starts empty, whereas a record of options usually carries entries.
+  const holders = instance.helpers?.get(name.slice(0, name.lastIndexOf("."))) ?? [];
+  const isInStore = parts.length > 0 && holders.some(({ prototype }) => typeof prototype === "object");
+  const isGiven = isInStore && type.objects.some(({ flags }) => flags.has("given"));
+  const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
+  return {
+    is,
+    ...(mayStartEmpty && { mayStartEmpty }),
+    initial: withInherited(
+      world,
+      value,
+      is.kind === "state" && is.shape.kind === "map" && type.objects.some(({ prototype }) => prototype === "Object"),
+    ),
+  };
 }
 
 function lazy<T>(compute: () => T): () => T {

@@ -211,10 +211,8 @@ export function withDeclared(
       declaredType({ kind: "union", members: rest }, declaration),
     );
   }
-  const isOwn =
-    isAlone &&
-    only.kind === kindOf(schema) &&
-    (schema.kind !== "object" || schema.class === undefined || ofClass !== undefined);
+  const fitsClass = schema.kind !== "object" || schema.class === undefined || ofClass !== undefined;
+  const isOwn = isAlone && only.kind === kindOf(schema) && fitsClass;
   if (!isOwn || seen.has(only)) return union(type, declaredType(schema, declaration));
   seen.add(only);
   // The log may hold any discriminant that the type of the field admits.

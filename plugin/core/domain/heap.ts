@@ -232,9 +232,16 @@ export function mayBeConstant({ origin, flags }: HeapObject): boolean {
   return origin === "module" || flags.has("borrowed") || flags.has("undeclared");
 }
 
+/** Tests for a part of a message that no write can change. For other objects, `frozen` only says that a write may throw. */
+export function isFrozenMessage({ origin, flags }: HeapObject): boolean {
+  return origin === "message" && flags.has("frozen");
+}
+
 /** Tests whether two descriptions may stand for one object. */
 export function mayCoincide(a: HeapObject, b: HeapObject): boolean {
-  return a === b || (mayBeConstant(a) && mayBeConstant(b) && (a.origin !== "module" || b.origin !== "module"));
+  // Each object that a module creates has one description of its own.
+  if (a.origin === "module" && b.origin === "module") return a === b;
+  return a === b || (mayBeConstant(a) && mayBeConstant(b));
 }
 
 /** Lists the objects of which another one may be a second description. */

@@ -226,10 +226,8 @@ export class Terms {
     const all = new Set(terms);
     const leaves: Term[] = [];
     for (const term of all) {
-      const isInner =
-        term.kind === "pure" ||
-        term.kind === "record" ||
-        (term.kind === "opaque" && term.inputs !== undefined && enters(term));
+      const isEntered = term.kind === "opaque" && term.inputs !== undefined && enters(term);
+      const isInner = term.kind === "pure" || term.kind === "record" || isEntered;
       if (isInner) for (const inner of subterms(term)) all.add(inner);
       else if (term.kind !== "literal") leaves.push(term);
     }

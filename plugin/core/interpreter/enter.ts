@@ -109,35 +109,28 @@ export function enter(
   if (active.length > MAX_DEPTH) return skip("calls that are nested too deeply");
   const isModel = code.span.file === LIBRARY_FILE;
   const hasCallback = allArguments(args).some((arg) => arg.kind === "local" && arg.object.closure !== undefined);
+  const isPlainCall = !isModel && !hasCallback;
+  // A generic execution has a fixed number of arguments, and creates no instance.
+  const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
   // A cycle with many call sites would otherwise be unrolled along every order of them.
-  const isLarge =
-    run.steps > SMALL_ACTIVATION &&
-    !isModel &&
-    !hasCallback &&
-    target === undefined &&
-    code.rest === undefined &&
-    !("spread" in args);
+  const isLarge = run.steps > SMALL_ACTIVATION && isPlainCall && isFixed;
   const recurs =
     generics.get(closure)?.isRunning === true ||
     active.some((one) => one.closure === closure && (isLarge || one.instruction === run.instruction));
   const isCostly = !run.terms.tracksDependences && costly.has(code);
-  const isCommon =
-    !isModel &&
-    !hasCallback &&
-    (isCostly || (count > MAX_INLINED && run.steps > SMALL_ACTIVATION)) &&
-    capturesOnlyConstants(closure);
-  // A generic execution has a fixed number of arguments, and creates no instance.
-  const isFixed = target === undefined && code.rest === undefined && !("spread" in args);
+  const isExpensive = isCostly || (count > MAX_INLINED && run.steps > SMALL_ACTIVATION);
+  const isCommon = isPlainCall && isExpensive && capturesOnlyConstants(closure);
   if (recurs && !isFixed && !isModel) return skip(`${code.name}, which calls itself in this way`);
   // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has proved opaque.
   const isOfRole = run.phase === "handler";
   const isInRole = isOfRole && !run.speculates;
-  const mayStop = (isLarge && isOfRole) || (isInRole && !isModel && !hasCallback);
+  const mayStop = isInRole ? isPlainCall : isOfRole && isLarge;
   const outer = mayStop ? active.find((one) => one.closure.code() === code) : undefined;
   const opaque = outer && run.log.events.slice(isInRole ? 0 : outer.events).find((event) => event.kind === "opaque");
   if (opaque?.kind === "opaque") return skip(opaque.construct.why, opaque.construct.span);
   active.push({ closure, instruction: run.instruction, events: run.log.events.length });
-  const isGeneric = ((recurs && !(isModel && hasCallback)) || isCommon) && isFixed && !("spread" in args);
+  const needsFixpoint = recurs && !(isModel && hasCallback);
+  const isGeneric = isFixed && (needsFixpoint || isCommon);
   const { steps } = run;
   const result = isGeneric
     ? callGeneric(run, inline, generics, closure, [receiver, ...args])
@@ -161,15 +154,7 @@ function callGeneric(
 ): Value {
   const { terms } = run;
   const known = generics.get(closure);
-  const isValid =
-    known !== undefined &&
-    (known.isRunning ||
-      (known.witness !== undefined &&
-        known.loading === run.heap.loading &&
-        run.log.events.includes(known.witness) &&
-        // Initialisation describes its variables and objects precisely, so a result holds only until one of them changes.
-        (run.phase === "handler" || isQuiet(run.log.events.slice(run.log.events.indexOf(known.witness)), known)) &&
-        [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants)));
+  const isValid = known !== undefined && (known.isRunning || stillHolds(run, known, closure, operands));
   const generic: Generic = isValid
     ? known
     : {
@@ -198,11 +183,9 @@ function callGeneric(
   for (let i = 0; i < count; i += 1) {
     const operand = operands[i] ?? run.undefined;
     const before = generic.operands[i] ?? (isValid ? run.undefined : undefined);
-    if (
-      (before === undefined && isKept(operand)) ||
-      (before !== undefined && !(before instanceof Widened) && isSame(before, operand))
-    )
-      generic.operands[i] = operand;
+    const isOnlyValue =
+      before === undefined ? isKept(operand) : !(before instanceof Widened) && isSame(before, operand);
+    if (isOnlyValue) generic.operands[i] = operand;
     else {
       const values = before instanceof Widened ? before : new Widened();
       const added = before instanceof Widened || before === undefined ? [operand] : [before, operand];
@@ -241,6 +224,15 @@ function callGeneric(
   const result = generic.result.value(run, unknown, run.scope);
   // The result has no terms that could show an input of the initialisation.
   return generic.takesInput && run.phase !== "handler" ? unanalysed(run, UNSTABLE, [result]) : result;
+}
+
+/** Tests whether a finished execution also describes the present call. */
+function stillHolds(run: Activation, generic: Generic, closure: Closure, operands: readonly Value[]): boolean {
+  const end = generic.witness === undefined ? -1 : run.log.events.indexOf(generic.witness);
+  if (end < 0 || generic.loading !== run.heap.loading) return false;
+  // Initialisation describes its variables and objects precisely, so a result holds only until one of them changes.
+  const isCurrent = run.phase === "handler" || isQuiet(run.log.events.slice(end), generic);
+  return isCurrent && [closure, ...closuresIn(run, operands)].every(capturesOnlyConstants);
 }
 
 function closuresIn({ terms }: Activation, values: readonly Value[]): readonly Closure[] {

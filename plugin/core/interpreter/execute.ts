@@ -278,7 +278,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
     run.record({ kind: "value", facts: run.probe(() => factsOf(run, value)) }, instruction.span);
 }
 
-// oxlint-disable-next-line typescript/no-invalid-void-type -- many instructions have no result
+// oxlint-disable-next-line max-lines-per-function, typescript/no-invalid-void-type -- one switch, with void cases
 function evaluate(run: Activation, frame: Frame, instruction: Instruction): Value | void {
   const value = (temp: Temp): Value => use(run, frame, temp);
   const optional = (temp: Temp | undefined): Value | undefined => (temp === undefined ? undefined : value(temp));

@@ -180,9 +180,10 @@ export function timersWithDurableState(
   const replaced = new Set(initial.flatMap(([, objects]) => objects));
   // The runtime anchors the volatile instances that are extensible. A field that starts with a durable object gets RVN187.
   const mayBeSealed = (object: HeapObject): boolean => object.flags.has("frozen") || started.escaped.includes(object);
+  const isVolatileInstance = (object: HeapObject): boolean =>
+    state.has(object) && typeof object.prototype === "object" && !durable.has(object);
   const isInPlace = (object: HeapObject): boolean =>
-    object === root ||
-    (state.has(object) && typeof object.prototype === "object" && !durable.has(object) && !mayBeSealed(object));
+    object === root || (isVolatileInstance(object) && !mayBeSealed(object));
   const isLost = (object: HeapObject): boolean => {
     const isUnknown = object.escape !== undefined;
     // The heap does not describe what an escaped collection holds.

@@ -31,6 +31,7 @@ import { unanalysed } from "../operations/operators.ts";
 import { mayHaveStack } from "../operations/properties.ts";
 import { enter, isQuiet, type Inline } from "./enter.ts";
 import { leadsToRole } from "./roleClass.ts";
+import type { Event } from "../memory/events.ts";
 
 /** Tests whether the term of a value describes all of it, now and later. */
 export function isImmutable(run: Activation, value: Value): boolean {
@@ -311,9 +312,8 @@ export function callTrusted(
   const isAnalysed = isFollowed && run.control.reachable;
   const hasState = allArguments(args).some((arg) => !isImmutable(run, arg));
   // Reads of the arguments are listed below if the function is not analysed. Any other access contradicts the author.
-  const seen = events.filter(
-    ({ kind }) => kind !== "opaque" && (isAnalysed || !hasState || (kind !== "read" && kind !== "touch")),
-  );
+  const excused: readonly Event["kind"][] = !isAnalysed && hasState ? ["opaque", "read", "touch"] : ["opaque"];
+  const seen = events.filter(({ kind }) => !excused.includes(kind));
   if (!isQuiet(seen, mark) || (isAnalysed && hasState)) {
     run.log.events.push(
       ...run.log.events.splice(mark.events).filter((event) => event.kind !== "throw" || event.explicit),

@@ -86,9 +86,8 @@ function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruc
     const isBelieved = subject !== undefined && isReached(one) && !computed.has(subject);
     const ends = regionsOf(one).map((region) => (!isBelieved || isReached(region)) && completes(region));
     if (one.op === "br" || one.op === "throw" || one.op === "loop") return false;
-    return (
-      ends.length === 0 || ends.includes(true) || one.op === "each" || (one.op === "block" && targets.has(one.label))
-    );
+    const maySkipEnd = one.op === "each" || (one.op === "block" && targets.has(one.label));
+    return ends.length === 0 || ends.includes(true) || maySkipEnd;
   }
   completes(call.code.region);
   return found;

@@ -187,3 +187,8 @@ export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
       return [];
   }
 }
+
+/** Tests whether an event writes to a variable or a local object that existed before a time. */
+export function writesOlder(event: Event, born: number): boolean {
+  return event.kind === "assign" ? event.binding.born < born : event.kind === "mutate" && event.object.born < born;
+}

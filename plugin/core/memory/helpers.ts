@@ -48,17 +48,9 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
     const { name, elsewhere } = candidate;
     const { bits, objects } = candidate.type;
     if (queue === fields && objects.some(isGroup)) return void inRecords.push(candidate);
-    const qualifies = (object: HeapObject): boolean =>
-      object !== root &&
-      !elsewhere.has(object) &&
-      !untracked.has(object) &&
-      object.helper === undefined &&
-      object.flags.has("single") &&
-      object.origin === "constructor" &&
-      (typeof object.prototype === "object" || isGroup(object)) &&
-      object.escape === undefined &&
-      object.elements === NOTHING &&
-      [...object.properties.keys()].every((part) => PART_NAME.test(part));
+    const hasOtherPath = (object: HeapObject): boolean =>
+      elsewhere.has(object) || untracked.has(object) || object.helper !== undefined;
+    const qualifies = (object: HeapObject): boolean => object !== root && !hasOtherPath(object) && mayBeHelper(object);
     // A quoted field may have the name that a property of this helper would get.
     if ([...root.properties.keys()].some((other) => other.startsWith(`${name}.`))) return;
     if (!isHelperOrMissing(bits) || objects.length === 0 || !objects.every(qualifies) || whole.includes(name)) return;
@@ -71,6 +63,16 @@ export function findHelpers(instance: Instance, root: HeapObject, whole: readonl
   };
   for (const queue of [fields, inRecords]) for (const candidate of queue) consider(candidate, queue);
   instance.helpers = helpers;
+}
+
+/** Tests for an instance or a group whose properties could be fields of the role. */
+function mayBeHelper(object: HeapObject): boolean {
+  const { flags, origin, escape, elements, properties, prototype } = object;
+  const isOnePerNode = flags.has("single") && origin === "constructor";
+  const hasKnownParts =
+    escape === undefined && elements === NOTHING && [...properties.keys()].every((part) => PART_NAME.test(part));
+  if (!isOnePerNode || !hasKnownParts) return false;
+  return typeof prototype === "object" || isGroup(object);
 }
 
 /** Tests for a plain record that holds a keyed collection or an instance, directly or in further records. */

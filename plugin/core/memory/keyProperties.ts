@@ -89,11 +89,9 @@ export function isKeyProperty(map: HeapObject, name: string, trust = ifAssumed):
   const isFixed = (entry: HeapObject): boolean =>
     entry.kind === "record" && entry.escape === undefined && !isWritten(entry, name);
   const names = map.kind === "map" && map.prototype === "Map" && map.escape === undefined ? keyPropertiesOf(map) : [];
-  return (
-    (names === "all" || names.includes(name)) &&
-    map.elements.objects.every(isFixed) &&
-    (map.assumedKeys === undefined || trust(map.assumedKeys, name))
-  );
+  const wasStoredWithKey = names === "all" || names.includes(name);
+  if (!wasStoredWithKey || !map.elements.objects.every(isFixed)) return false;
+  return map.assumedKeys === undefined || trust(map.assumedKeys, name);
 }
 
 /**

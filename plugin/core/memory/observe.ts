@@ -320,15 +320,11 @@ export function contentsOf(run: Activation, value: Value): Contents {
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
     // Validated, restored and parsed values have no cycle, nor has a clone of such a value, until a store of the program closes one.
     const { flags, origin, written } = object;
-    const beginsAcyclic =
-      origin === "message" ||
-      origin === "restored" ||
-      flags.has("parsed") ||
-      (flags.has("cloned") && !flags.has("cyclic"));
-    const isOwn =
-      (flags.has("shared") && (written.size > 0 || !beginsAcyclic)) ||
-      (flags.has("copied") && (written.size > 0 || flags.has("cyclic")));
-    mayBeCyclic ||= isOwn && reachable(parts.flatMap((type) => type.objects)).has(object);
+    const isDecoded = origin === "message" || origin === "restored" || flags.has("parsed");
+    const beginsAcyclic = isDecoded || (flags.has("cloned") && !flags.has("cyclic"));
+    const aliasMayClose = flags.has("shared") && (written.size > 0 || !beginsAcyclic);
+    const copyMayClose = flags.has("copied") && (written.size > 0 || flags.has("cyclic"));
+    mayBeCyclic ||= (aliasMayClose || copyMayClose) && reachable(parts.flatMap((type) => type.objects)).has(object);
   }
   return {
     bits: bits & ~ABSENT,

@@ -20,6 +20,7 @@ import {
   type Escape,
   type HeapObject,
   type Name,
+  isFrozenMessage,
 } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
@@ -174,14 +175,11 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
     isFixed && name !== undefined && container.objects.every(({ origin }) => origin === "constructor")
       ? run.terms.read(cell, undefined, true)
       : readCell(run, cell, type, span, detached, onlyLocates);
-  const isKnown =
-    aspect === "value" &&
-    (result.bits & NULLISH) !== 0 &&
-    aliased.length === 0 &&
-    detached === undefined &&
-    // A typed array ignores a write beyond its end.
-    container.objects.every(({ kind }) => kind !== "bytes") &&
-    isPresent(run, path, type, term);
+  const mayBeMissing = aspect === "value" && (result.bits & NULLISH) !== 0;
+  // A typed array ignores a write beyond its end.
+  const showsWrites =
+    aliased.length === 0 && detached === undefined && container.objects.every(({ kind }) => kind !== "bytes");
+  const isKnown = mayBeMissing && showsWrites && isPresent(run, path, type, term);
   const event = isKnown ? run.log.events.findLast((one) => one.kind === "read" && one.term === term) : undefined;
   if (event?.kind === "read") event.assumed = true;
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
@@ -224,12 +222,9 @@ export function inspect(
   for (const object of objects) {
     run.noteUse(object);
     const { drawn } = object;
-    if (
-      run.phase === "handler" &&
-      drawn !== undefined &&
-      (name === undefined || drawn.has(name) || drawn.has(EVERY_KEY))
-    )
-      touch(run, [drawnFields(run)], true, span, DRAWN);
+    const mayBeDrawn =
+      name === undefined ? drawn !== undefined : drawn?.has(name) === true || drawn?.has(EVERY_KEY) === true;
+    if (run.phase === "handler" && mayBeDrawn) touch(run, [drawnFields(run)], true, span, DRAWN);
     const escape = escapeOf(object, name);
     if (escape !== undefined) useEscaped(run, escape, isOfModule(object) && object.kind !== "foreign", span);
     if (isOfModule(object) && run.phase === "constructor" && !run.instance.moduleObjects.has(object))
@@ -330,7 +325,7 @@ export function update(run: Activation, container: Data, { key, name, operation,
       noteModified(run, object);
       if (object.origin === "module" && !run.speculates)
         heap.markEscaped(object, { why, span: run.span, reported: false });
-    } else if (!(object.origin === "message" && object.flags.has("frozen"))) heap.markWritten(object, name);
+    } else if (!isFrozenMessage(object)) heap.markWritten(object, name);
   }
   if (place === undefined) {
     for (const { helper } of objects) demote(run, helper);
@@ -377,7 +372,7 @@ const UNDECLARED_PART = {
 
 function noteFrozenWrite(run: Activation, container: Data): void {
   const { place, objects } = container;
-  const received = objects.filter(({ origin, flags }) => origin === "message" && flags.has("frozen"));
+  const received = objects.filter(isFrozenMessage);
   if (received.length === 0 || (place === undefined && received.every(isUndeclared))) return;
   const { frozenWrites, stored } = run.world.violations;
   const stores = [...stored].filter(
@@ -476,20 +471,13 @@ function detachedAt(run: Activation, place: Place, writes: boolean): number | un
   if (place.scope !== run.scope && place.path.length > 1) run.record({ kind: "use", place });
   const replaced = replacementOf(run, place);
   if (replaced === undefined) return undefined;
-  const isChanged =
-    writes ||
-    run.log.isKnownInexact ||
-    run.log.events.some(
-      (event) =>
-        event.kind === "effect" &&
-        event.id >= replaced.id &&
-        event.action.kind === "write" &&
-        event.action.cell.field === fieldOf(place) &&
-        event.action.cell.keys.length >= place.path.length &&
-        event.action.cell.keys.length > 0 &&
-        !isExcluded(run, event.guard),
-    );
-  if (isChanged) run.inexact(DETACHED);
+  const isInside = ({ field, keys }: Cell): boolean =>
+    field === fieldOf(place) && keys.length >= place.path.length && keys.length > 0;
+  const isLaterWrite = (event: Event): boolean => {
+    if (event.kind !== "effect" || event.id < replaced.id) return false;
+    return event.action.kind === "write" && isInside(event.action.cell) && !isExcluded(run, event.guard);
+  };
+  if (writes || run.log.isKnownInexact || run.log.events.some(isLaterWrite)) run.inexact(DETACHED);
   return replaced.id;
 }
 
@@ -619,10 +607,8 @@ export function accountForUntracked(run: Activation): void {
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
     // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that it has created.
     const isListed = (object: HeapObject, home: string): boolean =>
-      object.flags.has("given") &&
+      isOfInjectedEntry(object) &&
       object.witnesses.sharedAt !== undefined &&
-      !object.flags.has("single") &&
-      !object.flags.has("unkeyed") &&
       (home === entryOf ||
         lost.some(({ path, objects }) => path.length > 1 && fieldOf({ path }) === home && objects.has(object)));
     const homes = event.objects.flatMap((object) =>
@@ -651,4 +637,8 @@ export function accountForUntracked(run: Activation): void {
       else if (isState(run, { path })) readCell(run, cellAt(path, "order"), primitive(0));
     }
   }
+}
+
+function isOfInjectedEntry({ flags }: HeapObject): boolean {
+  return flags.has("given") && !flags.has("single") && !flags.has("unkeyed");
 }

@@ -29,6 +29,7 @@ import { forEach, sample, withSource, type Source } from "./iteration.ts";
 import { allocate } from "./objects.ts";
 import { boolean, checkKnown, noteComparison, objectsOf, operand, unanalysed } from "./operators.ts";
 import { checkWritable, kindOf, lengthOf, moveElements, sizeTerm, writable } from "./properties.ts";
+import { writesOlder } from "../memory/events.ts";
 
 /** Converts a value to the key of a map or a set. An object is a key by its identity, which no term expresses. */
 export function entryKey(run: Activation, value: Value): Data {
@@ -247,14 +248,7 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
     run.expressions.set(by, run.siteOf(compare));
     relyOnKeyProperties(run, by);
   }
-  const acts = run.log
-    .since(mark)
-    .some(
-      (event) =>
-        event.kind === "effect" ||
-        (event.kind === "assign" && event.binding.born < mark.born) ||
-        (event.kind === "mutate" && event.object.born < mark.born),
-    );
+  const acts = run.log.since(mark).some((event) => event.kind === "effect" || writesOlder(event, mark.born));
   if (acts) run.inexact("a comparison function with side effects");
   // The comparison may have stored the list, which the heap would then describe in its old order.
   if (acts && array.kind === "local") run.heap.leaveToHeap(array.object.site);

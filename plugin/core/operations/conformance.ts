@@ -18,13 +18,8 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
   const assumed = new Map<object, Set<Schema>>();
   const unknown = (type: Type): Value => run.data(run.terms.pure("unknown", []), loaded(type));
 
-  function membersOf(schema: Schema): readonly Schema[] {
-    if (schema.kind === "reference") return membersOf(definitions[schema.name] ?? { kind: "unknown" });
-    return schema.kind === "union" ? schema.members.flatMap(membersOf) : [schema];
-  }
-
   function fits(value: Value, schema: Schema, extra = 0): boolean {
-    const members = membersOf(schema);
+    const members = membersOf(schema, definitions);
     if (members.some(({ kind }) => kind === "unknown")) return true;
     const bits = members.reduce((all, member) => all | bitsOfSchema(member), extra);
     const isVariant = members.filter(({ kind }) => kind === "object").length > 1;
@@ -117,7 +112,7 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
         "log" in object
           ? lookup(run, object, run.constant(name), () => run.undefined).value
           : unknown(run.heap.lookup(object, name));
-      const members = membersOf(schema);
+      const members = membersOf(schema, definitions);
       const allowed = members.flatMap((member): readonly unknown[] =>
         member.kind === "literal" ? [member.value] : [],
       );
@@ -137,4 +132,9 @@ export function conforms(run: Activation, payload: Value, declared: Schema, defi
   }
 
   return fits(payload, declared);
+}
+
+function membersOf(schema: Schema, definitions: Definitions): readonly Schema[] {
+  if (schema.kind === "reference") return membersOf(definitions[schema.name] ?? { kind: "unknown" }, definitions);
+  return schema.kind === "union" ? schema.members.flatMap((member) => membersOf(member, definitions)) : [schema];
 }

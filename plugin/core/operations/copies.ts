@@ -131,11 +131,12 @@ function copyDirectly(run: Activation, target: Local, source: Case, except: read
     return true;
   }
   const entries = liveEntries(run, source.object).filter((entry) => entry.kind !== "put" || entry.hidden !== true);
-  const isSimple = (entry: Entry): boolean =>
-    entry.kind === "spread" ||
-    (entry.kind === "put" &&
-      (except.length === 0 || nameOf(entry.key) !== undefined) &&
-      (entry.value.kind === "choice" || kindOf(entry.value) !== "accessor"));
+  const isSimple = (entry: Entry): boolean => {
+    if (entry.kind !== "put") return entry.kind === "spread";
+    const mayBeExcepted = except.length > 0 && nameOf(entry.key) === undefined;
+    const isAccessor = entry.value.kind !== "choice" && kindOf(entry.value) === "accessor";
+    return !mayBeExcepted && !isAccessor;
+  };
   if (!entries.every(isSimple) || mayBeRole(run, source)) return false;
   const own = beyond(run.terms, run.control.guard, target.guard);
   for (const entry of entries) {

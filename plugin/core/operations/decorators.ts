@@ -96,26 +96,8 @@ export function decorate(run: Activation, args: Given): Value {
   );
   const is = (value: Value | undefined, constant: string | true): boolean =>
     value?.kind === "data" && value.term === run.terms.literal(constant);
-  if (
-    run.phase !== "module" ||
-    constructs?.kind !== "local" ||
-    prototype?.kind !== "local" ||
-    !evaluate ||
-    !kind ||
-    !key
-  ) {
-    const escaped = objectsOf(run, constructs ?? run.never)[0]?.escape;
-    const cause = { why: escaped?.why ?? "a decorator on a class inside a function", span, reported: false };
-    if (escaped !== undefined && run.phase === "module" && evaluate) {
-      // An inert decorator leaves its arguments known, whatever has become of its class.
-      const decorator = world.call(run, evaluate, run.undefined, []);
-      if (isNothing(run, decorator)) return run.undefined;
-      escape(run, [decorator], [], cause);
-    }
-    for (const leaf of leavesOf(run.terms, constructs ?? run.never))
-      if (leaf.kind === "local") run.heap.markEscaped(leaf.object.site, cause);
-    return run.giveUp(cause.why);
-  }
+  const isDescribed = run.phase === "module" && constructs?.kind === "local" && prototype?.kind === "local";
+  if (!isDescribed || !evaluate || !kind || !key) return decorateUnknown(run, evaluate, constructs);
   const owner = is(isStatic, true) ? constructs : prototype;
   const unknown = (what: string): Data => run.foreign({ why: `a use of ${what}`, span, reported: false });
   const target = unknown("the decorated class");
@@ -218,6 +200,22 @@ export function decorate(run: Activation, args: Given): Value {
   const { decorated } = constructs.object.site;
   if (decorated !== undefined) exposeRole(run, owners, problem === undefined ? [] : [evaluate], decorated);
   return run.undefined;
+}
+
+/** Applies a decorator to a class that has escaped, or that a function defines. */
+function decorateUnknown(run: Activation, evaluate: Value | undefined, constructs: Value | undefined): Value {
+  const { span, world } = run;
+  const escaped = objectsOf(run, constructs ?? run.never)[0]?.escape;
+  const cause = { why: escaped?.why ?? "a decorator on a class inside a function", span, reported: false };
+  if (escaped !== undefined && run.phase === "module" && evaluate) {
+    // An inert decorator leaves its arguments known, whatever has become of its class.
+    const decorator = world.call(run, evaluate, run.undefined, []);
+    if (isNothing(run, decorator)) return run.undefined;
+    escape(run, [decorator], [], cause);
+  }
+  for (const leaf of leavesOf(run.terms, constructs ?? run.never))
+    if (leaf.kind === "local") run.heap.markEscaped(leaf.object.site, cause);
+  return run.giveUp(cause.why);
 }
 
 function ignoresReceiver(run: Activation, decorator: Value): boolean {

@@ -273,8 +273,8 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const kind = kindOf(one);
   const [first] = one.kind === "data" ? one.objects : [];
   const isText = one.kind === "data" && (one.bits & STRING) !== 0;
-  const hasElements =
-    isText || kind === "array" || kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
+  const isTypedArray = kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
+  const hasElements = isText || kind === "array" || isTypedArray;
   if (first?.escape !== undefined && kind === "foreign") return unknownSource(run, useEscaped(run, first.escape));
   if (view?.mode === "own" && isError(one))
     return unknownSource(run, unanalysed(run, "the properties of an error", [one]));
@@ -364,13 +364,9 @@ function heapSource(run: Activation, given: Data, { yields, mode }: NonNullable<
       : query(run, container, { aspect: "order", type: container, pure: (whole) => whole, span });
   if (isEmpty(values)) return undefined;
   const isCell = isState(run, place);
-  const ofArray =
-    !isCell &&
-    kind === "array" &&
-    yields === "values" &&
-    mode !== "own" &&
-    !holes &&
-    objects.every(({ flags }) => !flags.has("exotic"));
+  const isDenseArray = kind === "array" && !holes && objects.every(({ flags }) => !flags.has("exotic"));
+  const yieldsElements = yields === "values" && mode !== "own";
+  const ofArray = !isCell && isDenseArray && yieldsElements;
   const over = { term, fixed: term.kind === "configuration", ofArray, isOwnRead: isCell };
   const enter = (element: Term): Value => {
     if (holes && mode !== "iterable" && !isCell) run.assume(terms.opaque("a hole", [element]), true, span);
@@ -499,12 +495,10 @@ function fuse(
   if (sort !== undefined && (sort.kind !== "sort" || sort.conjuncts.length > 0)) return undefined;
   // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate. A record would
   // list its integer keys first, and not in the order of the loop.
-  const isDistinct =
-    entry.kind === "put" &&
-    (object.kind === "map" || object.kind === "set") &&
-    entry.key.term === loop.element &&
-    loop.element.of.kind === "read" &&
-    loop.element.of.cell.aspect !== "value";
+  const keepsOrder = object.kind === "map" || object.kind === "set";
+  const isUnderLoopKey = entry.kind === "put" && entry.key.term === loop.element;
+  const isOverStateKeys = loop.element.of.kind === "read" && loop.element.of.cell.aspect !== "value";
+  const isDistinct = keepsOrder && isUnderLoopKey && isOverStateKeys;
   if (!(entry.kind === "append" && view.mode !== "own") && !isDistinct) return undefined;
   const position = entry.conjuncts.findIndex(({ iteration }) => iteration === loop);
   const sorted =

@@ -78,6 +78,7 @@ const WRAPPING = {
   fix: "use a spread",
 };
 
+// oxlint-disable-next-line max-lines-per-function -- one exhaustive switch
 function callPrimitive(
   run: Activation,
   name: string,

@@ -3,7 +3,7 @@ import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod, hasComputedName, prototypesOf } from "../domain/classes.ts";
-import { INDEX, isWritten, type HeapObject } from "../domain/heap.ts";
+import { INDEX, isWritten, type HeapObject, isFrozenMessage } from "../domain/heap.ts";
 import {
   ABSENT,
   BIGINT,
@@ -292,11 +292,9 @@ function isGetter(leaf: Case): boolean {
   if (leaf.kind === "local") return leaf.object.kind === "accessor";
   return leaf.objects.some(({ kind, callee }) => {
     const row = callee?.kind === "library" ? callee.row : undefined;
-    return (
-      kind === "accessor" ||
-      (row?.class === "pure" && row.getter === true) ||
-      (row?.class === "memory" && GETTERS.has(row.primitive))
-    );
+    const isLibraryGetter =
+      row?.class === "pure" ? row.getter === true : row?.class === "memory" && GETTERS.has(row.primitive);
+    return kind === "accessor" || isLibraryGetter;
   });
 }
 
@@ -517,12 +515,9 @@ function fromLibrary(run: Activation, heir: Case, owner: string, name: string): 
 
 /** Lists the heap objects whose description a write extends. A write to any other throws, or is opaque. */
 export function writable(run: Activation, { objects }: Data): readonly HeapObject[] {
-  return objects.filter(
-    ({ origin, flags }) =>
-      origin !== "library" &&
-      (origin !== "module" || run.phase === "module") &&
-      !(origin === "message" && flags.has("frozen")),
-  );
+  const isConstant = ({ origin }: HeapObject): boolean =>
+    origin === "library" || (origin === "module" && run.phase !== "module");
+  return objects.filter((object) => !isConstant(object) && !isFrozenMessage(object));
 }
 
 export function checkWritable(run: Activation, { site }: Local): void {

@@ -27,7 +27,7 @@ import { mayHoldAliases } from "../memory/aliases.ts";
 import { dispatch, required } from "../memory/dispatch.ts";
 import { many } from "../memory/instantiate.ts";
 import { liveEntries } from "../memory/locals.ts";
-import { contentsOf, operandTerm, peek } from "../memory/observe.ts";
+import { contentsOf, operandTerm, peek, type Contents } from "../memory/observe.ts";
 import { noteModified } from "../memory/state.ts";
 import { allArguments, type Given } from "./arguments.ts";
 import { clone } from "./clones.ts";
@@ -74,36 +74,21 @@ export function callPure(
   if (unknown !== undefined && row.compares !== true && objects.length > 1)
     unanalysedQuietly(run, passed, run.foreign(unknown));
   const readsByName = row.compares !== true && (row.enumerates !== true || objects.length > 1);
-  if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasAccessor)))
-    return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
-  if (readsByName && contents.some((one) => [...one.locals, ...one.objects].some(hasWellKnownMethod)))
+  const inspected = readsByName ? contents.flatMap((part) => [...part.locals, ...part.objects]) : [];
+  if (inspected.some(hasAccessor)) return unanalysed(run, `\`${short}\` applied to an object with a getter`, operands);
+  if (inspected.some(hasWellKnownMethod))
     return unanalysed(run, `\`${short}\` applied to an object that may be iterable`, operands);
-  if (readsByName) {
-    for (const object of contents.flatMap((one) => [...one.locals, ...one.objects]))
-      for (const prototype of prototypesOf(object) ?? []) {
-        run.heap.flag(prototype, "tested");
-        // `inspect`, for example, prints the name of the class.
-        prototype.flags.add("nameRead");
-      }
+  for (const prototype of inspected.flatMap((object) => prototypesOf(object) ?? [])) {
+    run.heap.flag(prototype, "tested");
+    // `inspect`, for example, prints the name of the class.
+    prototype.flags.add("nameRead");
   }
   const local =
     row.local?.(self, listed, each) === true ? `\`${short}\`, which depends on the time zone or the locale` : undefined;
   if (local !== undefined) run.record({ kind: "zone", why: { kind: "zone", what: local } });
   if (row.applies?.(self, listed, each) === false) return unanalysed(run, `this call of \`${short}\``, operands);
-  const stateful = patterns.filter(
-    ({ regexp }) =>
-      regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
-  );
-  const isStored = contents.some(
-    ({ placed }) => placed.length > 0 && stateful.some((one) => placed.some(({ objects }) => objects.includes(one))),
-  );
-  if (isStored || stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
-    for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
-    const why = "a regular expression that remembers its last match between activations";
-    return run.phase === "handler" ? run.giveUp(why) : unanalysed(run, why, operands);
-  }
-  // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
-  for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
+  const unknownMatch = usePatterns(run, row, patterns, contents, operands);
+  if (unknownMatch !== undefined) return unknownMatch;
   const isParsed = row.zoned?.(self, listed, each) === true;
   const zoned = local ?? (isParsed ? PARSED_DATE : undefined);
   // The constants of a module, and a `pure` function, must be the same for the senders.
@@ -113,20 +98,8 @@ export function callPure(
       { what: local, fix: `use a UTC method or the locale "en", or call it in a handler and outside \`pure\`` },
       operands,
     );
-  if (isParsed) {
-    // The author's word covers the text. The date stays known, so that a use of its local time still contradicts that word.
-    if (run.speculates)
-      run.meetUnknown({
-        what: PARSED_DATE,
-        fix: "let the `pure` function use only its arguments and the UTC methods of that date",
-      });
-    else if (run.phase === "handler")
-      run.record({
-        kind: "zone",
-        why: { kind: "zone", what: PARSED_DATE, fix: "pass the time as a number, or parse it in a `pure` function" },
-      });
-    else return unanalysed(run, { what: PARSED_DATE, fix: "write it with the suffix `Z`, or as a number" }, operands);
-  }
+  const unknownDate = isParsed ? noteParsedDate(run, operands) : undefined;
+  if (unknownDate !== undefined) return unknownDate;
   if (row.total?.(self, listed, each) !== true) run.mayThrow(`\`${short}\` throws for some arguments`);
   if ((row.rewinds ?? row.stateful) && patterns.some(({ flags }) => flags.has("frozen")))
     run.mayThrowAnyway("a frozen regular expression may throw when it is used");
@@ -184,6 +157,48 @@ export function callPure(
     dispatch(run, required(run, receiver), (one) => changeInstance(run, one, term), true);
   }
   return result;
+}
+
+/** Notes the uses of `lastIndex`. Returns an unknown value if a match may depend on an earlier activation. */
+function usePatterns(
+  run: Activation,
+  row: PureRow,
+  patterns: readonly HeapObject[],
+  contents: readonly Contents[],
+  operands: readonly Value[],
+): Value | undefined {
+  const stateful = patterns.filter(
+    ({ regexp }) =>
+      regexp?.flags.includes("y") === true || (row.stateful === true && regexp?.flags.includes("g") === true),
+  );
+  const isStored = contents.some(
+    ({ placed }) => placed.length > 0 && stateful.some((one) => placed.some(({ objects }) => objects.includes(one))),
+  );
+  if (isStored || stateful.some(({ origin, regexp }) => origin !== "handler" || regexp?.flags.includes("y") === true)) {
+    for (const pattern of stateful) if (pattern.origin === "module") noteModified(run, pattern);
+    const why = "a regular expression that remembers its last match between activations";
+    return run.phase === "handler" ? run.giveUp(why) : unanalysed(run, why, operands);
+  }
+  // Only the heap knows that one use of a global expression affects the next, whichever member it is passed to.
+  for (const pattern of stateful) run.heap.markWritten(pattern, undefined);
+  return undefined;
+}
+
+/** Notes a dependence on the time zone. Returns an unknown value during initialisation. */
+function noteParsedDate(run: Activation, operands: readonly Value[]): Value | undefined {
+  // The author's word covers the text. The date stays known, so that a use of its local time still contradicts that word.
+  if (run.speculates)
+    run.meetUnknown({
+      what: PARSED_DATE,
+      fix: "let the `pure` function use only its arguments and the UTC methods of that date",
+    });
+  else if (run.phase === "handler")
+    run.record({
+      kind: "zone",
+      why: { kind: "zone", what: PARSED_DATE, fix: "pass the time as a number, or parse it in a `pure` function" },
+    });
+  else return unanalysed(run, { what: PARSED_DATE, fix: "write it with the suffix `Z`, or as a number" }, operands);
+  return undefined;
 }
 
 /** Tests whether an object may contain itself. The codec decodes trees. */

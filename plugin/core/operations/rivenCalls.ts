@@ -22,6 +22,7 @@ import { objectsOf, operand, unanalysed } from "./operators.ts";
 import { load, writable } from "./properties.ts";
 import { define } from "./assignments.ts";
 import { createSink } from "./sinks.ts";
+import { writesOlder } from "../memory/events.ts";
 
 /** Sends a message to a node. */
 export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
@@ -302,13 +303,7 @@ function createLattice(run: Activation, name: string, args: Given): Value {
     const created = run.world.call(run, first, run.undefined, []);
     const isPure = run.log
       .since(mark)
-      .every(
-        (event) =>
-          event.kind !== "opaque" &&
-          event.kind !== "touch" &&
-          !(event.kind === "assign" && event.binding.born < mark.born) &&
-          !(event.kind === "mutate" && event.object.born < mark.born),
-      );
+      .every((event) => event.kind !== "opaque" && event.kind !== "touch" && !writesOlder(event, mark.born));
     if (!isPure || created.kind !== "local" || created.object.born < mark.born)
       return run.giveUp("a factory that does more than create a lattice");
     if (created.object.kind === "set" && created.object.log.length > 0) run.heap.flag(created.object.site, "filled");

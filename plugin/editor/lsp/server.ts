@@ -33,6 +33,15 @@ const FIX_ALL = `${CodeActionKind.SourceFixAll}.riven`;
 /** Commands share one namespace in an editor, which may run a server for each of its folders. */
 const TAKE_STEP = `riven.takeStep.${String(process.pid)}`;
 
+const CAPABILITIES: InitializeResult["capabilities"] = {
+  textDocumentSync: TextDocumentSyncKind.Incremental,
+  codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix, CodeActionKind.RefactorRewrite, FIX_ALL] },
+  hoverProvider: true,
+  codeLensProvider: {},
+  executeCommandProvider: { commands: [TAKE_STEP] },
+  inlayHintProvider: true,
+};
+
 export function serve(connection: Connection, version: string): void {
   const documents = new TextDocuments(TextDocument);
   const thread = new AnalysisThread((text) => {
@@ -61,14 +70,7 @@ export function serve(connection: Connection, version: string): void {
     settings = readSettings(params.initializationOptions);
     return {
       serverInfo: { name: "riven", version },
-      capabilities: {
-        textDocumentSync: TextDocumentSyncKind.Incremental,
-        codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix, CodeActionKind.RefactorRewrite, FIX_ALL] },
-        hoverProvider: true,
-        codeLensProvider: {},
-        executeCommandProvider: { commands: [TAKE_STEP] },
-        inlayHintProvider: true,
-      },
+      capabilities: CAPABILITIES,
     };
   });
 
@@ -106,35 +108,7 @@ export function serve(connection: Connection, version: string): void {
     scheduler.changedOnDisk(files);
   });
 
-  connection.onCodeAction(async ({ textDocument: { uri }, range, context }): Promise<CodeAction[]> => {
-    const [document, file] = [documents.get(uri), fileOf(uri)];
-    if (document === undefined || file === undefined) return [];
-    const wants = (kind: string): boolean =>
-      context.only === undefined || context.only.some((only) => kind === only || kind.startsWith(`${only}.`));
-    const [start, end] = [document.offsetAt(range.start), document.offsetAt(range.end)];
-    const actions: CodeAction[] = [];
-    if (wants(CodeActionKind.QuickFix)) {
-      for (const diagnostic of (await thread.call("fixesAt", file, start, end)) ?? []) {
-        const known = context.diagnostics.find(
-          ({ code, range: at }) => code === diagnostic.code && at.start.line === diagnostic.span.line - 1,
-        );
-        actions.push(...diagnostic.fixes.map((fix) => quickFixOf(diagnostic, fix, known, target)));
-      }
-    }
-    if (wants(CodeActionKind.RefactorRewrite)) {
-      for (const { title, edits } of (await thread.call("stepsAt", file, start)) ?? []) {
-        actions.push({ title, kind: CodeActionKind.RefactorRewrite, edit: workspaceEditOf(edits, target) });
-      }
-    }
-    // Fix-all compiles every fix in sequence, so compute it only on explicit request.
-    if (context.only?.some((only) => FIX_ALL === only || FIX_ALL.startsWith(`${only}.`)) === true) {
-      const edits = (await thread.call("fixAll", file)) ?? [];
-      if (edits.length > 0) {
-        actions.push({ title: "Fix all Riven diagnostics", kind: FIX_ALL, edit: workspaceEditOf(edits, target) });
-      }
-    }
-    return actions;
-  });
+  serveCodeActions(connection, documents, thread, target);
 
   connection.onHover(async ({ textDocument: { uri }, position }) => {
     const [document, file] = [documents.get(uri), fileOf(uri)];
@@ -182,6 +156,43 @@ export function serve(connection: Connection, version: string): void {
   });
   documents.listen(connection);
   connection.listen();
+}
+
+function serveCodeActions(
+  connection: Connection,
+  documents: TextDocuments<TextDocument>,
+  thread: AnalysisThread,
+  target: EditTarget,
+): void {
+  connection.onCodeAction(async ({ textDocument: { uri }, range, context }): Promise<CodeAction[]> => {
+    const [document, file] = [documents.get(uri), fileOf(uri)];
+    if (document === undefined || file === undefined) return [];
+    const wants = (kind: string): boolean =>
+      context.only === undefined || context.only.some((only) => kind === only || kind.startsWith(`${only}.`));
+    const [start, end] = [document.offsetAt(range.start), document.offsetAt(range.end)];
+    const actions: CodeAction[] = [];
+    if (wants(CodeActionKind.QuickFix)) {
+      for (const diagnostic of (await thread.call("fixesAt", file, start, end)) ?? []) {
+        const known = context.diagnostics.find(
+          ({ code, range: at }) => code === diagnostic.code && at.start.line === diagnostic.span.line - 1,
+        );
+        actions.push(...diagnostic.fixes.map((fix) => quickFixOf(diagnostic, fix, known, target)));
+      }
+    }
+    if (wants(CodeActionKind.RefactorRewrite)) {
+      for (const { title, edits } of (await thread.call("stepsAt", file, start)) ?? []) {
+        actions.push({ title, kind: CodeActionKind.RefactorRewrite, edit: workspaceEditOf(edits, target) });
+      }
+    }
+    // Fix-all compiles every fix in sequence, so compute it only on explicit request.
+    if (context.only?.some((only) => FIX_ALL === only || FIX_ALL.startsWith(`${only}.`)) === true) {
+      const edits = (await thread.call("fixAll", file)) ?? [];
+      if (edits.length > 0) {
+        actions.push({ title: "Fix all Riven diagnostics", kind: FIX_ALL, edit: workspaceEditOf(edits, target) });
+      }
+    }
+    return actions;
+  });
 }
 
 /**

@@ -2,7 +2,14 @@
 import { consequence, isSameReason } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { isClassOrPrototype } from "../../domain/classes.ts";
-import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
+import {
+  holdsCode,
+  isClassPrototype,
+  reachable,
+  type Escape,
+  type HeapObject,
+  isFrozenMessage,
+} from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
 import { type Binding, type Closure, type Data, type Value } from "../../domain/values.ts";
 import type { Slot } from "../../ir/ir.ts";
@@ -148,7 +155,7 @@ function isRunningRole({ role, instance }: Activation, object: HeapObject): bool
 }
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {
-  const { kind, flags, handle } = object;
+  const { kind, handle } = object;
   if (kind === "handle") {
     // A handler that leaks a handle is opaque itself.
     if (run.phase === "constructor" && handle?.kind !== "self")
@@ -164,9 +171,7 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
     return;
   }
   const isPrototype = isClassPrototype(object) && [...object.properties.values()].every(holdsCode);
-  // Elsewhere, the flag only says that some objects of the site may be frozen.
-  const isFrozen = flags.has("frozen") && object.origin === "message";
-  if (kind === "accessor" || isPrototype || isFrozen) return;
+  if (kind === "accessor" || isPrototype || isFrozenMessage(object)) return;
   run.heap.markEscaped(object, cause);
   run.heap.markWritten(object, undefined);
 }

@@ -112,13 +112,10 @@ function onlyReads(one: Instruction, temp: Temp, object: HeapObject, all: readon
 
 /** Tests for a container of the library whose content the heap describes, or for a regular expression without state. */
 function isPlain({ kind, prototype, regexp, flags }: HeapObject): boolean {
-  return (
-    prototype === defaultPrototype(kind) &&
-    QUERIES.has(prototype) &&
-    !flags.has("open") &&
-    !flags.has("hidden") &&
-    (kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags)))
-  );
+  const isOfLibrary = prototype === defaultPrototype(kind) && QUERIES.has(prototype);
+  const isDescribed = !flags.has("open") && !flags.has("hidden");
+  const isStateless = kind !== "regexp" || (regexp !== undefined && !/[gy]/.test(regexp.flags));
+  return isOfLibrary && isDescribed && isStateless;
 }
 
 /** Tests for a spread of a temporary, a loop over it, or a call of `Object.keys`, `Object.values` or `Object.entries`. */

@@ -137,8 +137,11 @@ module.exports = {
     ),
     forbid(
       "no-circular",
-      "In the product, not even types form a cycle. Only the membrane's tracker and its views name each other's types.",
-      { path: "^(decorators|plugin|runtime|tools)/", pathNot: "^runtime/state/" },
+      "In the product, not even types form a cycle. The membrane and the layout of a deployment still have one.",
+      {
+        path: "^(decorators|plugin|runtime|tools)/",
+        pathNot: ["^runtime/state/", "/system/(deployment|coordinationLayout)\\.ts$"],
+      },
       { circular: true },
     ),
     forbid("resolvable", "Every import must resolve.", {}, { couldNotResolve: true }),

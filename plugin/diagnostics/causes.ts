@@ -1,4 +1,4 @@
-/** One mistake gets one diagnostic: that of its cause, and not those of the code that it has made opaque. */
+/** One problem gets one diagnostic: that of its cause, and not those of the code that it has made opaque. */
 import { overlap } from "../model/span.ts";
 import { catalog, type Reach } from "./catalog.ts";
 import type { Diagnostic } from "./diagnostic.ts";

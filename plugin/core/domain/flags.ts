@@ -24,7 +24,7 @@ export type Flag =
   //   tables = { users: new Map() };
   //   this.last = this.tables;
   | "exclusive"
-  // It is a container in an argument of the constructor. Unmarked, this map would seem to hold only what handlers store.
+  // It is a container in a constructor's argument. Unmarked, it would seem to hold only what handlers store.
   //   constructor(private users: Map<string, User>) {}
   | "given"
   // A write may throw. Unmarked, code that fails here could move away from the code that the failure skips.
@@ -52,7 +52,7 @@ export type Flag =
   // It is a date that began with a time other than NaN. Unmarked, this would seem to throw, and block safe plans.
   //   @On() put(m: { at: Date }) { this.last = m.at.toISOString(); }
   | "valid"
-  // It is a `Uint8Array` from outside. Unmarked, this would seem to copy, but the `slice` of a `Buffer` shares its bytes.
+  // It is a `Uint8Array` from outside. Unmarked, this would seem to copy, but a `Buffer` shares its bytes.
   //   const head = m.bytes.slice(0, 4);
   | "mayBeBuffer"
   // It is a set that a `GrowMap` creates with members. Unmarked, `at` would seem to add an empty set.
@@ -62,7 +62,7 @@ export type Flag =
   //   jobs.find((job) => { jobs.pop(); return job.done; });
   | "outruns"
 
-  // Encoding throws for a cycle and for a very deep value. The next four flags decide whether a send of `value` may fail.
+  // Encoding throws for a cycle or a very deep value. Four flags decide whether a send of `value` may fail.
   // It is a clone, which has no cycle unless its original has. Unmarked, safe sends would seem to throw.
   //   const value = structuredClone(m);
   | "cloned"

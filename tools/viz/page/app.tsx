@@ -42,13 +42,13 @@ export function App({ picture, layouts }: PageData): JSX.Element {
   const { run } = picture;
   const tabs = TABS.filter((one) => one.tab !== "run" || run !== null);
   const clamp = (index: number): number => Math.min(Math.max(index, 0), (run?.run.rows.length ?? 1) - 1);
-  const moment = clamp(chosen); // // The link may refer to another run.
+  const moment = clamp(chosen); // The link may refer to another run.
   const stepTo = (index: number): void => {
     const next = clamp(index);
     const at = { kind: "moment", id: String(next) } as const;
     setMoment(next);
     setSelection(at);
-    // // Steps should not fill the browser history.
+    // Steps should not fill the browser history.
     history.replaceState(null, "", hrefOf(at));
   };
 
@@ -64,7 +64,7 @@ export function App({ picture, layouts }: PageData): JSX.Element {
     return () => removeEventListener("hashchange", follow);
   }, []);
 
-  // // Registers the listener before the first paint, so that no key press is lost.
+  // Registers the listener before the first paint, so that no key press is lost.
   useLayoutEffect(() => {
     const press = (event: KeyboardEvent): void => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
@@ -90,7 +90,6 @@ export function App({ picture, layouts }: PageData): JSX.Element {
     return () => removeEventListener("keydown", press);
   });
 
-  const views: readonly View[] = tab === "both" ? ["before", "after"] : tab === "run" ? [] : [tab];
   const highlighted = pointed.kind === "nothing" ? selection : pointed;
   return (
     <div class="app">
@@ -123,7 +122,7 @@ export function App({ picture, layouts }: PageData): JSX.Element {
         <div class="canvas" tabIndex={0} role="region" aria-label="Diagram">
           {tab === "run" && run !== null && <RunView recording={run} moment={moment} onChoose={stepTo} />}
           <div class={`views ${tab}`}>
-            {views.map((view) => (
+            {viewsOf(tab).map((view) => (
               <figure key={tab === "both" ? view : "one"} style={{ minWidth: minWidthOf(layouts[view]) }}>
                 {tab === "both" && <figcaption>{view === "before" ? "As written" : "Rewritten"}</figcaption>}
                 <Diagram
@@ -154,6 +153,10 @@ export function App({ picture, layouts }: PageData): JSX.Element {
 
 /** A diagram scrolls instead of shrinking below this width, where it would be illegible. */
 const MIN_WIDTH = 720;
+
+function viewsOf(tab: Tab): readonly View[] {
+  return tab === "both" ? ["before", "after"] : tab === "run" ? [] : [tab];
+}
 
 function minWidthOf({ width }: Layout): string {
   return `${String(Math.min(width, MIN_WIDTH))}px`;

@@ -10,15 +10,12 @@ import { LineShape } from "./lineShape.tsx";
 import { relatedMessages } from "./related.ts";
 import { Row } from "./row.tsx";
 import { StateName } from "./stateName.tsx";
+import type { Targeting } from "./target.tsx";
 
-export interface DiagramProps {
+interface DiagramProps extends Targeting {
   readonly picture: Picture;
   readonly layout: Layout;
   readonly view: View;
-  /** The element to highlight, together with related elements. */
-  readonly selection: Selection;
-  /** If omitted, the diagram is static and has no links. */
-  readonly onPoint?: ((selection: Selection) => void) | undefined;
 }
 
 const MARKS: readonly Mark[] = ["plain", "independent", "functional", "monotonic", "machine", "asymmetric"];

@@ -1,9 +1,13 @@
 /** A selectable diagram element. It is a link, so that keyboards and screen readers can reach it. */
 import type { ComponentChildren, JSX } from "preact";
 import { hrefOf, type Selection } from "../selection.ts";
-import type { DiagramProps } from "./diagram.tsx";
 
-export type Targeting = Pick<DiagramProps, "onPoint" | "selection">;
+export interface Targeting {
+  /** The element to highlight, together with related elements. */
+  readonly selection: Selection;
+  /** If omitted, the diagram is static and has no links. */
+  readonly onPoint?: ((selection: Selection) => void) | undefined;
+}
 
 interface TargetProps extends Targeting {
   readonly of: Selection;

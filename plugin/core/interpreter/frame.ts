@@ -71,7 +71,7 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
 
 /** Lets the known value of a variable escape, because the unknown result of a read may still be that value, even if it is a class. */
 function hide(run: Activation, binding: Binding | undefined, { keepsClasses: _, ...cause }: Escape): void {
-  if (binding !== undefined) escape(run, [binding.value ?? run.never], [binding], { ...cause, keepsPrototypes: true });
+  if (binding !== undefined) escape(run, [binding.value ?? run.never], [binding], cause);
 }
 
 function checkInitialised(run: Activation, binding: Binding): void {
@@ -110,8 +110,8 @@ export function write(run: Activation, frame: Frame, slot: Slot, value: Value, i
   if (binding?.exposure !== undefined) escape(run, [], [binding], binding.exposure);
   if (binding?.escape === undefined) return;
   // Unanalysed code has mentioned the variable, and may use any value that it ever has.
-  const { keepsClasses, ...cause } = binding.escape;
-  escape(run, [value], [], { ...cause, ...(keepsClasses && { keepsPrototypes: true }) });
+  const { keepsClasses: _, ...cause } = binding.escape;
+  escape(run, [value], [], cause);
 }
 
 export function isUnused({ code, discards }: Frame, temp: Temp): boolean {

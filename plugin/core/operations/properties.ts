@@ -227,15 +227,10 @@ export function access(
   );
 }
 
-/**
- * Lets values escape into an unknown value that has already been reported. After initialisation, the prototypes of
- * instances are frozen, so no code can change them.
- */
+/** Lets values escape into an unknown value that has already been reported. */
 export function unanalysedQuietly(run: Activation, values: readonly Value[], unknown: Data | undefined): void {
   const cause = unknown?.objects[0]?.escape;
-  if (cause === undefined) return;
-  const keepsPrototypes = run.phase === "handler";
-  escape(run, values, [], { ...cause, ...(keepsPrototypes && { keepsPrototypes }) });
+  if (cause !== undefined) escape(run, values, [], cause);
 }
 
 export function load(run: Activation, object: Value, key: Value, receiver?: Value): Value {

@@ -35,7 +35,7 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
     changeSites(run, object.objects, next);
   else {
     // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
-    const cause = { why: WHY, span: run.span, reported: run.phase === "handler", keepsPrototypes: true } as const;
+    const cause = { why: WHY, span: run.span, reported: run.phase === "handler" };
     escape(run, [object, allocate(run, "record", "error", prototype)], [], cause);
     return run.giveUp(WHY);
   }

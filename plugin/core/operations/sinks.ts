@@ -27,7 +27,7 @@ export function createSink(run: Activation, name: string, args: Given): Value {
       allArguments(args),
     );
   const why = "an object that is also reachable from a sink";
-  escape(run, allArguments(args), [], { why, span: run.span, reported: false, isSink: true, keepsPrototypes: true });
+  escape(run, allArguments(args), [], { why, span: run.span, reported: false, isSink: true });
   return libraryValue(run, SINK);
 }
 

@@ -1,5 +1,5 @@
 /** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
-import { consequence, isSameReason } from "../../../model/reason.ts";
+import { consequence } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { isClassOrPrototype } from "../../domain/classes.ts";
 import {
@@ -113,7 +113,7 @@ export function markReachable(
   }
 
   const types = values.map(typeOf);
-  const classes = types.flatMap((type) => changeableClasses(run, type, cause));
+  const classes = cause.keepsClasses === true ? [] : types.flatMap(changeableClasses);
   for (const type of types) expose(type);
   for (const object of classes) if (!spares.includes(object)) heap.markEscaped(object, cause);
   for (const binding of bindings) exposeBinding(binding, false);
@@ -131,27 +131,11 @@ export function markReachable(
 }
 
 /**
- * Lists the classes and prototypes whose members may be replaced once code has received a value. An instance leads to its
- * prototypes, which that code may change, or return as unknown values, unless it is known to do neither.
+ * Lists the classes and prototypes whose members may be replaced once code has received a value, as in `mixIn(Tariff)`.
+ * Only reflection leads from an instance to its class, and the runtime stops a change by that path.
  */
-function changeableClasses(run: Activation, { objects }: Type, cause: Escape): readonly HeapObject[] {
-  if (cause.keepsClasses === true) return [];
-  const received = [...reachable(objects)];
-  // An unknown method of an escaped instance has the cause of that escape. It stems from code that holds the instance already.
-  const isHeld = ({ escape: own }: HeapObject): boolean => isSameReason(own?.why, cause.why);
-  const heirs = received.filter((one) => !isHeld(one) && !isRunningRole(run, one));
-  const chain = new Set(cause.keepsPrototypes === true ? [] : heirs);
-  for (const { prototype } of chain)
-    if (typeof prototype === "object") for (const base of prototype.objects) chain.add(base);
-  return [...received, ...chain].filter(isClassOrPrototype);
-}
-
-/** Tests for the instance of the role. Once that escapes, the role is opaque anyway, and for a clearer reason. */
-function isRunningRole({ role, instance }: Activation, object: HeapObject): boolean {
-  const { prototype } = object;
-  if (role?.class.kind !== "data" || typeof prototype !== "object") return object === instance.root;
-  const own = role.class.objects.flatMap(({ properties }) => properties.get("prototype")?.objects ?? []);
-  return prototype.objects.every((one) => own.includes(one));
+function changeableClasses({ objects }: Type): readonly HeapObject[] {
+  return [...reachable(objects)].filter(isClassOrPrototype);
 }
 
 function exposeObject(run: Activation, object: HeapObject, cause: Escape): void {

@@ -47,8 +47,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
   const alone = separate.map((result) => result.alone);
   const world = create();
   const known = moduleChanges(world);
-  const called = alone.flatMap((result) => result.called);
-  distrustModuleState(world, declarations.topLevel, called);
+  distrustModuleState(world, declarations.topLevel);
   if (moduleChanges(world) !== known) return together(chosen[0]?.execution);
   const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
   const dropped = new Map(alone.flatMap((one) => one.droppedCallbacks).map((span) => [keyOf(span), span]));
@@ -143,7 +142,7 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   const execution = execute(world, [declaration], declarations);
   const [role] = execution.results;
   const constants = constantsUsed(world, world.loading, declarations.topLevel);
-  const alone = { ...misusesIn(world), constants, called: [...world.called], executed: [...world.executed] };
+  const alone = { ...misusesIn(world), constants, executed: [...world.executed] };
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
@@ -164,7 +163,7 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
   let { results, changes } = execution;
   const misuses = misusesIn(world);
   const executed = [...world.executed];
-  distrustModuleState(world, declarations.topLevel, [...world.called]);
+  distrustModuleState(world, declarations.topLevel);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
   while (changes !== moduleChanges(world)) {
     changes = moduleChanges(world);
@@ -241,7 +240,6 @@ function createWorld(
       unanalysedCalls: new Set(),
       stored: new Map(),
     },
-    called: new Set(),
     readVariables: new Set(),
     executed: new Set(),
     borrowed: new Set(),

@@ -63,8 +63,6 @@ export interface Misuses {
 
 /** The further results of analysing a role without the other roles. */
 export interface Alone extends Misuses {
-  /** The functions that the constructor and the handlers have called. */
-  readonly called: readonly Span[];
   readonly constants: readonly FrozenConstant[];
   /** All code that has run, including that of the modules. */
   readonly executed: readonly Span[];

@@ -8,7 +8,7 @@
  */
 import { MUTATORS } from "../../../decorators/constants.ts";
 import type { Reason } from "../../model/reason.ts";
-import { printPlace, type Span } from "../../model/span.ts";
+import type { Span } from "../../model/span.ts";
 import { isClassPrototype, isOfModule, reachable, type Escape, type HeapObject } from "../domain/heap.ts";
 import type { Binding, Closure } from "../domain/values.ts";
 import { directUses, type AccessPath, type DirectUse } from "../ir/directUses.ts";
@@ -25,12 +25,8 @@ import {
   type TopLevel,
 } from "./constants.ts";
 
-/**
- * Lets the variables and objects escape that the application may change.
- *
- * @param called The functions that the roles have run, whose writes the analysis has therefore seen.
- */
-export function distrustModuleState(world: World, topLevel: TopLevel, called: readonly Span[]): void {
+/** Lets the variables and objects escape that the application may change. */
+export function distrustModuleState(world: World, topLevel: TopLevel): void {
   const registries = [...world.heap.all()].filter(isRegistry);
   const exported = [...topLevel.exports.flatMap((slot) => objectsIn(world.globals.get(slot))), ...registries];
   const functions = functionsBehind(world, exported, topLevel);
@@ -41,11 +37,10 @@ export function distrustModuleState(world: World, topLevel: TopLevel, called: re
     else subject.escape ??= cause;
   }
 
-  const analysed = new Set(called.map(printPlace));
-  const unanalysed = functions.filter(({ code }) => !analysed.has(printPlace(code().span)));
   const returned = functions.flatMap((closure) => returnedBy(world, closure));
   const received = [...withParts([...exported, ...returned])].filter((object) => !isDataOfPackage(object, topLevel));
-  const exposed = withParts(unanalysed.flatMap((closure) => exposedBy(world, closure)));
+  // A function that a role calls counts too: `if (isAdmin) raise(table)` may be dead code for the role alone.
+  const exposed = withParts(functions.flatMap((closure) => exposedBy(world, closure)));
   const freezable = freezableObjects(world, topLevel);
   for (const object of [...received, ...exposed])
     if (hasState(object) && !freezable.has(object)) world.heap.markEscaped(object, unfrozen(world, object));

@@ -80,7 +80,6 @@ export const inline: Inline = (run, closure, receiver, args, usage, target) => {
 const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, target) => {
   const code = closure.code();
   const isModel = code.span.file === LIBRARY_FILE;
-  if (run.phase !== "module") run.world.called.add(code.span);
   run.world.executed.add(code.span);
   // A forward cannot replace a statement that a wrapper surrounds.
   if (closure.wraps !== undefined) run.inexact("a decorator that wraps a method", closure.wraps);

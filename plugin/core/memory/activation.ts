@@ -44,8 +44,6 @@ export interface Violations {
 /** What all executions of one program share. */
 export interface World {
   readonly violations: Violations;
-  /** The functions that have been executed. */
-  readonly called: Set<Span>;
   /** The variables of initialisation that a constructor or a handler has read. The runtime freezes their objects. */
   readonly readVariables: Set<Binding>;
   /** All code that has run, in any phase. */

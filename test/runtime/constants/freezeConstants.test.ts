@@ -129,6 +129,21 @@ it.each([
     "const up = (t: { n: number }) => t.n++; export const c = ((t) => ({ get: () => t.n, up: () => up(t) }))({ n: 1 });",
     "s.c.get()",
   ],
+  [
+    "a captured object that is passed on in a branch that no role takes",
+    "const up = (t: number[]) => t.push(1); export const c = ((t) => ({ get: (all: boolean) => (all ? up(t) : t.length) }))([1]);",
+    "s.c.get(false)",
+  ],
+  [
+    "a typed array that is passed on in a branch that no role takes",
+    "const KEY = new Uint8Array(2); const up = (t: Uint8Array) => (t[0] = 1); export const get = (all: boolean) => (all ? up(KEY) : KEY[0]);",
+    "s.get(false)",
+  ],
+  [
+    "a typed array whose buffer is returned",
+    "const KEY = new Uint8Array(2); export const get = () => KEY[0]; export const raw = () => KEY.buffer;",
+    "s.get()",
+  ],
 ])("refuses to rely on %s, which cannot be frozen", (_, settings, result) => {
   expect(checkFixture(project(settings, result, "")).errors.map(({ code }) => code)).toEqual(["RVN315"]);
 });

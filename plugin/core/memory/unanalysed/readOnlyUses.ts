@@ -14,6 +14,7 @@ export type Describe = (run: Activation, value: Value) => Type;
 const QUERIES: ReadonlyMap<unknown, readonly unknown[]> = new Map([
   ["Object", []],
   ["Array", ["at", "includes", "indexOf", "join", "slice"]],
+  ["Uint8Array", ["at", "includes", "indexOf", "join"]],
   ["Map", ["get", "has"]],
   ["Set", ["has"]],
   ["RegExp", ["exec", "test"]],
@@ -79,6 +80,7 @@ export function findExposed(
   function followParts(code: Code, temp: Temp, holder: HeapObject, key: unknown): void {
     // A computed number may have written under the text of any number.
     const name = typeof key === "string" && String(Number(key)) !== key ? key : undefined;
+    if (holder.kind === "bytes" && name === "buffer") exposed.add(holder);
     for (const part of heap.lookup(holder, name).objects) {
       if (isPlain(part)) follow(code, temp, part);
       // A getter receives its holder, and a class counts as released only through its holder.

@@ -38,8 +38,6 @@ export interface LoadedModules {
   /** For each frozen object, a function that throws the error for a write to it. */
   readonly refusals: WeakMap<object, () => never>;
   contentOf(object: object): Content;
-  /** Records the modules that are still running. A bundle is one module, which may start a system before it ends. */
-  recordRunning(): void;
 }
 
 /** Marks the getter that stands for a member of a frozen class. */

@@ -5,7 +5,7 @@
 import { types } from "node:util";
 import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../decorators/constants.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
-import { findConstant, isObject, mayChange, type ModuleConstant } from "./moduleConstant.ts";
+import { findConstant, isObject, mayChange, requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
 
 /** One object of a constant. */
 interface Part {
@@ -23,6 +23,7 @@ const HELP = "Pass a setting to the role's constructor, and keep data that chang
  * @throws Error when one has changed since its module loaded, or was loaded without Riven's loader.
  */
 export function freezeConstants(constants: readonly ModuleConstant[]): void {
+  requireSeparateModules(constants);
   for (const constant of constants) {
     const { value, modules } = findConstant(constant);
     const parts = unfrozenParts(constant, value, modules);

@@ -28,24 +28,32 @@ export function findConstant(constant: ModuleConstant): { readonly value: unknow
   if (modules === undefined) throw withoutLoader(constant);
   // The compiler also lists a constant that only may be an object.
   if (!isObject(anchor) && beside === undefined) return { value: anchor, modules };
-  if (!modules.scopes.has(anchor as object)) modules.recordRunning();
   const scopes = modules.scopes.get(anchor as object);
   if (scopes === undefined) throw withoutLoader(constant);
   const scope = scopes.find((candidate) => candidate.has(variable));
   if (beside !== undefined && scope === undefined) {
-    throw new Error(
-      `The rewrite relies on ${name}, which ${file} no longer declares. Build it again: riven build. ` +
-        "If a bundler has renamed it, add riven/unplugin to that bundler.",
-    );
+    throw new Error(`The rewrite relies on ${name}, which ${file} no longer declares. Build it again: riven build.`);
   }
   const root = beside === undefined ? anchor : scope?.get(variable);
   return { value: members.reduce((owner, member): unknown => Reflect.get(owner as object, member), root), modules };
 }
 
+/**
+ * A bundle that was built without Riven's plugin is one module to the loader, which then records the constants only
+ * after the application's own top-level code has run. The generated list and a constant share that module.
+ */
+export function requireSeparateModules(constants: readonly ModuleConstant[]): void {
+  const moduleOf = (value: unknown): unknown => ambient.modules?.scopes.get(value as object)?.[0];
+  const generated = moduleOf(constants);
+  const bundled = constants.find(({ value, beside }) => moduleOf(beside ?? value) === generated);
+  if (generated !== undefined && bundled !== undefined) throw withoutLoader(bundled);
+}
+
 function withoutLoader({ name, file }: ModuleConstant): Error {
   return new Error(
     `The rewrite must freeze ${name}, but ${file} was loaded without Riven's loader. Start the program with ` +
-      "node --import riven/register, or load it through the riven command, riven/jest or riven/unplugin.",
+      "node --import riven/register, or load it through the riven command or riven/jest. A bundler needs " +
+      "riven/unplugin, and an installed package must list riven among its peerDependencies.",
   );
 }
 

@@ -56,12 +56,16 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it.each(["app.mts", "bundle.mjs"])("names the declarations that %s changes, and answers as before", (file) => {
-  expect(node(join(folder, file)).trim().split("\n")).toEqual([
+it("names the declarations that the application changes, and answers as before", () => {
+  expect(node(join(folder, "app.mts")).trim().split("\n")).toEqual([
     expect.stringMatching(/^TypeError: LIMITS of .* is frozen/),
     expect.stringMatching(/^TypeError: Tariff.prototype of .* is frozen/),
     "s,10,5",
   ]);
+});
+
+it("refuses to start a bundle that was built without the plugin", () => {
+  expect(() => node(join(folder, "bundle.mjs"))).toThrow("A bundler needs riven/unplugin");
 });
 
 it("refuses to run partitions that have each drawn a secret", () => {

@@ -2,6 +2,7 @@ import { transformSync } from "esbuild";
 import { runInThisContext } from "node:vm";
 import { ts } from "ts-morph";
 import { freezeConstants } from "../../../runtime/constants/freezeConstants.ts";
+import type { ModuleConstant } from "../../../runtime/constants/moduleConstant.ts";
 import { bindModule } from "../../../tools/loader/bindModule.ts";
 
 const SOURCE = "const SIZES = [1]; export const LIMITS = { max: 1 }; export const sizes = () => SIZES;";
@@ -21,4 +22,13 @@ it.each([
     { name: "SIZES", file: "limits.ts", beside: sizes },
   ]);
   expect([LIMITS, sizes()].map(Object.isFrozen)).toEqual([true, true]);
+});
+
+it("refuses a bundle that has run to its end before the start", () => {
+  const bundle = `const LIMITS = { max: 1 };
+    const constants = [{ name: "LIMITS", file: "limits.ts", value: LIMITS }];
+    LIMITS.max = 0;`;
+  const code = bindModule(bundle, "/bundle.js")?.code ?? "";
+  const constants = runInThisContext(`(() => { ${code}; return constants; })()`) as readonly ModuleConstant[];
+  expect(() => freezeConstants(constants)).toThrow("A bundler needs riven/unplugin");
 });

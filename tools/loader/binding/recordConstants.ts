@@ -11,7 +11,7 @@ import { closest, endOf, isFunction, isVariable, isWritten, resolverOf, startOf,
 export const LOADED_MODULES = `
 const { Array, Date, Set } = globalThis;
 const types = globalThis.process?.getBuiltinModule?.("node:util").types;
-const defined = new WeakMap(), loaded = new WeakMap(), scopes = new WeakMap(), refusals = new WeakMap(), running = new Set();
+const defined = new WeakMap(), loaded = new WeakMap(), scopes = new WeakMap(), refusals = new WeakMap();
 const itemsOf = (object) => {
   if (Array.isArray(object)) return Object.values(object).concat(object.length);
   if (types.isMap(object)) return [...Map.prototype.entries.call(object)].flat();
@@ -35,9 +35,10 @@ const isRecordable = (value) => {
 const isObject = (value) => Object(value) === value;
 const record = (variables) => {
   const scope = new Map();
-  for (const [name, read] of variables()) try { scope.set(name, read()); } catch {}
-  const exported = isObject(scope.get("exports")) ? contentOf(scope.get("exports")).values : [];
-  const reached = new Set([...scope.values(), ...exported].filter(isObject));
+  for (const [name, read] of variables) try { scope.set(name, read()); } catch {}
+  const exported = contentOf(Object(scope.get("exports")));
+  exported.names.forEach((name, index) => scope.has(name) || scope.set(name, exported.values[index]));
+  const reached = new Set([...scope.values(), ...exported.values].filter(isObject));
   for (const value of reached) scopes.set(value, [...(scopes.get(value) ?? []), scope]);
   for (const value of reached) {
     if (loaded.has(value) || !isRecordable(value)) continue;
@@ -45,9 +46,8 @@ const record = (variables) => {
     for (const part of loaded.get(value).values) if (isObject(part)) reached.add(part);
   }
 };
-ambient.modules = { defined, loaded, scopes, refusals, contentOf, recordRunning: () => running.forEach(record) };
-ambient.begin = (variables) => void (types && running.add(variables));
-ambient.end = (variables) => void (running.delete(variables) && record(variables));
+ambient.modules = { defined, loaded, scopes, refusals, contentOf };
+ambient.end = (variables) => void (types && record(variables));
 ambient.define = (target) => { if (types) for (const owner of [target, target.prototype]) defined.set(owner, contentOf(owner)); };
 ambient.writable = (object) => (refusals.get(object)?.(), object);`;
 
@@ -57,7 +57,7 @@ export interface ConstantsPass {
   readonly edit: (path: Path) => void;
   /** False if the module declares nothing but primitives and functions. */
   readonly hasObjects: boolean;
-  /** Adds the statements with which the module begins and ends. Returns those that must follow its text. */
+  /** Adds the statements with which the module ends, or returns them if they must follow its text. */
   readonly finish: () => string;
 }
 
@@ -83,8 +83,7 @@ export function recordConstants(program: Path, paths: readonly Path[], edits: Ed
     },
     hasObjects: usesExports || declared.some(mayHoldObject),
     finish() {
-      const epilogue = `;var ${DEFAULT_EXPORT}; function $rivenVariables() { return [${readers.join(", ")}]; } $riven().end($rivenVariables);`;
-      edits.prependTo(top.node, "$riven().begin($rivenVariables); ");
+      const epilogue = `;var ${DEFAULT_EXPORT}; $riven().end([${readers.join(", ")}]);`;
       if (top === program) return epilogue;
       edits.insert(endOf(top.node) - 1, epilogue);
       return "";

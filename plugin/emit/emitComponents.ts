@@ -71,8 +71,8 @@ export function emitComponents(
       return { role, component, identities, selected };
     });
   });
-  const files = selections.flatMap((one) =>
-    emitComponent({ ...one, sources, graph, folder, ending, viaPackage, classes }),
+  const components = selections.map((selection) =>
+    emitComponent({ ...selection, sources, graph, folder, ending, viaPackage, classes }),
   );
   // A role that is not rewritten has all of its fields.
   const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
@@ -86,10 +86,10 @@ export function emitComponents(
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
   return [
-    ...files,
+    ...components.flatMap(({ files }) => files),
     ...(constants.length === 0
       ? []
-      : [emitConstants(protocol, constants, { folder, ending, sources, loading: analysis.loading })]),
+      : [emitConstants(protocol, constants, components, { folder, ending, sources, viaPackage, loading: analysis.loading })]),
     emitRouting(
       protocol,
       rewrite,

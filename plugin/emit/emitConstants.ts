@@ -3,7 +3,9 @@ import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import type { Protocol } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
+import type { EmittedComponent } from "./component/emitComponent.ts";
 import { filesOf, outputExtension } from "./outputClasses.ts";
+import type { ViaPackage } from "./packageImports.ts";
 import type { Sources } from "./source/sources.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
@@ -19,21 +21,27 @@ interface Context {
   readonly ending: ImportEnding;
   readonly sources: Sources;
   readonly loading: Loading;
+  readonly viaPackage: ViaPackage;
 }
 
+/** A constant in the author's module, or its copy in that of a component. */
+type Entry = UsedConstant & { readonly file: string };
+
 /** Emits `constants.ts`, which lists the declarations that the runtime freezes; see `ModuleConstant`. */
-export function emitConstants(protocol: Protocol, constants: readonly UsedConstant[], context: Context): EmittedFile {
-  const { folder, ending, sources } = context;
+export function emitConstants(protocol: Protocol, constants: readonly UsedConstant[], components: readonly EmittedComponent[], context: Context): EmittedFile {
+  const { folder, ending, sources, viaPackage } = context;
   const imports = new Map<string, ImportedName>([["", SYSTEM]]);
-  const importOf = ({ statement, exportName: name, localName }: UsedConstant): string => {
-    const specifier = specifierOf(sources.pathOf(statement.getSourceFile()), folder, ending);
+  const importOf = ({ file, exportName: name, localName }: Entry): string => {
+    const specifier = specifierOf(file, folder, ending);
     const key = `${specifier} ${name}`;
     const taken = new Set(["constants", "default", ...[...imports.values()].map(({ local }) => local)]);
-    const imported = imports.get(key) ?? { specifier, name, local: freshName(localName, taken), typeOnly: false };
+    const imported = imports.get(key) ?? viaPackage({ specifier, name, local: freshName(localName, taken), typeOnly: false });
     imports.set(key, imported);
     return imported.local;
   };
-  const entries = constants.map(
+  const originals = constants.map((constant) => ({ ...constant, file: sources.pathOf(constant.statement.getSourceFile()) }));
+  const copies = components.flatMap((component) => constants.flatMap((constant) => copyIn(component, constant) ?? []));
+  const entries = [...originals, ...copies].map(
     (constant) => `  { ${propertiesOf(constant, importOf(constant), context).join(", ")} },\n`,
   );
   const header = printHeader(filesOf(protocol), [
@@ -45,11 +53,18 @@ export function emitConstants(protocol: Protocol, constants: readonly UsedConsta
   };
 }
 
-function propertiesOf(constant: UsedConstant, imported: string, context: Context): readonly string[] {
-  const { path, statement, isExported, except, onlyMethods } = constant;
+function copyIn({ output, copyOf }: EmittedComponent, constant: UsedConstant): Entry | undefined {
+  const name = copyOf(constant.root);
+  if (name === undefined) return undefined;
+  const anchor = { file: output.path, isExported: false, exportName: output.name, localName: output.name };
+  return { ...constant, ...anchor, path: [name, ...constant.path.slice(1)] };
+}
+
+function propertiesOf(constant: Entry, imported: string, context: Context): readonly string[] {
+  const { path, file, statement, isExported, except, onlyMethods } = constant;
   return [
     `name: ${JSON.stringify(path.join("."))}`,
-    `file: ${JSON.stringify(context.sources.pathOf(statement.getSourceFile()))}`,
+    `file: ${JSON.stringify(file)}`,
     `${isExported ? "value" : "beside"}: ${imported}`,
     ...(except.length > 0 ? [`except: ${JSON.stringify(except)}`] : []),
     ...(onlyMethods ? ["onlyMethods: true"] : []),

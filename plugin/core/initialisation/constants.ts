@@ -24,8 +24,6 @@ export interface TopLevel {
   readonly roles: readonly Slot[];
   /** Tests for the constructor, an instance member or an invariant of a role. */
   readonly isOnlyCalledByRuntime: (code: Code) => boolean;
-  /** Tests for a file of another package of the workspace. Riven analyses it, but freezes no package. */
-  readonly isPackaged: (file: string) => boolean;
 }
 
 export interface FrozenConstant {
@@ -93,7 +91,7 @@ export function hasPrivateState(object: HeapObject): boolean {
 }
 
 /** Tests for an array, a record, a map or a set that has no class of its own. */
-export function isPlainContainer({ kind, prototype }: HeapObject): boolean {
+function isPlainContainer({ kind, prototype }: HeapObject): boolean {
   const isContainer = ["record", "array", "map", "set"].includes(kind);
   return isContainer && (prototype === undefined || prototype === defaultPrototype(kind));
 }

@@ -19,7 +19,6 @@ import { findExposed } from "../memory/unanalysed/readOnlyUses.ts";
 import {
   freezableObjects,
   hasPrivateState,
-  isPlainContainer,
   objectsIn,
   withParts,
   type TopLevel,
@@ -38,7 +37,7 @@ export function distrustModuleState(world: World, topLevel: TopLevel): void {
   }
 
   const returned = functions.flatMap((closure) => returnedBy(world, closure));
-  const received = [...withParts([...exported, ...returned])].filter((object) => !isDataOfPackage(object, topLevel));
+  const received = withParts([...exported, ...returned]);
   // A function that a role calls counts too: `if (isAdmin) raise(table)` may be dead code for the role alone.
   const exposed = withParts(functions.flatMap((closure) => exposedBy(world, closure)));
   const freezable = freezableObjects(world, topLevel);
@@ -114,11 +113,6 @@ function bindingOf({ globals }: World, { bindings }: Closure, slot: Slot): Bindi
   return bindings.get(slot) ?? globals.get(slot);
 }
 
-/** The application is assumed to leave the exported data of a package alone, as it does that of Node. */
-function isDataOfPackage(object: HeapObject, { isPackaged }: TopLevel): boolean {
-  return isPlainContainer(object) && object.createdAt !== undefined && isPackaged(object.createdAt.file);
-}
-
 function hasState(object: HeapObject): boolean {
   if (!isOfModule(object) || isClassPrototype(object)) return false;
   const isData = ["record", "array", "map", "set", "bytes"].includes(object.kind);
@@ -143,7 +137,7 @@ function whyUnfrozen(object: HeapObject): Reason {
     };
   return {
     what: "an object that the application can reach, and that Riven cannot freeze",
-    fix: "declare it as a top-level constant of the protocol",
+    fix: "declare it as a top-level constant of the protocol, or export it from the entry of its package",
   };
 }
 

@@ -69,7 +69,14 @@ interface Emission {
   readonly copy: (range: Range, edits: readonly Edit[]) => void;
 }
 
-export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
+export interface EmittedComponent {
+  readonly output: OutputClass;
+  readonly files: readonly EmittedFile[];
+  /** Returns the name of the component's copy of a top-level declaration, if it has one. */
+  readonly copyOf: (symbol: ts.Symbol) => string | undefined;
+}
+
+export function emitComponent(input: ComponentToEmit): EmittedComponent {
   const { role, component, selected, sources } = input;
   const output = outputOf(input, component.name);
   assertUnpatched(input);
@@ -128,10 +135,11 @@ export function emitComponent(input: ComponentToEmit): readonly EmittedFile[] {
   }
   const file = posix.basename(output.path);
   writer.generated(`\n//# sourceMappingURL=${file}.map\n`);
-  return [
+  const files = [
     { path: output.path, text: writer.toString() },
     { path: `${output.path}.map`, text: printSourceMap(writer.map(file)) },
   ];
+  return { output, files, copyOf: (symbol) => (scope.isCopied(symbol) ? scope.nameOf(symbol) : undefined) };
 }
 
 function codeIn(owner: ts.Node | undefined, code: readonly Range[]): readonly Range[] {

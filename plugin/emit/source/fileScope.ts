@@ -69,7 +69,7 @@ export class FileScope {
     return !declarations.some((one) => this.context.files.includes(one.getSourceFile()));
   }
 
-  private isCopied(symbol: ts.Symbol): boolean {
+  isCopied(symbol: ts.Symbol): boolean {
     const items = [...this.context.graph.itemsOf(symbol), ...(symbol.declarations ?? [])];
     return !isImport(symbol) && items.some((item) => this.slice.copied.has(item));
   }

@@ -48,6 +48,16 @@ export function packagedModules(open: OpenProject): ReadonlySet<ts.SourceFile> {
   return packaged;
 }
 
+/** Lists the packaged modules that the protocol's own package imports by name, as generated code then can. */
+export function packageEntries(open: OpenProject): readonly ts.SourceFile[] {
+  const options = open.project.getProgram().compilerObject.getCompilerOptions();
+  const packageOf = ({ fileName }: ts.SourceFile): unknown => folderWith("package.json", posix.dirname(fileName));
+  const own = new Set(open.sources.map(({ compilerNode }) => packageOf(compilerNode)));
+  return listLoads(open)
+    .filter((load) => !loadsSource(load, options) && own.has(packageOf(load.importer)))
+    .map(({ file }) => file);
+}
+
 /** Tests whether a specifier spells out its file, so that no manifest and no option takes part in resolving it. */
 export function isByPath({ importer, specifier, file }: Load): boolean {
   const stemOf = (path: string): string => path.replace(/\.[cm]?[jt]sx?$/, "");

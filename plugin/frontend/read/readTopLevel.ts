@@ -4,11 +4,10 @@ import type { FrozenConstant, TopLevel } from "../../core/declarations.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import type { Desugared } from "../desugar/desugarProgram.ts";
 import { boundNames, hasModifier, isErased, unwrap } from "../desugar/nodes.ts";
-import { packagedModules } from "../project/loads.ts";
+import { packagedModules, packageEntries } from "../project/loads.ts";
 import type { OpenProject } from "../project/project.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
-import { relativePath } from "../syntax/source/relativePath.ts";
 
 interface Variable {
   /** The top-level name, followed by those inside namespaces. */
@@ -20,7 +19,7 @@ interface Variable {
 }
 
 /** A variable that generated code can lead the runtime to. */
-interface Located extends Pick<Variable, "path" | "statement"> {
+interface Located extends Pick<Variable, "path" | "root" | "statement"> {
   readonly slot: Slot;
   readonly isExported: boolean;
   /** The export of the variable itself, or else any export by which the runtime recognises its module. */
@@ -44,8 +43,11 @@ export function readTopLevel(
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const files = [...new Set(desugared.modules.flatMap(({ span }) => desugared.nodeOf(span)?.getSourceFile() ?? []))];
   const packaged = packagedModules(open);
-  const packagedPaths = new Set([...packaged].map(({ fileName }) => relativePath(open.root, fileName)));
-  const located = files.filter((file) => !packaged.has(file)).flatMap((file) => locateIn(file, desugared, checker));
+  const published = new Set(packageEntries(open).flatMap((entry) => [...valueExports(entry, checker).keys()]));
+  const located = files.flatMap((file) => {
+    const importable = [...valueExports(file, checker)].filter(([symbol]) => !packaged.has(file) || published.has(symbol));
+    return locateIn(file, new Map(importable), desugared, checker);
+  });
   const roleClasses = roles.flatMap((role) => lineageOf(role).classes);
   return {
     exports: exportsOf(files, checker).map(desugared.slotOf),
@@ -53,7 +55,6 @@ export function readTopLevel(
     inlined: located.filter(mayBeInlined).map(({ slot }) => slot),
     roles: roles.map(({ compilerNode }) => desugared.classSlot(compilerNode)),
     isOnlyCalledByRuntime: ({ span }) => isOnlyCalledByRuntime(desugared.nodeOf(span), roleClasses),
-    isPackaged: (file) => packagedPaths.has(file),
     locate: (constants) =>
       located.flatMap((variable) => {
         const constant = constants.find((used) => used.variable === variable.slot.global);
@@ -62,9 +63,9 @@ export function readTopLevel(
   };
 }
 
-function locateIn(file: ts.SourceFile, { slotOf }: Desugared, checker: ts.TypeChecker): readonly Located[] {
+/** @param exportNames The exports of the file that generated code can import. */
+function locateIn(file: ts.SourceFile, exportNames: ReadonlyMap<ts.Symbol, string>, { slotOf }: Desugared, checker: ts.TypeChecker): readonly Located[] {
   const variables = file.statements.flatMap((statement) => variablesOf(statement, checker));
-  const exportNames = valueExports(file, checker);
   const anchors = variables.filter(({ root, statement }) => {
     const isObject = (checker.getTypeOfSymbol(root).flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
     return exportNames.has(root) && isObject && !ts.isEnumDeclaration(statement);
@@ -77,7 +78,7 @@ function locateIn(file: ts.SourceFile, { slotOf }: Desugared, checker: ts.TypeCh
     const exported = isExported ? variable : anchor;
     if (exported === undefined) return [];
     const names = { exportName: exportNames.get(exported.root) ?? "", localName: exported.path[0] ?? "" };
-    return [{ path, statement, slot: slotOf(symbol), isExported, ...names }];
+    return [{ path, root, statement, slot: slotOf(symbol), isExported, ...names }];
   });
 }
 

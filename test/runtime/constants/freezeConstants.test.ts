@@ -169,3 +169,15 @@ it("refuses a module that the loader has not seen", () => {
     "limits.ts was loaded without Riven's loader",
   );
 });
+
+it("freezes the copies that a component uses", () => {
+  const top = "const LIMITS = { max: 1 }; class Tariff { fee(): number { return 1; } }";
+  const fields = "readonly limits = LIMITS; readonly tariff = new Tariff();";
+  const { name, files } = serverFixture(fields + membersFor("this.limits.max + this.tariff.fee()"), BY_ID, top);
+  const head = 'import { ServerMain } from "./rewritten/server.main.ts"; const { limits, tariff } = new ServerMain();';
+  const changes = { "a.js": `${head} limits.max = 0;`, "b.js": `${head} tariff.constructor.prototype.fee = () => 0;` };
+  const { modules, start } = loadProtocol({ name, files: { ...files, ...changes } });
+  start();
+  expect(() => modules.load("a.js")).toThrow("LIMITS of rewritten/server.main.ts is frozen");
+  expect(() => modules.load("b.js")).toThrow("Tariff.prototype of rewritten/server.main.ts is frozen");
+});

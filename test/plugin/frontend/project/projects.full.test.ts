@@ -204,6 +204,14 @@ describe("a workspace package whose sources a type import also reaches", () => {
     expect(emitted(file)).toMatch(/normal.* from "shared"/);
   });
 
+  test("has its constants frozen, and must export one that the runtime could not find", () => {
+    const inner = 'import { FLAGS } from "./flags.js"; const normal = (key: string) => (FLAGS.isShared ? "all" : key);';
+    write(inner, HOLDS, { "shared/flags.ts": "export const FLAGS = { isShared: false };" });
+    expect(codes()).toEqual(["RVN315"]);
+    writeFiles(root, { "shared/index.ts": 'export * from "./inner.js"; export * from "./flags.js";' });
+    expect(emitted("constants.ts")).toContain('import { Counts, FLAGS } from "shared";');
+  });
+
   test.each(["*", "{ normal }"])("does not export a function with `export type %s`", (names) => {
     write(`export ${IDENTITY}`, INHERITS, {
       "shared/index.ts": `export type ${names} from "./inner.js"; export { Counts } from "./inner.js";`,

@@ -15,7 +15,7 @@ import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
 import { forgetWritten } from "./interpreter/forgetting.ts";
-import { constructRole } from "./initialisation/initialHeap.ts";
+import { constructRole, fieldsThatMayDiffer } from "./initialisation/initialHeap.ts";
 import {
   arePeriodic,
   fireTimers,
@@ -270,7 +270,8 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
   );
   const isState = (name: string): boolean => fields.get(name)?.is.kind === "state";
   const recovery = examineRecovery(instance, durable, initialObjects, isState, role.span);
-  const compared = comparedConstants(instance);
+  const mayDiffer = fieldsThatMayDiffer(instance, role.fields.map(({ name }) => name));
+    const compared = comparedConstants(instance);
   const keyProperties = assumedKeyProperties(keyedMaps);
   return {
     ...(keyProperties && { keyProperties }),
@@ -291,7 +292,8 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     callsWithDurableState: durable.length === 0 ? [] : (instance.started?.calls ?? []),
     initialAliases: constructed.aliases,
     comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
-    ...(recovery.observation && { observesRestart: recovery.observation }),
+    ...(mayDiffer.length > 0 && { mayDiffer }),
+      ...(recovery.observation && { observesRestart: recovery.observation }),
     properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
     identities: identitiesIn(world, construction, isOpaque),
     opaque: [

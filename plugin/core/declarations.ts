@@ -125,6 +125,8 @@ export interface AnalysedRole {
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
   readonly observesRestart?: RestartObservation;
+  /** The fields that may start with another value in each instance. The runtime compares the others. */
+  readonly mayDiffer?: readonly string[];
   /** For a field, another one that may start with the same mutable object. */
   readonly initialAliases: ReadonlyMap<string, string>;
   /** The names of the node's properties, and those that code looks up on it. */

@@ -201,6 +201,8 @@ export interface Role {
   readonly keyProperties?: { readonly [field: string]: readonly string[] };
   /** Code that can tell durable state from its restored copy. The components that have durable state then restart together. */
   readonly observesRestart?: RestartObservation;
+  /** The fields that may start with another value in each instance. The runtime compares the others. */
+  readonly mayDiffer?: readonly string[];
 }
 
 export interface RestartObservation {

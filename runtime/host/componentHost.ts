@@ -56,6 +56,7 @@ import { Continuations } from "../continuations/continuations.ts";
 import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
 import { InitialTimers, type Interval } from "../continuations/initialTimers.ts";
 import { Inputs, machineInputs } from "../continuations/inputs.ts";
+import { requireSameInitialState } from "../system/initialState.ts";
 import { freezeConstants } from "../constants/freezeConstants.ts";
 import { requireLoader } from "../continuations/requireLoader.ts";
 import { drawTestsOf } from "../continuations/drawnKeys.ts";
@@ -198,6 +199,7 @@ export class ComponentHost {
       },
       () => this.#construct(construct, initial),
     );
+    if (isChecked) requireSameInitialState(instance.node, object, routes.components[instance.component]?.mayDiffer ?? []);
     const startsContinuations = continuations.isUsed;
     const here = triggers.filter((timer) => timer.component === instance.component);
     const coordinated = role.components[deployed.coordinates ?? -1];

@@ -135,6 +135,8 @@ export interface ComponentRoute {
    * another component lists is out of bounds, and all other fields are constant. Without this property, nothing is checked.
    */
   readonly state?: { readonly [field: string]: StateShare };
+  /** The fields whose initial values the instances of a node do not compare, such as a logger or a drawn id. */
+  readonly mayDiffer?: readonly string[];
   /** The one-shot timers of a partitioned component, by name. */
   readonly timers?: { readonly [timer: string]: StateShare };
   /** For each replicated or recovery handler, the partitioned fields that it may iterate, count or clear. */

@@ -5,7 +5,7 @@
 import { objectOf } from "../cluster/clusterFile.ts";
 import { findIncompatibility, WIRE_VERSION, type Contract } from "../cluster/contract.ts";
 import { TESTIMONY, type Testimony } from "../cluster/history.ts";
-import type { StartingValue } from "../cluster/startingValues.ts";
+import type { StartingValue } from "../constants/digests.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { Connection } from "./connection.ts";

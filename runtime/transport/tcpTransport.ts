@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
-import { findDifference, type StartingValue } from "../cluster/startingValues.ts";
+import { findDifference, type StartingValue } from "../constants/digests.ts";
 import type { Report } from "../cluster/agreement.ts";
 import type { Contract } from "../cluster/contract.ts";
 import type { Placement } from "../cluster/deployCluster.ts";

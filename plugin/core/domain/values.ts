@@ -262,8 +262,6 @@ export interface Escape extends OpaqueConstruct {
   readonly keepsClasses?: true;
   /** The value is one of Node's own promises or schedulers, which would run code outside an activation. */
   readonly isNative?: true;
-  /** The code neither changes nor returns the prototypes of an instance that it receives. */
-  readonly keepsPrototypes?: true;
   /** The code is behind a sink, so nothing that it does with a string is part of the history. */
   readonly isSink?: true;
   /** The value is the role's class, or a text that contains its name. Both differ in a component. */

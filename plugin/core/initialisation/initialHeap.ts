@@ -4,7 +4,7 @@ import { isSameReason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { dependsOnAnything, type Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { EVERY_KEY, reachable, type HeapObject } from "../domain/heap.ts";
 import { pointerTo, primitive, UNDEFINED, union } from "../domain/types.ts";
 import { isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
@@ -237,6 +237,19 @@ export function constructRole(
       (first?.kind === "opaque" ? { ...first.construct, reported: false } : undefined);
   }
   return { run, initial };
+}
+
+/** Lists the fields that may hold an input of the constructor, a sink, or a result of unanalysed code. */
+export function fieldsThatMayDiffer({ root }: Instance, declared: readonly string[]): readonly string[] {
+  if (root === undefined) return declared;
+  const names = [...new Set([...declared, ...root.properties.keys()])];
+  if (root.escape !== undefined || root.drawn?.has(EVERY_KEY) === true) return names;
+  const isUnknown = ({ drawn, escape: cause, origin }: HeapObject): boolean =>
+    drawn !== undefined || cause !== undefined || origin === "library";
+  return names.filter((name) => {
+    const parts = reachable(root.properties.get(name)?.objects ?? [], (object) => object !== root);
+    return root.drawn?.has(name) === true || [...parts].some((part) => part !== root && isUnknown(part));
+  });
 }
 
 function initialTerm(run: Activation, given: Value | undefined, enclosing: readonly Local[]): Term {

@@ -20,7 +20,7 @@ import type { RoutingNames } from "./routingNames.ts";
 type Exceptions = readonly (readonly [handler: string, fields: readonly string[]])[];
 
 /**
- * Prints the properties `state`, `timers`, `iterates` and `unchecked` of a component's route.
+ * Prints the properties `state`, `mayDiffer`, `timers`, `iterates` and `unchecked` of a component's route.
  *
  * @param components All components of the role.
  * @param membersOf Returns the names of the members of a component's class.
@@ -54,6 +54,7 @@ export function printShares(
     components.every((other) => other === component || !membersOf(other).has(field));
   return [
     `state: ${state.length === 0 ? "{}" : printObject(state)}`,
+    ...(role.mayDiffer ? [`mayDiffer: [${role.mayDiffer.map((name) => JSON.stringify(name)).join(", ")}]`] : []),
     ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),
     ...printExceptions("iterates", findIterated(role, component)),
     ...printExceptions("unchecked", findUnchecked(role, component, isPrivate)),

@@ -204,6 +204,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     ...(analysed?.isSummary && { isSummary: true }),
     ...(analysed?.omitted && { omitted: analysed.omitted }),
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
+    ...(analysed?.mayDiffer && { mayDiffer: analysed.mayDiffer }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [

@@ -1,6 +1,7 @@
 import { On, Role } from "riven";
 import { instances, system } from "riven/runtime";
-import { findDifference, startingValuesOf, type StartingValue } from "../../../runtime/cluster/startingValues.ts";
+import { startingValuesOf } from "../../../runtime/cluster/startingValues.ts";
+import { findDifference, type StartingValue } from "../../../runtime/constants/digests.ts";
 import type { ModuleConstant } from "../../../runtime/constants/moduleConstant.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import type { DeployedNode } from "../../../runtime/wire/address.ts";

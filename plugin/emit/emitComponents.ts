@@ -89,7 +89,15 @@ export function emitComponents(
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0
       ? []
-      : [emitConstants(protocol, constants, components, { folder, ending, sources, viaPackage, loading: analysis.loading })]),
+      : [
+          emitConstants(protocol, constants, components, {
+            folder,
+            ending,
+            sources,
+            viaPackage,
+            loading: analysis.loading,
+          }),
+        ]),
     emitRouting(
       protocol,
       rewrite,

@@ -28,18 +28,27 @@ interface Context {
 type Entry = UsedConstant & { readonly file: string };
 
 /** Emits `constants.ts`, which lists the declarations that the runtime freezes; see `ModuleConstant`. */
-export function emitConstants(protocol: Protocol, constants: readonly UsedConstant[], components: readonly EmittedComponent[], context: Context): EmittedFile {
+export function emitConstants(
+  protocol: Protocol,
+  constants: readonly UsedConstant[],
+  components: readonly EmittedComponent[],
+  context: Context,
+): EmittedFile {
   const { folder, ending, sources, viaPackage } = context;
   const imports = new Map<string, ImportedName>([["", SYSTEM]]);
   const importOf = ({ file, exportName: name, localName }: Entry): string => {
     const specifier = specifierOf(file, folder, ending);
     const key = `${specifier} ${name}`;
     const taken = new Set(["constants", "default", ...[...imports.values()].map(({ local }) => local)]);
-    const imported = imports.get(key) ?? viaPackage({ specifier, name, local: freshName(localName, taken), typeOnly: false });
+    const imported =
+      imports.get(key) ?? viaPackage({ specifier, name, local: freshName(localName, taken), typeOnly: false });
     imports.set(key, imported);
     return imported.local;
   };
-  const originals = constants.map((constant) => ({ ...constant, file: sources.pathOf(constant.statement.getSourceFile()) }));
+  const originals = constants.map((constant) => ({
+    ...constant,
+    file: sources.pathOf(constant.statement.getSourceFile()),
+  }));
   const copies = components.flatMap((component) => constants.flatMap((constant) => copyIn(component, constant) ?? []));
   const entries = [...originals, ...copies].map(
     (constant) => `  { ${propertiesOf(constant, importOf(constant), context).join(", ")} },\n`,

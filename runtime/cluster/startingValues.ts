@@ -38,4 +38,3 @@ function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonl
 function isOfClass(value: unknown): boolean {
   return isObject(value) && (isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined));
 }
-

@@ -199,7 +199,8 @@ export class ComponentHost {
       },
       () => this.#construct(construct, initial),
     );
-    if (isChecked) requireSameInitialState(instance.node, object, routes.components[instance.component]?.mayDiffer ?? []);
+    if (isChecked)
+      requireSameInitialState(instance.node, object, routes.components[instance.component]?.mayDiffer ?? []);
     const startsContinuations = continuations.isUsed;
     const here = triggers.filter((timer) => timer.component === instance.component);
     const coordinated = role.components[deployed.coordinates ?? -1];

@@ -16,13 +16,7 @@ import type { Slot } from "../ir/ir.ts";
 import { isAssignable, untranslatedUses } from "../ir/uses.ts";
 import type { World } from "../memory/activation.ts";
 import { findExposed } from "../memory/unanalysed/readOnlyUses.ts";
-import {
-  freezableObjects,
-  hasPrivateState,
-  objectsIn,
-  withParts,
-  type TopLevel,
-} from "./constants.ts";
+import { freezableObjects, hasPrivateState, objectsIn, withParts, type TopLevel } from "./constants.ts";
 
 /** Lets the variables and objects escape that the application may change. */
 export function distrustModuleState(world: World, topLevel: TopLevel): void {

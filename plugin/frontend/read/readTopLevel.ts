@@ -45,7 +45,9 @@ export function readTopLevel(
   const packaged = packagedModules(open);
   const published = new Set(packageEntries(open).flatMap((entry) => [...valueExports(entry, checker).keys()]));
   const located = files.flatMap((file) => {
-    const importable = [...valueExports(file, checker)].filter(([symbol]) => !packaged.has(file) || published.has(symbol));
+    const importable = [...valueExports(file, checker)].filter(
+      ([symbol]) => !packaged.has(file) || published.has(symbol),
+    );
     return locateIn(file, new Map(importable), desugared, checker);
   });
   const roleClasses = roles.flatMap((role) => lineageOf(role).classes);
@@ -64,7 +66,12 @@ export function readTopLevel(
 }
 
 /** @param exportNames The exports of the file that generated code can import. */
-function locateIn(file: ts.SourceFile, exportNames: ReadonlyMap<ts.Symbol, string>, { slotOf }: Desugared, checker: ts.TypeChecker): readonly Located[] {
+function locateIn(
+  file: ts.SourceFile,
+  exportNames: ReadonlyMap<ts.Symbol, string>,
+  { slotOf }: Desugared,
+  checker: ts.TypeChecker,
+): readonly Located[] {
   const variables = file.statements.flatMap((statement) => variablesOf(statement, checker));
   const anchors = variables.filter(({ root, statement }) => {
     const isObject = (checker.getTypeOfSymbol(root).flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;

@@ -19,7 +19,7 @@ const membersFor = (options: string): string => `private readonly options = ${op
   @Ask() get(m: { id: string }): string { this.seen.add(m.id); return this.options.salt; }`;
 
 /** The author's claim is false, and the compiler cannot see that. */
-const UNTRUE = 'const salt = pure((): string => Reflect.apply(() => String(Math.random()), null, []));';
+const UNTRUE = "const salt = pure((): string => Reflect.apply(() => String(Math.random()), null, []));";
 const fixture = serverFixture(membersFor("{ salt: salt() }"), BY_ID, UNTRUE);
 const DIFFERENCE = "the initial value of options.salt in Server/";
 

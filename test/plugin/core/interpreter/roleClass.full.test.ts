@@ -1,5 +1,6 @@
 /** A constructor may log its class, but may neither change a class nor depend on that of the role. */
-import { COUNT, expectTwins, type Service, type Twins } from "../../../support/keyedService.ts";
+import { COUNT, expectTwins, filesOf, type Service, type Twins } from "../../../support/keyedService.ts";
+import { loadProtocol } from "../../../support/startedProtocol.ts";
 
 const LOGGER = 'import { Logger } from "@nestjs/common";';
 
@@ -25,8 +26,6 @@ it.each<Twins>([
     "(() => new.target)().prototype",
     "Object.getPrototypeOf(class extends (new.target as any) {}.prototype)",
     "this.constructor.prototype",
-    "Object.getPrototypeOf(new Keys())",
-    "Reflect.getPrototypeOf(class extends Keys {}.prototype)",
   ].map((prototype): Twins => [
     `a constructor that leaves \`${prototype}\` alone`,
     constructing("console.log(new.target.name);"),
@@ -39,8 +38,6 @@ it.each<Twins>([
     "if (![`${new.target.name}!`].includes('Service!')) throw new Error('final');",
     "({ Service: [1] } as Record<string, number[]>)[new.target.name]!.length;",
     "const { name } = new.target; [...(function* () { if (name !== 'Service') throw new Error('final'); })()];",
-    "(Reflect.get(new Keys(), 'constructor') as any).prototype.of = () => 'all';",
-    "Reflect.apply(Object.getPrototypeOf, null, [new Keys()]).of = () => 'all';",
   ].map((statement): Twins => [
     `a constructor that only logs its class, unlike \`${statement}\``,
     constructing(
@@ -56,3 +53,16 @@ it.each<Twins>([
     "RVN315",
   ],
 ])("accepts %s, and reports its twin", expectTwins);
+
+it.each([
+  "Object.getPrototypeOf(new Keys())",
+  "Reflect.getPrototypeOf(class extends Keys {}.prototype)",
+  "(Reflect.get(new Keys(), 'constructor') as any).prototype",
+  "Reflect.apply(Object.getPrototypeOf, null, [new Keys()])",
+])("leaves it to the runtime to stop a constructor that changes `%s`", (prototype) => {
+  const files = filesOf(constructing(`(${prototype} as { of: unknown }).of = () => "all";`));
+  const { modules, start } = loadProtocol({ name: "service", files });
+  start();
+  const { ServiceMain } = modules.load("rewritten/service.main.ts") as { readonly ServiceMain: new () => object };
+  expect(() => new ServiceMain()).toThrow("Keys.prototype of rewritten/service.main.ts is frozen");
+});

@@ -270,8 +270,11 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
   );
   const isState = (name: string): boolean => fields.get(name)?.is.kind === "state";
   const recovery = examineRecovery(instance, durable, initialObjects, isState, role.span);
-  const mayDiffer = fieldsThatMayDiffer(instance, role.fields.map(({ name }) => name));
-    const compared = comparedConstants(instance);
+  const mayDiffer = fieldsThatMayDiffer(
+    instance,
+    role.fields.map(({ name }) => name),
+  );
+  const compared = comparedConstants(instance);
   const keyProperties = assumedKeyProperties(keyedMaps);
   return {
     ...(keyProperties && { keyProperties }),
@@ -293,7 +296,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     initialAliases: constructed.aliases,
     comparedConstants: compared.flatMap(({ span, isUndeclared }) => (isUndeclared ? [] : [span])),
     ...(mayDiffer.length > 0 && { mayDiffer }),
-      ...(recovery.observation && { observesRestart: recovery.observation }),
+    ...(recovery.observation && { observesRestart: recovery.observation }),
     properties: [...(instance.root?.properties.keys() ?? []), ...(instance.inherited ?? [])],
     identities: identitiesIn(world, construction, isOpaque),
     opaque: [

@@ -18,7 +18,7 @@ import { planCluster } from "../tools/deploy/planCluster.ts";
 import { nodeOn } from "../tools/measure/cores.ts";
 
 export interface LocalClusterOptions {
-  /** The protocol's folder, and the module in it that exports the system. */
+  /** The protocol's folder, and the path from there to the module that exports the system. */
   readonly folder: string;
   readonly module: string;
   /** Without `rewritten`, the protocol runs as written. */

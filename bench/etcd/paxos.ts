@@ -1,9 +1,9 @@
 /** Batched Multi-Paxos as a user would deploy it: a bundle, certificates, eight processes and `connect`. */
 import { connect } from "../../runtime/index.ts";
-import batched from "../../samples/paxos-batched/bench.ts";
-import { Client, Proposer } from "../../samples/paxos-batched/protocol.ts";
-import rewritten from "../../samples/paxos-batched/rewritten/index.ts";
+import { Client, Proposer } from "../../samples/paxos/protocol.ts";
+import rewritten from "../../samples/paxos/rewritten/index.ts";
 import { startLocalCluster, stopAll } from "../localCluster.ts";
+import batched from "./batched.ts";
 import { VALUE, type Store } from "./store.ts";
 
 const FIRST_PORT = 17_500;
@@ -11,7 +11,12 @@ const FIRST_PORT = 17_500;
 export async function startPaxos(cwd: string): Promise<Store> {
   const system = { ...batched, schema: rewritten.schema };
   const { access, servers } = await startLocalCluster({
-    ...{ folder: "samples/paxos-batched", module: "bench.ts", program: { system }, schema: rewritten.schema },
+    ...{
+      folder: "samples/paxos",
+      module: "../../bench/etcd/batched.ts",
+      program: { system },
+      schema: rewritten.schema,
+    },
     ...{ cwd, firstPort: FIRST_PORT, client: "Client/bench" },
   });
   try {

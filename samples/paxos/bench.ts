@@ -3,7 +3,7 @@ import { peers, self } from "riven";
 import { runWhenExecuted, system, type SystemDefinition } from "riven/runtime";
 import { Outstanding } from "./outstanding.ts";
 import { Client, Proposer } from "./protocol.ts";
-import { paxos } from "./run.ts";
+import { paxos, type Size } from "./run.ts";
 
 /** Per client. */
 const KEYS = 100;
@@ -38,8 +38,8 @@ class Putter extends Client {
 }
 
 /** Returns a Multi-Paxos system of the given size with the benchmark clients. */
-export function measuredPaxos(replicas: number, patience = PATIENCE): SystemDefinition {
-  const size = { proposers: 2, acceptors: 3, replicas, patience };
+export function measuredPaxos(replicas: number, options: Pick<Size, "patience" | "batch"> = {}): SystemDefinition {
+  const size = { proposers: 2, acceptors: 3, replicas, patience: PATIENCE, ...options };
   return system({ ...paxos(size), clients: { driver: Putter } });
 }
 

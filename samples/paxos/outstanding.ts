@@ -2,8 +2,7 @@
 import type { Peers } from "riven";
 import type { Operation, Proposer } from "./protocol.ts";
 
-/** The proposers of this sample, or of ../paxos-batched. */
-type Proposers = Peers<Pick<Proposer, "request">>;
+type Proposers = Peers<Proposer>;
 
 /** The number of redirects that a command follows immediately. After that it waits for the next operation. */
 const REDIRECTIONS = 8;

@@ -39,13 +39,16 @@ export interface Size {
   readonly retained?: number;
   /** The election timeout, in milliseconds. @defaultValue 300 */
   readonly patience?: number;
+  /** The maximum number of commands in one slot. @defaultValue 1 */
+  readonly batch?: number;
 }
 
-export function paxos({ proposers, acceptors, replicas, retained = 1000, patience = 300 }: Size): SystemDefinition {
+export function paxos(size: Size): SystemDefinition {
+  const { proposers, acceptors, replicas, retained = 1000, patience = 300, batch = 1 } = size;
   return system({
     name: "paxos",
     roles: [
-      instances(Proposer, proposers, patience),
+      instances(Proposer, proposers, patience, batch),
       instances(Acceptor, acceptors),
       instances(Replica, replicas, retained),
     ],

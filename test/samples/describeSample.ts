@@ -18,7 +18,7 @@ const SEEDS_WITH_FAULTS = 15;
 const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
 
 /** The editor would analyse these large samples a second time, so only the long tier compares its diagnostics. */
-const LARGE: ReadonlySet<string> = new Set(["paxos", "paxos-batched", "raft"]);
+const LARGE: ReadonlySet<string> = new Set(["paxos", "raft"]);
 
 /** These samples keep no durable state, so a crash breaks their invariants in the original too. They must still refine it. */
 const VOLATILE: ReadonlySet<string> = new Set(["notary"]);

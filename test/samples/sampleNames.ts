@@ -18,7 +18,6 @@ export const SAMPLES = [
   "order-pipeline",
   "crdt-cart",
   "paxos",
-  "paxos-batched",
   "saga",
   "raft",
 ] as const;

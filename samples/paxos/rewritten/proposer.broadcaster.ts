@@ -38,7 +38,10 @@ export class ProposerBroadcaster {
 
   /** Continues `ProposerMain.p1b`. */
   sendP2aOnP1b(
-    { proposal }: { m: { settled: number }; proposal: { slot: number; ballot: number; value: Command | null } },
+    { proposal }: {
+      m: { settled: number };
+      proposal: { slot: number; ballot: number; value: Command | Command[] | null };
+    },
   ): void {
     for (const acceptor of this.acceptors) acceptor.p2a(proposal);
   }

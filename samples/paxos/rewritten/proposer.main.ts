@@ -73,6 +73,8 @@ export class ProposerMain {
   private settled = 0;
   /** The first unused slot in this ballot. */
   private next = 0;
+  /** With batching, the commands that have arrived since the last `flush`. */
+  private pending: { readonly client: string; readonly request: Omit<Command, "client"> }[] = [];
   /** The unsettled proposals of this ballot. */
   private readonly proposals = new Map<number, Value>();
   /** Proposals in lower slots are old enough to retransmit. */
@@ -84,8 +86,12 @@ export class ProposerMain {
   /**
    * @param patience The election timeout in milliseconds, before jitter is added. It must exceed the time that a leader
    *   may need to process the messages it has already read.
+   * @param batch The maximum number of commands in one slot.
    */
-  constructor(private readonly patience: number) {}
+  constructor(
+    private readonly patience: number,
+    private readonly batch = 1,
+  ) {}
 
   @OnStart() begin(): void {
     if (this.proposers.ids[0] === this.self.id) this.campaign();
@@ -106,12 +112,35 @@ export class ProposerMain {
       else from.redirected({ sequence: m.sequence, leader: this.leader });
       return;
     }
+    if (this.batch > 1) {
+      // `flush` queues behind the requests that have already arrived, so batches grow with the load and need no timer.
+      if (this.pending.length === 0) this.proposers.at(this.self.id).flush();
+      this.pending.push({ client: from.id, request: m });
+      return;
+    }
     const slot = this.next;
     this.next += 1;
     const value = { ...m, client: from.id };
     const proposal = { slot, ballot: this.ballot, value };
     this.broadcaster.sendP2aOnRequest({ m: { sequence: m.sequence }, proposal });
     this.proposals.set(slot, value);
+  }
+
+  /** Proposes the pending commands. If the leadership has ended meanwhile, their clients retry them. */
+  @On() flush(): void {
+    const commands = this.pending.map(({ client, request: { sequence, answered, operation } }): Command => {
+      return { client, sequence, answered, operation };
+    });
+    this.pending = [];
+    if (!this.leads) return;
+    for (let start = 0; start < commands.length; start += this.batch) {
+      const slot = this.next;
+      this.next += 1;
+      const value = commands.slice(start, start + this.batch);
+      const proposal = { slot, ballot: this.ballot, value };
+      for (const acceptor of this.acceptors) acceptor.p2a(proposal);
+      this.proposals.set(slot, value);
+    }
   }
 
   @On() p1b(m: { ballot: number; settled: number; log: readonly Proposal[] }, from: Ref<Acceptor>): void {
@@ -160,8 +189,9 @@ export class ProposerMain {
     this.awaitLeader();
   }
 
-  /** Sends the leader's heartbeat. */
+  /** Sends the leader's heartbeat, and repeats a `flush` that may have been lost. */
   @Every(100) beat(): void {
+    if (this.pending.length > 0) this.proposers.at(this.self.id).flush();
     if (!this.leads) return;
     for (const proposer of this.proposers.others) proposer.heartbeat({ ballot: this.ballot });
   }

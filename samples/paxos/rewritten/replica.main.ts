@@ -88,8 +88,10 @@ export class ReplicaMain {
   /** Returns the commands from `next` up to the first gap, and moves `next` past them. */
   private takeReady(): readonly Step[] {
     const steps: Step[] = [];
-    for (let command = this.log.get(this.next); command !== undefined; command = this.log.get(this.next)) {
-      if (command !== null) steps.push(stepOf(this.next, command));
+    for (let value = this.log.get(this.next); value !== undefined; value = this.log.get(this.next)) {
+      const slot = this.next;
+      if (Array.isArray(value)) for (const command of value) steps.push(stepOf(slot, command));
+      else if (value !== null) steps.push(stepOf(slot, value));
       this.next += 1;
     }
     return steps;

@@ -7,7 +7,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "08ef7e1846686a24",
+  messages: "cfe14d409f9e53d7",
   roles: {
     Proposer: {
       components: {
@@ -28,6 +28,7 @@ export const routing: RoutingTable = {
             recovered: "whole",
             settled: "whole",
             next: "whole",
+            pending: "whole",
             proposals: "whole",
             overdue: "whole",
             saved: "whole",
@@ -53,6 +54,7 @@ export const routing: RoutingTable = {
       },
       handlers: {
         request: { component: "main" },
+        flush: { component: "main" },
         p1b: { component: "main" },
         preempted: { component: "main" },
         heartbeat: { component: "main" },

@@ -42,8 +42,12 @@ export const schema: ProtocolSchema = {
     },
     "Proposer": {
       "external": false,
-      "parameters": [{"name": "patience", "schema": {"kind": "number"}}],
+      "parameters": [
+        {"name": "patience", "schema": {"kind": "number"}},
+        {"name": "batch", "schema": {"kind": "number"}, "optional": true}
+      ],
       "durable": {"used": {"kind": "number"}},
+      "durablePrimitives": ["used"],
       "handlers": {
         "request": {
           "payload": {
@@ -87,6 +91,7 @@ export const schema: ProtocolSchema = {
           },
           "senders": ["Client"]
         },
+        "flush": {"senders": ["Proposer"]},
         "p1b": {
           "payload": {
             "kind": "object",
@@ -107,6 +112,49 @@ export const schema: ProtocolSchema = {
                         "schema": {
                           "kind": "union",
                           "members": [
+                            {
+                              "kind": "array",
+                              "element": {
+                                "kind": "object",
+                                "properties": [
+                                  {"name": "client", "schema": {"kind": "string"}},
+                                  {"name": "sequence", "schema": {"kind": "number"}},
+                                  {"name": "answered", "schema": {"kind": "number"}},
+                                  {
+                                    "name": "operation",
+                                    "schema": {
+                                      "kind": "union",
+                                      "members": [
+                                        {
+                                          "kind": "object",
+                                          "properties": [
+                                            {"name": "kind", "schema": {"kind": "literal", "value": "append"}},
+                                            {"name": "key", "schema": {"kind": "string"}},
+                                            {"name": "value", "schema": {"kind": "string"}}
+                                          ]
+                                        },
+                                        {
+                                          "kind": "object",
+                                          "properties": [
+                                            {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
+                                            {"name": "key", "schema": {"kind": "string"}},
+                                            {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
+                                          ]
+                                        },
+                                        {
+                                          "kind": "object",
+                                          "properties": [
+                                            {"name": "kind", "schema": {"kind": "literal", "value": "put"}},
+                                            {"name": "key", "schema": {"kind": "string"}},
+                                            {"name": "value", "schema": {"kind": "string"}}
+                                          ]
+                                        }
+                                      ]
+                                    }
+                                  }
+                                ]
+                              }
+                            },
                             {"kind": "null"},
                             {
                               "kind": "object",
@@ -170,6 +218,49 @@ export const schema: ProtocolSchema = {
                 "schema": {
                   "kind": "union",
                   "members": [
+                    {
+                      "kind": "array",
+                      "element": {
+                        "kind": "object",
+                        "properties": [
+                          {"name": "client", "schema": {"kind": "string"}},
+                          {"name": "sequence", "schema": {"kind": "number"}},
+                          {"name": "answered", "schema": {"kind": "number"}},
+                          {
+                            "name": "operation",
+                            "schema": {
+                              "kind": "union",
+                              "members": [
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "append"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "put"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                }
+                              ]
+                            }
+                          }
+                        ]
+                      }
+                    },
                     {"kind": "null"},
                     {
                       "kind": "object",
@@ -251,6 +342,49 @@ export const schema: ProtocolSchema = {
                 "schema": {
                   "kind": "union",
                   "members": [
+                    {
+                      "kind": "array",
+                      "element": {
+                        "kind": "object",
+                        "properties": [
+                          {"name": "client", "schema": {"kind": "string"}},
+                          {"name": "sequence", "schema": {"kind": "number"}},
+                          {"name": "answered", "schema": {"kind": "number"}},
+                          {
+                            "name": "operation",
+                            "schema": {
+                              "kind": "union",
+                              "members": [
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "append"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "put"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                }
+                              ]
+                            }
+                          }
+                        ]
+                      }
+                    },
                     {"kind": "null"},
                     {
                       "kind": "object",
@@ -299,6 +433,7 @@ export const schema: ProtocolSchema = {
           }
         }
       },
+      "durablePrimitives": ["promised", "settled"],
       "handlers": {
         "p1a": {
           "payload": {"kind": "object", "properties": [{"name": "ballot", "schema": {"kind": "number"}}]},
@@ -315,6 +450,49 @@ export const schema: ProtocolSchema = {
                 "schema": {
                   "kind": "union",
                   "members": [
+                    {
+                      "kind": "array",
+                      "element": {
+                        "kind": "object",
+                        "properties": [
+                          {"name": "client", "schema": {"kind": "string"}},
+                          {"name": "sequence", "schema": {"kind": "number"}},
+                          {"name": "answered", "schema": {"kind": "number"}},
+                          {
+                            "name": "operation",
+                            "schema": {
+                              "kind": "union",
+                              "members": [
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "append"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "put"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                }
+                              ]
+                            }
+                          }
+                        ]
+                      }
+                    },
                     {"kind": "null"},
                     {
                       "kind": "object",
@@ -387,6 +565,7 @@ export const schema: ProtocolSchema = {
           }
         }
       },
+      "durablePrimitives": ["saved", "store"],
       "handlers": {
         "commit": {
           "payload": {
@@ -398,6 +577,49 @@ export const schema: ProtocolSchema = {
                 "schema": {
                   "kind": "union",
                   "members": [
+                    {
+                      "kind": "array",
+                      "element": {
+                        "kind": "object",
+                        "properties": [
+                          {"name": "client", "schema": {"kind": "string"}},
+                          {"name": "sequence", "schema": {"kind": "number"}},
+                          {"name": "answered", "schema": {"kind": "number"}},
+                          {
+                            "name": "operation",
+                            "schema": {
+                              "kind": "union",
+                              "members": [
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "append"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "get"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "undefined"}, "optional": true}
+                                  ]
+                                },
+                                {
+                                  "kind": "object",
+                                  "properties": [
+                                    {"name": "kind", "schema": {"kind": "literal", "value": "put"}},
+                                    {"name": "key", "schema": {"kind": "string"}},
+                                    {"name": "value", "schema": {"kind": "string"}}
+                                  ]
+                                }
+                              ]
+                            }
+                          }
+                        ]
+                      }
+                    },
                     {"kind": "null"},
                     {
                       "kind": "object",

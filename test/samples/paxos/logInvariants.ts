@@ -94,7 +94,7 @@ function wrongReplicas(run: SimulatedRun, committed: Values): readonly string[] 
     const log = Array.from({ length: saved }, (_, slot) => [...(committed.get(String(slot)) ?? [])][0]);
     const hole = log.indexOf(undefined);
     if (hole >= 0) return [`${id} has executed slot ${hole}, which was never committed`];
-    const expected = JSON.stringify(execute(log.flatMap((value) => JSON.parse(value ?? "null") as Value | Command[])));
+    const expected = JSON.stringify(execute(log.flatMap((value) => JSON.parse(value ?? "null") as Value)));
     const found = JSON.stringify(Object.fromEntries([...store].sort()));
     return expected === found ? [] : [`${id} has ${found} after ${saved} slots, and should have ${expected}`];
   });

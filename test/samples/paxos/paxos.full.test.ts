@@ -4,7 +4,6 @@
  * version.
  */
 import { verifySystem } from "../../../tools/verify/index.ts";
-import { paxos as batched } from "../../../samples/paxos-batched/run.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { loadSample } from "../sampleNames.ts";
 import { agree } from "./agree.ts";
@@ -45,9 +44,16 @@ describe.each(SYSTEMS)("%d acceptors; with faults: %s", (_, faults, system) => {
 });
 
 it.each([false, true])("reaches agreement with batches; with faults: %s", (faults) => {
-  const system = batched({ proposers: 3, acceptors: 3, replicas: 3, retained: 1 });
+  const system = paxos({ proposers: 3, acceptors: 3, replicas: 3, retained: 1, batch: 32 });
   const options = { system, rewritten: undefined, faults, seeds: 20, firstSeed: 41, operations: 5, partitions: 1 };
   const { wrong, seen } = agree(options);
   expect(wrong).toEqual([]);
   expect(seen.batches).toBeGreaterThan(0);
+});
+
+it.each([false, true])("refines the original with batches; with faults: %s", async (faults) => {
+  const { rewritten } = await loadSample("paxos");
+  const system = paxos({ proposers: 2, acceptors: 3, replicas: 3, batch: 2 });
+  const verified = verifySystem({ system, rewritten, faults, seeds: VERIFIED_RUNS });
+  expect(verified).toMatchObject({ verdict: "refines", violations: [] });
 });

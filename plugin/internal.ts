@@ -4,13 +4,7 @@ export { inferKeysOfRoles } from "./analysis/keys/inferKeys.ts";
 export { inferMessageFlow, sendersOf } from "./analysis/footprints/inferMessageFlow.ts";
 export { type FixResult, applyFixes } from "./applyFixes.ts";
 export { type PlannedComponent, type PlannedRole, describePlan, printKey } from "./describe/describePlan.ts";
-export {
-  type RoutingOptions,
-  type RewriteOptions,
-  type Refusal,
-  describeRewrites,
-  refusalsOf,
-} from "./describe/describeRewrites.ts";
+export { type Refusal, describeRewrites, refusalsOf } from "./describe/describeRewrites.ts";
 export {
   type FieldDescription,
   type HandlerDescription,
@@ -51,7 +45,7 @@ export {
   outputIndex,
   withFixes,
 } from "./pipeline.ts";
-export type { RoleRewrites } from "./planner/inferRewrites.ts";
+export type { KeyOptions, RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";
 export {
   type PredictedComponent,

@@ -2,13 +2,13 @@
 import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { compileProject, compileWithoutPlan, compileWithPlan, openProject } from "../../plugin/internal.ts";
-import type { CompileResult } from "../../plugin/internal.ts";
+import { outputIndex, type CompileResult } from "../../plugin/internal.ts";
 import { chooseCores } from "../../tools/measure/cores.ts";
 import { withMeasuringProgram, type ProgramOptions } from "../../tools/measure/measuringProgram.ts";
 import { recordSystem, replayInTurns, type ReplayableProcess } from "../../tools/measure/recordedSystem.ts";
 import type { Conditions } from "../../tools/optimizer/allocate.ts";
 import { profiledRoles } from "../../tools/optimizer/optimize.ts";
-import { builtFiles, profile, programOf } from "../../tools/optimizer/profile.ts";
+import { profile, programOf } from "../../tools/optimizer/profile.ts";
 
 const CLIENTS = 64;
 const SETTINGS = { inFlight: 2048, recordingSeconds: 30, warmUpSeconds: 2.5, replaySeconds: 0.5, data: "/dev/shm" };
@@ -81,4 +81,11 @@ function describe(compiled: CompileResult, recorded: Recorded, costs: readonly n
     ({ role, component }, i) => [`${role}.${component}`, (costs[i] ?? NaN) / unit] as const,
   );
   return { compiled, inFlight: recorded.inFlight, costs: new Map(entries) };
+}
+
+/** Returns the generated files of a build, which are not on the disk. */
+function builtFiles({ files, root, folder, plans }: CompileResult): ProgramOptions["rewritten"] {
+  const overlay = Object.fromEntries(files.map(({ path, text }) => [resolve(root, path), text]));
+  const module = plans.length === 0 ? undefined : outputIndex(folder, (path) => Object.hasOwn(overlay, path));
+  return { overlay, module };
 }

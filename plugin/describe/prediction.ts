@@ -18,8 +18,6 @@ export interface Prediction {
   readonly workload: string | null;
   readonly inFlight: number;
   readonly oneAddress: boolean;
-  /** `replay` if the components were built and measured alone, and `profile` if their costs were only priced. */
-  readonly method: "replay" | "profile";
   readonly original: PredictedPlan;
   readonly best: PredictedPlan;
   /** The plan in `riven.plan.ts`, if there is a legal one. */
@@ -40,7 +38,7 @@ export interface PredictedPlan {
   readonly machines: number;
   /** The original's CPU time per command in its busiest process, divided by this plan's. */
   readonly speedup: number;
-  /** The speedups that the extreme windows of both measurements give, extended to the speedup without overhead. */
+  /** The speedups that the extreme windows of the profile give. */
   readonly range: readonly [number, number];
   readonly components: readonly PredictedComponent[];
   /** The index of the busiest component. */

@@ -7,6 +7,7 @@ import type { LocalVariable } from "../frontend/localsAt.ts";
 import type { Protocol } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
+import { placeIn } from "../frontend/syntax/source/spanOf.ts";
 
 export interface FixContext {
   readonly protocol: Protocol;
@@ -25,9 +26,7 @@ export function textOf({ texts }: FixContext, { file, start, end }: Span): strin
 
 /** Creates a span from character offsets. */
 export function spanIn({ texts }: FixContext, file: string, start: number, end: number): Span {
-  const text = texts.get(file) ?? "";
-  const [first, last] = [positionOf(text, start), positionOf(text, end)];
-  return { file, start, end, line: first.line, column: first.column, endLine: last.line, endColumn: last.column };
+  return placeIn({ text: texts.get(file) ?? "" }, start, end, file);
 }
 
 export function insertAt(context: FixContext, file: string, offset: number, newText: string): Edit {
@@ -38,9 +37,4 @@ export function insertAt(context: FixContext, file: string, offset: number, newT
 export function indentAt({ texts }: FixContext, { file, start }: Span): string {
   const before = texts.get(file)?.slice(0, start) ?? "";
   return /^[ \t]*/.exec(before.slice(before.lastIndexOf("\n") + 1))?.[0] ?? "";
-}
-
-function positionOf(text: string, offset: number): { readonly line: number; readonly column: number } {
-  const before = text.slice(0, offset);
-  return { line: before.split("\n").length, column: offset - before.lastIndexOf("\n") };
 }

@@ -4,12 +4,12 @@
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { names as quoted } from "../analysis/quote.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import { printSend, type SendEffect } from "../model/effect.ts";
 import type { Handler, Role } from "../model/protocol.ts";
 import type { RequestedMove } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 import { componentsConcerned } from "../planner/legalKeys.ts";
 import { insertAt, spanIn, type FixContext } from "./candidate.ts";
+import { sendsOf, usersOf } from "../planner/steps.ts";
 
 export function changeMoves(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
@@ -18,7 +18,7 @@ export function changeMoves(diagnostic: Diagnostic, context: FixContext): readon
     const places = [diagnostic, ...diagnostic.related, ...(diagnostic.otherRefusals ?? [])].map(({ span }) => span);
     const involved = handlersAt(role, places);
     const fields = fieldsAt(role, diagnostic.span);
-    const users = role.handlers.filter((handler) => fields.some((field) => fieldsOf(role, handler).includes(field)));
+    const users = usersOf(role, fields);
     const named = (handlers: readonly Handler[]): readonly string[] =>
       handlers.map(({ name }) => name).filter((name) => !moved.includes(name));
     const additions = distinct([named(involved), named(users), fields.filter((field) => !moved.includes(field))]);
@@ -31,12 +31,6 @@ export function changeMoves(diagnostic: Diagnostic, context: FixContext): readon
       ...moves.flatMap((move) => removeMove(context, moves, move, involved, fields)),
     ];
   });
-}
-
-/** Returns the state fields that a handler accesses. */
-function fieldsOf(role: Role, handler: Handler): readonly string[] {
-  const used = new Set(inferFootprint(role, handler).accesses.map(({ cell }) => cell.field));
-  return role.fields.filter(({ name, is }) => is.kind === "state" && used.has(name)).map(({ name }) => name);
 }
 
 function fieldsAt(role: Role, span: Span): readonly string[] {
@@ -81,9 +75,8 @@ function addMoves(context: FixContext, moves: readonly RequestedMove[], names: r
 function narrowings(role: Role, moves: readonly RequestedMove[], involved: readonly Handler[]): readonly Fix[] {
   return involved.flatMap((handler) => {
     const move = moves.find(({ text }) => text.trim() === handler.name);
-    const sends = (handler.body?.effects ?? []).filter((effect): effect is SendEffect => effect.kind === "send");
-    if (move === undefined || sends.length === 0) return [];
-    const names = sends.map((send) => printSend(handler.name, send));
+    const names = sendsOf([handler]).map(({ name }) => name);
+    if (move === undefined || names.length === 0) return [];
     return [
       {
         title: `Move only the sends of \`${handler.name}\``,

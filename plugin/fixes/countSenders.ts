@@ -47,48 +47,14 @@ const NEW_SET = "new Set<string>()";
 const STYLES: readonly Style[] = [
   {
     declaration: (text) => changed(text, /(\bMap<[^<>]+,\s*)number(>)/g, "$1Set<string>$2"),
-    uses: (field) => {
-      const old = String.raw`\(this\.${field}\.get\(([^()]+)\)\s*\?\?\s*0\)`;
-      return [
-        {
-          pattern: new RegExp(String.raw`${old}\s*\+\s*1\b`),
-          replacement: ([, key = ""], source) => `(this.${field}.get(${key}) ?? ${NEW_SET}).add(${source})`,
-          counts: true,
-        },
-        {
-          pattern: new RegExp(String.raw`${old}${COMPARED}`),
-          replacement: ([, key = ""]) => `(this.${field}.get(${key})?.size ?? 0)`,
-          counts: false,
-        },
-        {
-          pattern: new RegExp(String.raw`this\.${field}\.(?:set|has|delete)\(`),
-          replacement: ([text]) => text,
-          counts: false,
-        },
-      ];
-    },
+    uses: (field) =>
+      usesOfEntries(String.raw`this\.${field}\.get\([^()]+\)`, String.raw`this\.${field}\.(?:set|has|delete)\(`),
   },
   {
     declaration: (text) => changed(text, /(\bRecord<[^<>]+,\s*)number(>)/g, "$1Set<string>$2"),
     uses: (field) => {
-      const old = String.raw`\(this\.${field}\[([^[\]]+)\]\s*\?\?\s*0\)`;
-      return [
-        {
-          pattern: new RegExp(String.raw`${old}\s*\+\s*1\b`),
-          replacement: ([, key = ""], source) => `(this.${field}[${key}] ?? ${NEW_SET}).add(${source})`,
-          counts: true,
-        },
-        {
-          pattern: new RegExp(String.raw`${old}${COMPARED}`),
-          replacement: ([, key = ""]) => `(this.${field}[${key}]?.size ?? 0)`,
-          counts: false,
-        },
-        {
-          pattern: new RegExp(String.raw`this\.${field}\[[^[\]]+\](?=\s*=[^=])`),
-          replacement: ([text]) => text,
-          counts: false,
-        },
-      ];
+      const entry = String.raw`this\.${field}\[[^[\]]+\]`;
+      return usesOfEntries(entry, String.raw`${entry}(?=\s*=[^=])`);
     },
   },
   {
@@ -115,6 +81,23 @@ const STYLES: readonly Style[] = [
     ],
   },
 ];
+
+/**
+ * @param read Matches the read of an entry, such as `this.votes.get(m.id)`.
+ * @param unchanged Matches the uses that work alike for a count and for a set.
+ */
+function usesOfEntries(read: string, unchanged: string): readonly Use[] {
+  const old = String.raw`\((${read})\s*\?\?\s*0\)`;
+  return [
+    {
+      pattern: new RegExp(String.raw`${old}\s*\+\s*1\b`),
+      replacement: ([, entry = ""], source) => `(${entry} ?? ${NEW_SET}).add(${source})`,
+      counts: true,
+    },
+    { pattern: new RegExp(old + COMPARED), replacement: ([, entry = ""]) => `(${entry}?.size ?? 0)`, counts: false },
+    { pattern: new RegExp(unchanged), replacement: ([text]) => text, counts: false },
+  ];
+}
 
 function changed(text: string, pattern: RegExp, replacement: string): string | undefined {
   const result = text.replace(pattern, replacement);

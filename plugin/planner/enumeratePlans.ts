@@ -5,13 +5,13 @@
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Component } from "../model/component.ts";
-import { printSend } from "../model/effect.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import { memoise } from "../model/term.ts";
 import { describeFragments } from "./describeFragments.ts";
 import type { Candidate, Heat } from "./findCandidates.ts";
 import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
+import { sendsOf } from "./steps.ts";
 
 /** The facts about the workload that guide the search. */
 export interface Guide {
@@ -173,10 +173,10 @@ export function named(protocol: Protocol, role: Role, candidates: readonly Candi
     name.startsWith(role.name) ? [name.slice(role.name.length)] : [],
   );
   const taken = new Set(["main", "coordinator", ...suffixes.map((one) => one.charAt(0).toLowerCase() + one.slice(1))]);
-  const requests = candidates.map(({ request }) => {
-    const name = freshName(namesFor(protocol, role, request.moves), taken);
+  const requests = candidates.map(({ step: { moves, hold } }) => {
+    const name = freshName(namesFor(protocol, role, moves), taken);
     taken.add(name);
-    return { ...request, name };
+    return { name, moves, ...(hold && { hold }) };
   });
   return [{ name: "main" }, ...requests];
 }
@@ -189,24 +189,13 @@ function namesFor(protocol: Protocol, role: Role, moves: readonly string[]): rea
   const handlers = moves.flatMap((move) => findHandler(role, move) ?? []);
   const handler = handlers.find(({ trigger }) => trigger.kind === "message") ?? findHandler(role, moves[0] ?? "");
   if (handler !== undefined) {
-    const isReply = protocol.roles
-      .flatMap((one) => one.handlers.flatMap(({ body }) => body?.effects ?? []))
-      .some(
-        (effect) =>
-          effect.kind === "send" &&
-          effect.destination.kind === "reply" &&
-          effect.message === handler.name &&
-          effect.roles.includes(role.name),
-      );
+    const isReply = sendsOf(protocol.roles.flatMap((sender) => sender.handlers)).some(
+      ({ effect }) =>
+        effect.destination.kind === "reply" && effect.message === handler.name && effect.roles.includes(role.name),
+    );
     return isReply ? ["collector", `${word(handler.name)}Collector`] : [`${word(handler.name)}Handler`];
   }
-  const send = role.handlers
-    .flatMap(({ name, body }) =>
-      (body?.effects ?? []).flatMap((one) =>
-        one.kind === "send" && moves.includes(printSend(name, one)) ? [one] : [],
-      ),
-    )
-    .at(0);
+  const send = sendsOf(role.handlers).find(({ name }) => moves.includes(name))?.effect;
   if (send === undefined) return [`${word(moves[0] ?? "")}Store`];
   const own = `${word(send.message)}Sender`;
   return send.destination.kind === "all" ? ["broadcaster", own] : [own];

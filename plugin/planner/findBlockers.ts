@@ -5,7 +5,7 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Field, Protocol, Role } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
-import { fieldsAt } from "./findCandidates.ts";
+import { fieldsAt } from "./steps.ts";
 import { isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 
 export type Blocker = { readonly refusal: Diagnostic } & (
@@ -33,10 +33,8 @@ export function findBlockers(
   requests: readonly ComponentRequest[],
   most: number,
   isHot: (handler: string) => boolean,
-  beforeTrial?: () => void,
 ): Blocked {
   const attempt = (blockers: readonly Blocker[]) => {
-    beforeTrial?.();
     const changed = blockers.reduce(without, role);
     const roles = protocol.roles.map((one) => (one === role ? changed : one));
     // A field that no longer counts as state cannot be moved.

@@ -1,30 +1,24 @@
 /**
- * Explores the rewrites of each role without a plan, for `riven explain` and the editor. It submits each possible move
+ * Explores the rewrites of each role without a plan, for `riven explain` and the viewer. It submits each possible move
  * and key to the rules, and records the proof or the refusal.
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { lookUp } from "../model/lookUp.ts";
-import type { Partitioning, Proof, Replication } from "../model/component.ts";
-import { printSend, type SendEffect } from "../model/effect.ts";
+import type { Partitioning, Proof } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep, Separation, PartitioningStep, Verdict } from "../rules/rule.ts";
 import { decouplingRules, partitioningRules } from "../rules/rules.ts";
-import { applyPlans } from "./applyPlans.ts";
-import { stayingDraft } from "./draft.ts";
-import { findHandlerSets } from "./findCandidates.ts";
 import { accessedKeys } from "./legalKeys.ts";
-import { resolveMoves } from "./resolveMoves.ts";
-import { decoupleComponent } from "./decoupleComponent.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
-import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
-
-/** The name of the hypothetical component in each trial. */
-const TRIAL_NAME = "newComponent";
+import { handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usedFields, usersOf } from "./steps.ts";
+import type { Move, Send, TriedStep } from "./steps.ts";
+import { distinctDivisions, isLegal } from "./trial.ts";
+import { catalog } from "../diagnostics/catalog.ts";
 
 /** The rewrites that a plan could request for one role. */
 export interface RoleRewrites {
@@ -45,9 +39,9 @@ export interface RoleRewrites {
 
 export interface FieldOption {
   readonly field: string;
-  /** The handlers that would move whole. */
+  /** The handlers that use the field. */
   readonly handlers: readonly string[];
-  /** The handlers that would be sliced. */
+  /** The handlers that would be sliced, if the move is legal. */
   readonly split: readonly string[];
   readonly proof: Proof | undefined;
   readonly refusals: readonly Diagnostic[];
@@ -83,9 +77,6 @@ export interface SendOption {
   readonly name: string;
   readonly handler: string;
   readonly effect: number;
-  readonly span: Span;
-  /** The statement that would move, or undefined if the move is refused. */
-  readonly region: Span | undefined;
   readonly proof: Proof | undefined;
   readonly refusals: readonly Diagnostic[];
 }
@@ -99,8 +90,9 @@ export interface LegalKey {
   /** The key as a plan writes it: `id`, or `get: id, put: key` if the column differs between messages. */
   readonly by: string;
   readonly proof: Proof;
-  /** The state and handlers that every partition replicates, if any. */
-  readonly replication: Replication | undefined;
+  readonly replicatedFields: readonly string[];
+  /** Handlers that every partition would run, in an order that a coordinator decides. */
+  readonly replicatedHandlers: readonly string[];
   /** True for the default key: the coarsest of the keys that distribute best. */
   readonly chosen: boolean;
 }
@@ -118,165 +110,100 @@ export function inferRewrites(protocol: Protocol): readonly RoleRewrites[] {
 function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
   const all = role.handlers.map(({ name }) => name);
   const groups = inferGroups(protocol, role);
+  const trials = new StepTrials(protocol, role);
+  const tryAll = (sets: readonly (readonly string[])[]) => [...trials.of(sets.map((moves) => moveOf(moves)))];
+  const tryEach = (names: readonly string[]) => tryAll(names.map((name) => [name]));
+  const sharing = groups.flatMap(({ handlers }) => (handlers.length < 2 ? [] : handlers));
+  const sets = handlerSets(role, role.handlers).filter(({ length }) => length > 1 && length < all.length);
+  const used = usedFields(role, role.handlers);
+  // A field that is the only state of its group is already reported with that group.
+  const fields = role.fields
+    .filter(({ name, is }) => is.kind === "state" && used.includes(name))
+    .filter(({ name }) => !groups.some((group) => group.proof !== undefined && group.fields.join() === name));
   return {
     role: role.name,
     groups,
-    handlers: groups.flatMap(({ handlers }) =>
-      handlers.length < 2 ? [] : handlers.flatMap((handler) => inferHandler(protocol, role, handler) ?? []),
-    ),
-    sets: findHandlerSets(protocol, role).flatMap(({ request: { name, moves, hold }, trial }) => {
-      const [proof] = trial.components.find((one) => one.name === name)?.proofs ?? [];
+    handlers: tryEach(sharing).flatMap((tried) => describeHandler(role, tried) ?? []),
+    sets: distinctDivisions(tryAll(sets).filter(isLegal)).flatMap(({ step: { moves }, component }) => {
+      const proof = component?.proofs[0];
       const isGroup = groups.some(({ handlers }) => handlers.toSorted().join() === moves.toSorted().join());
-      return proof === undefined || isGroup || hold === true ? [] : [{ handlers: moves, proof }];
+      return proof === undefined || isGroup ? [] : [{ handlers: moves, proof }];
     }),
-    sends: role.handlers.flatMap(({ name }) => inferSends(protocol, role, name)),
-    fields: inferFields(protocol, role, groups),
+    sends: sendsOf(role.handlers).map((send) => inferSend(protocol, role, send)),
+    fields: tryEach(fields.map(({ name }) => name)).flatMap((tried) => describeField(role, tried) ?? []),
     keys: inferKeyOptions(protocol, role, "main", all),
   };
 }
 
 function inferGroups(protocol: Protocol, role: Role): readonly HandlerGroup[] {
   const all = role.handlers.map(({ name }) => name);
+  const allExcept = (names: readonly string[]) => all.filter((name) => !names.includes(name));
+  const separate = (names: readonly string[], rest = allExcept(names)) =>
+    survey(protocol, role, rest, { handlers: names.map((handler) => ({ handler, request: undefined })) });
   let groups: readonly (readonly string[])[] = [];
   for (const handler of all) {
-    const isTied = (group: readonly string[]): boolean =>
-      group.some((other) => isRefused(separate(protocol, role, [handler], [other])));
-    groups = [...groups.filter((group) => !isTied(group)), [...groups.filter(isTied).flat(), handler]];
+    const tied = groups.filter((group) => group.some((other) => isRefused(separate([handler], [other]))));
+    groups = [...groups.filter((group) => !tied.includes(group)), [...tied.flat(), handler]];
   }
   return groups.map((handlers): HandlerGroup => {
-    const rest = all.filter((name) => !handlers.includes(name));
-    const whole = separate(protocol, role, handlers, rest);
-    const [proof] = whole.flatMap((verdict) => (verdict.kind === "proved" ? [verdict.proof] : []));
+    const whole = separate(handlers);
+    const members = role.handlers.filter(({ name }) => handlers.includes(name));
     return {
       handlers,
-      fields: fieldsOf(role, handlers),
-      proof: rest.length === 0 || isRefused(whole) ? undefined : proof,
+      fields: usedFields(role, members),
+      proof: groups.length === 1 || isRefused(whole) ? undefined : proofIn(whole),
       singleMoves:
-        handlers.length < 2
-          ? []
-          : handlers.map((handler) => ({
-              handler,
-              refusals: refusalsOf(
-                separate(
-                  protocol,
-                  role,
-                  [handler],
-                  all.filter((name) => name !== handler),
-                ),
-              ),
-            })),
+        handlers.length < 2 ? [] : handlers.map((handler) => ({ handler, refusals: refusalsOf(separate([handler])) })),
       keys: inferKeyOptions(protocol, role, handlers[0] ?? "main", handlers),
     };
   });
 }
 
-function separate(
+/** Asks the rules about a move that no plan can express, such as one that ignores the handlers outside `rest`. */
+function survey(
   protocol: Protocol,
   role: Role,
-  handlers: readonly string[],
   rest: readonly string[],
+  moved: Pick<DecouplingStep, "handlers"> | Pick<DecouplingStep, "fragments">,
 ): readonly Verdict<Separation>[] {
-  return decide({
-    protocol,
-    role,
-    component: TRIAL_NAME,
-    handlers: handlers.map((handler) => ({ handler, request: undefined })),
-    left: [],
-    fragments: [],
-    returned: [],
-    owned: [],
-    hold: undefined,
-    others: rest.length === 0 ? [] : [{ name: "main", handlers: rest, left: [], forwarded: [] }],
-  });
+  const nothing = { handlers: [], left: [], fragments: [], returned: [], owned: [], hold: undefined };
+  const others = rest.length === 0 ? [] : [{ name: "main", handlers: rest, left: [], forwarded: [] }];
+  const step = { protocol, role, component: TRIAL_NAME, others, ...nothing, ...moved };
+  return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step, "survey"));
 }
 
-function inferSends(protocol: Protocol, role: Role, name: string): readonly SendOption[] {
-  const effects = findHandler(role, name)?.body?.effects ?? [];
-  return effects
-    .filter((effect): effect is SendEffect => effect.kind === "send")
-    .map((send): SendOption => {
-      const verdicts = decide({
-        protocol,
-        role,
-        component: TRIAL_NAME,
-        handlers: [],
-        left: [],
-        fragments: [{ handler: name, effects: [send.id], field: undefined, request: undefined }],
-        returned: [],
-        owned: [],
-        hold: undefined,
-        others: [{ name: "main", handlers: role.handlers.map((handler) => handler.name), left: [], forwarded: [] }],
-      });
-      const [proved] = verdicts.flatMap((verdict) => (verdict.kind === "proved" ? [verdict] : []));
-      return {
-        name: printSend(name, send),
-        handler: name,
-        effect: send.id,
-        span: send.span,
-        region: proved?.outcome.slices[0]?.slice.region.span,
-        proof: proved?.proof,
-        refusals: refusalsOf(verdicts),
-      };
-    });
+function inferSend(protocol: Protocol, role: Role, { name, handler, effect }: Send): SendOption {
+  const all = role.handlers.map((other) => other.name);
+  const fragments = [{ handler, effects: [effect.id], field: undefined, request: undefined }];
+  const verdicts = survey(protocol, role, all, { fragments });
+  return { name, handler, effect: effect.id, proof: proofIn(verdicts), refusals: refusalsOf(verdicts) };
 }
 
-/** Tries to move a single handler whose state other handlers also use. */
-function inferHandler(protocol: Protocol, role: Role, handler: string): HandlerOption | undefined {
-  const span = role.nameSpan;
-  const moves = [{ text: handler, span }];
-  const request: RequestedComponent = { name: TRIAL_NAME, nameSpan: span, moves, by: undefined, into: undefined };
-  const applied = applyPlans(protocol, [{ role: role.name, span, components: [request] }]);
-  const components = applied.rewrite.roles.find((one) => one.role === role.name)?.components ?? [];
-  const created = components.find(({ name }) => name === TRIAL_NAME);
-  const [proof] = created?.proofs ?? [];
-  if (applied.diagnostics.length > 0 || proof === undefined) return undefined;
-  const backForwards = components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIAL_NAME));
+/** Describes the move of a single handler whose state other handlers also use, if it is legal. */
+function describeHandler(role: Role, tried: TriedStep<Move>): HandlerOption | undefined {
+  const proof = tried.component?.proofs[0];
+  if (proof === undefined) return undefined;
+  const backForwards = tried.components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIAL_NAME));
   const returned = backForwards.flatMap((forward) =>
     (findHandler(role, forward.handler)?.body?.effects ?? []).flatMap((effect) =>
       effect.kind === "write" && forward.effects.includes(effect.id) ? [effect.cell.field] : [],
     ),
   );
-  const split = (created?.forwards ?? []).map((forward) => forward.handler);
-  return { handler, split: [...new Set(split)], returned: [...new Set(returned)], proof };
+  return { handler: tried.step.subject, split: splitBy(tried), returned: [...new Set(returned)], proof };
 }
 
-/**
- * Tries to move each field alone, where that would slice a handler. Moves of whole handlers, including a field that is
- * the only state of its group, are already reported as groups.
- */
-function inferFields(protocol: Protocol, role: Role, groups: readonly HandlerGroup[]): readonly FieldOption[] {
-  const allFields = fieldsOf(
-    role,
-    role.handlers.map(({ name }) => name),
-  );
-  return role.fields
-    .filter(({ name, is }) => is.kind === "state" && allFields.includes(name))
-    .filter(({ name }) => !groups.some(({ fields, proof }) => proof !== undefined && fields.join() === name))
-    .flatMap(({ name, nameSpan }) => {
-      return inferField(protocol, role, name, nameSpan) ?? [];
-    });
+/** Describes the move of a field, unless it moves only whole handlers or is no well-formed plan. */
+function describeField(role: Role, tried: TriedStep<Move>): FieldOption | undefined {
+  const field = tried.step.subject;
+  const split = splitBy(tried);
+  const refusals = tried.refusals.filter(({ code }) => catalog[code].group !== "plan");
+  if (split.length === 0 && refusals.length === 0) return undefined;
+  const handlers = usersOf(role, [field]).map(({ name }) => name);
+  return { field, handlers, split, proof: tried.component?.proofs[0], refusals };
 }
 
-function inferField(protocol: Protocol, role: Role, field: string, span: Span): FieldOption | undefined {
-  const moves = [{ text: field, span }];
-  const name = TRIAL_NAME;
-  const request: RequestedComponent = { name, nameSpan: span, moves, by: undefined, into: undefined };
-  const [resolved] = resolveMoves(role, [request]).components;
-  if (resolved === undefined) return undefined;
-  const all = role.handlers.map(({ name }) => name);
-  const before = stayingDraft(role, []);
-  const result = decoupleComponent(protocol, role, [before], resolved, false);
-  const created = result.drafts.find((draft) => draft.name === name);
-  if (created === undefined || (result.diagnostics.length === 0 && created.forwarded.length === 0)) return undefined;
-  const isWhole = created.handlers.length === all.length;
-  if (isWhole) return undefined;
-  return {
-    field,
-    handlers: created.handlers,
-    split: [...new Set(created.forwarded.map(({ handler }) => handler))],
-    proof: result.diagnostics.length > 0 ? undefined : created.proofs[0],
-    refusals: withoutRequest(result.diagnostics, span),
-  };
+function splitBy({ component }: TriedStep): readonly string[] {
+  return [...new Set(component?.forwards.map(({ handler }) => handler))];
 }
 
 /**
@@ -344,14 +271,15 @@ function inferKeyOptions(protocol: Protocol, role: Role, component: string, hand
   const isListed = legal.some(({ routes }) => routes === chosen || stateful.length === 0);
   if (inferred !== undefined && routed.length > 0 && !isListed)
     legal.push({ by: routed.join(", "), ...describeLegal(inferred), routes: routesIn(inferred.outcome) });
-  return { legal: legal.map(({ routes, ...one }) => ({ ...one, chosen: routes === chosen })), refused };
+  return { legal: legal.map(({ routes, ...key }) => ({ ...key, chosen: routes === chosen })), refused };
 }
 
 function describeLegal({
   proof,
   outcome,
 }: Extract<Verdict<Partitioning>, { kind: "proved" }>): Omit<LegalKey, "by" | "chosen"> {
-  return { proof, replication: outcome.replication };
+  const { fields = [], handlers = {} } = outcome.replication ?? {};
+  return { proof, replicatedFields: fields, replicatedHandlers: Object.keys(handlers) };
 }
 
 /** Removes the related spans that point at a trial's synthetic request. */
@@ -362,8 +290,8 @@ function withoutRequest(diagnostics: readonly Diagnostic[], request: Span): read
   }));
 }
 
-function decide(step: DecouplingStep): readonly Verdict<Separation>[] {
-  return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step, "survey"));
+function proofIn(verdicts: readonly Verdict<unknown>[]): Proof | undefined {
+  return verdicts.find((verdict) => verdict.kind === "proved")?.proof;
 }
 
 function isRefused(verdicts: readonly Verdict<unknown>[]): boolean {
@@ -372,11 +300,4 @@ function isRefused(verdicts: readonly Verdict<unknown>[]): boolean {
 
 function refusalsOf(verdicts: readonly Verdict<unknown>[]): readonly Diagnostic[] {
   return verdicts.flatMap((verdict) => (verdict.kind === "refused" ? verdict.refusals : []));
-}
-
-function fieldsOf(role: Role, handlers: readonly string[]): readonly string[] {
-  const footprints = role.handlers
-    .filter(({ name }) => handlers.includes(name))
-    .map((handler) => inferFootprint(role, handler));
-  return [...new Set(footprints.flatMap(stateFields))];
 }

@@ -20,17 +20,18 @@ export interface Alternatives {
 
 /** Returns the component whose partitioning a diagnostic refuses, if it does. */
 export function refusedPartitioning(
-  { code, span, related }: Diagnostic,
+  diagnostic: Diagnostic,
   plans: readonly RequestedPlan[],
 ): { readonly plan: RequestedPlan; readonly component: RequestedComponent } | undefined {
-  if (catalog[code].group !== "partitioning" || catalog[code].severity !== "error") return undefined;
-  const places = [span, ...related.map((one) => one.span)];
+  const { group, severity } = catalog[diagnostic.code];
+  if (group !== "partitioning" || severity !== "error") return undefined;
   return plans
     .flatMap((plan) => plan.components.map((component) => ({ plan, component })))
-    .find(
-      ({ component: { span: whole, into } }) =>
-        into !== undefined && whole !== undefined && places.some((place) => contains(whole, place)),
-    );
+    .find(({ component }) => component.into !== undefined && pointsAt(diagnostic, component));
+}
+
+function pointsAt(diagnostic: Diagnostic, { span: whole }: RequestedComponent): boolean {
+  return whole !== undefined && [diagnostic, ...diagnostic.related].some(({ span }) => contains(whole, span));
 }
 
 export function findLegalKeys(protocol: Protocol, plan: RequestedPlan, component: RequestedComponent): Alternatives {
@@ -86,18 +87,14 @@ export interface Concerned {
 
 /** Returns the plan components that contain the diagnostic's span or one of its related spans. */
 export function componentsConcerned(
-  { span, related }: Diagnostic,
+  diagnostic: Diagnostic,
   { protocol, plans }: { readonly protocol: Protocol; readonly plans: readonly RequestedPlan[] },
 ): readonly Concerned[] {
-  const places = [span, ...related.map((one) => one.span)];
   return plans.flatMap((plan) => {
     const role = protocol.roles.find(({ name }) => name === plan.role);
     if (role === undefined) return [];
     return plan.components
-      .filter((component) => {
-        const whole = component.span;
-        return whole !== undefined && places.some((place) => contains(whole, place));
-      })
+      .filter((component) => pointsAt(diagnostic, component))
       .map((component) => ({ role, component }));
   });
 }

@@ -19,8 +19,11 @@ export interface ComponentRequest {
   readonly forbidsReplication?: true;
 }
 
-export interface Trial {
+export interface Trial extends Decision {
   readonly requests: readonly ComponentRequest[];
+}
+
+export interface Decision {
   /** Meaningless if there are refusals, unless the trial was forced. */
   readonly components: readonly Component[];
   /** The errors and warnings. A plan that causes a warning, such as a stale read, is never proposed. */
@@ -29,24 +32,29 @@ export interface Trial {
 
 /** @param force Builds refused steps too, so that they can be priced. Such a plan must never be written. */
 export function tryPlan(protocol: Protocol, role: Role, requests: readonly ComponentRequest[], force = false): Trial {
-  const plan = toRequestedPlan(role, requests);
+  return { requests, ...decidePlan(protocol, toRequestedPlan(role, requests), force) };
+}
+
+export function decidePlan(protocol: Protocol, plan: RequestedPlan, force = false): Decision {
   const { rewrite, diagnostics } = applyPlans(protocol, [plan], { force });
   return {
-    requests,
-    components: rewrite.roles.find((one) => one.role === role.name)?.components ?? [],
+    components: rewrite.roles.find(({ role }) => role === plan.role)?.components ?? [],
     refusals: diagnostics
       .filter(({ severity }) => severity === "error" || severity === "warning")
       .map((one) => ({ ...one, related: one.related.filter(({ span }) => span !== plan.span) })),
   };
 }
 
-export function isLegal({ refusals }: Trial): boolean {
+export function isLegal({ refusals }: Decision): boolean {
   return refusals.length === 0;
 }
 
-/** Converts requests to the form in which the frontend reads them. Every request is located at the role's name. */
-export function toRequestedPlan(role: Role, requests: readonly ComponentRequest[]): RequestedPlan {
-  const span: Span = { ...role.nameSpan };
+/** Converts requests to the form in which the frontend reads them. Every request is located at `span`. */
+export function toRequestedPlan(
+  role: Role,
+  requests: readonly ComponentRequest[],
+  span: Span = { ...role.nameSpan },
+): RequestedPlan {
   const components = requests.map(({ name, moves, hold, by, into, forbidsReplication }): RequestedComponent => ({
     name,
     nameSpan: span,
@@ -67,7 +75,13 @@ export function codeOf({ name, handlers, forwards }: Component, all: readonly Co
   return JSON.stringify([handlers, print(forwards), print(left)]);
 }
 
+/** Keeps the first of the trials that divide the role's code in the same way. */
+export function distinctDivisions<T extends Decision>(trials: readonly T[]): readonly T[] {
+  const divisions = trials.map(divisionOf);
+  return trials.filter((trial, i) => divisions.indexOf(divisionOf(trial)) === i);
+}
+
 /** Identifies the way in which a trial divides the role's code. */
-export function divisionOf({ components }: Trial): string {
+export function divisionOf({ components }: Decision): string {
   return JSON.stringify(components.map((component) => codeOf(component, components)).sort());
 }

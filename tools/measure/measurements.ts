@@ -181,9 +181,8 @@ export type HotValue = readonly [value: string | number | boolean, share: number
 export type Replay = ReplayedCost | { readonly divergence: string };
 
 export interface ReplayedCost {
-  /** The CPU time for each command of the whole system: the mean, and that of each measured window. */
+  /** The CPU time for each command of the whole system. */
   readonly microseconds: number;
-  readonly windows: readonly number[];
   /** The share of the time in which the process ran, from 0 to 1. */
   readonly utilisation: number;
   readonly messagesPerWrite: number;

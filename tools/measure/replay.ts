@@ -74,7 +74,6 @@ export async function replay(deployment: Deployment, options: ReplayOptions, par
   }
   return {
     microseconds: total("cpu") / total("commands"),
-    windows: windows.map(({ cpu, commands }) => cpu / commands),
     utilisation: Math.min(1, total("cpu") / total("wall")),
     messagesPerWrite: total("messages") / Math.max(1, total("writes")),
   };

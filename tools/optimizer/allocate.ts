@@ -38,8 +38,6 @@ export interface Conditions {
   /** The commands in flight, and the messages that one of them takes in sequence in the original protocol. */
   readonly inFlight: number;
   readonly hops: number;
-  /** The factor by which replays have shown a component's priced work to be off. @defaultValue 1 */
-  readonly correction?: (load: ComponentLoad) => number;
 }
 
 /** The busiest partition of a component, or its coordinator. */
@@ -113,8 +111,8 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
   };
 }
 
-function workOf(load: ComponentLoad, partitions: number, { calibration, correction }: Conditions): number {
-  return busiestPartition(load, partitions, calibration).microseconds * (correction?.(load) ?? 1);
+function workOf(load: ComponentLoad, partitions: number, { calibration }: Conditions): number {
+  return busiestPartition(load, partitions, calibration).microseconds;
 }
 
 interface Link {
@@ -191,26 +189,26 @@ export function allocate(
   const trimmed = improved.map((one) =>
     trim(one, one.peak <= fastest * TOLERANCE ? fastest * TOLERANCE : one.peak, conditions),
   );
-  const ranked = rank([...trimmed, unchanged(options, conditions)], ({ peak }) => peak, fastest);
+  const ranked = rank([...trimmed, unchanged(options, conditions)], fastest);
   const ids = ranked.map(({ choices }) => identify(options, choices, false));
   return ranked.filter((_, i) => ids.indexOf(ids[i] ?? "") === i);
 }
 
 /** Sorts by speed. Among the fastest, it prefers the fewest machines, then the fewest hops, then no coordinator. */
-export function rank<T extends Allocation>(
-  all: readonly T[],
-  peakOf: (one: T) => number,
-  fastest = Math.min(...all.map(peakOf)),
-): readonly T[] {
-  const speed = (one: T): number => Math.max(peakOf(one), fastest * TOLERANCE);
-  const coordinators = ({ processes }: T): number => processes.filter(({ name, load }) => name !== load.name).length;
+export function rank(
+  all: readonly Allocation[],
+  fastest = Math.min(...all.map(({ peak }) => peak)),
+): readonly Allocation[] {
+  const speed = ({ peak }: Allocation): number => Math.max(peak, fastest * TOLERANCE);
+  const coordinators = ({ processes }: Allocation): number =>
+    processes.filter(({ name, load }) => name !== load.name).length;
   return all.toSorted(
     (a, b) =>
       speed(a) - speed(b) ||
       a.machines - b.machines ||
       a.hops - b.hops ||
       coordinators(a) - coordinators(b) ||
-      peakOf(a) - peakOf(b),
+      a.peak - b.peak,
   );
 }
 

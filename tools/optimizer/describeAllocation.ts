@@ -9,11 +9,13 @@ import {
 } from "../../plugin/internal.ts";
 import type { Component, Protocol } from "../../plugin/model/index.ts";
 import type { Allocation, Choice } from "./allocate.ts";
-import type { Measured } from "./confirm.ts";
 import { hotKeyOf } from "./price.ts";
+import type { Profile } from "../measure/measurements.ts";
 
-export function describeAllocation(measured: Measured, original: Measured): PredictedPlan {
-  const { machines, peak, range, processes, choices } = measured;
+export function describeAllocation(allocation: Allocation, original: Allocation, profile: Profile): PredictedPlan {
+  const { machines, peak, processes, choices } = allocation;
+  const before = rangeOf(original, profile);
+  const after = rangeOf(allocation, profile);
   const components = processes.map(({ load, name, partitions, microseconds }): PredictedComponent => {
     const option = choices.find((choice) => choice.option.role === load.role)?.option;
     const { requests = [], components: built = [] } = option?.trial ?? {};
@@ -44,10 +46,21 @@ export function describeAllocation(measured: Measured, original: Measured): Pred
   return {
     machines,
     speedup: original.peak / peak,
-    range: measured === original ? [1, 1] : [original.range[0] / range[1], original.range[1] / range[0]],
+    range: allocation === original ? [1, 1] : [before.fastest / after.slowest, before.slowest / after.fastest],
     components,
     bottleneck: components.findIndex(({ microseconds }) => microseconds === peak),
   };
+}
+
+/** Returns the cost of the busiest process in the extreme windows of the profile. Flushes are not profiled. */
+function rangeOf({ processes }: Allocation, { roles }: Profile): Record<"fastest" | "slowest", number> {
+  const peakIn = (window: 0 | 1): number =>
+    Math.max(
+      ...processes.map(
+        ({ load, microseconds, flush }) => (roles[load.role]?.range[window] ?? 1) * (microseconds - flush) + flush,
+      ),
+    );
+  return { fastest: peakIn(0), slowest: peakIn(1) };
 }
 
 /** Prints the routing key of a component's busiest handler, followed by the different keys of its other handlers. */

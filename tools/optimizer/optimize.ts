@@ -1,15 +1,13 @@
 /**
- * The optimizer's passes, in order: profile, find candidates, enumerate legal plans, price, allocate and confirm. The
+ * The optimizer's passes, in order: profile, find candidates, enumerate legal plans, price and allocate. The
  * optimizer is not trusted. Its result is the text of an ordinary plan, which the compiler reads and checks like any other.
  */
 import { basename } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";
 import { count } from "../../plugin/diagnostics/index.ts";
 import {
-  compileProject,
   type CompileResult,
   compileWithFix,
-  compileWithoutPlan,
   compileWithPlan,
   type OpenProject,
   planFile,
@@ -28,19 +26,15 @@ import {
   unchanged,
   type Allocation,
   type Conditions,
-  type Options,
   type RoleOption,
 } from "./allocate.ts";
-import { confirming, corrected, unconfirmed, type Measured } from "./confirm.ts";
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
 import type { Profile } from "../measure/measurements.ts";
 import type { ProgramOptions } from "../measure/measuringProgram.ts";
 import { busiestPartition, FITTED_MACHINES, total } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
-import { busiestOf, suggest, type Fixer } from "./suggest.ts";
+import { suggest, type Fixer } from "./suggest.ts";
 
-/** The most plans that are replayed. */
-const CONFIRMED = 3;
 /** Ends a search in which the compiler refuses one plan after another. */
 const MOST_CAVEATS = 10;
 /** A candidate relieves its role if the role keeps at most this share of its work. */
@@ -58,13 +52,11 @@ export interface Request {
   /** The compilation of the existing plan, if there is a legal one. */
   readonly existing: CompileResult | undefined;
   readonly profile: Profile;
-  readonly program: Omit<ProgramOptions, "rewritten">;
+  readonly program: Pick<ProgramOptions, "workload" | "signal">;
   /** If undefined, the budget is the number of machines of the existing plan, or else the end of the curve. */
   readonly machines: number | "existing" | undefined;
   readonly inFlight: number;
   readonly oneAddress: boolean;
-  /** Skips the replay. */
-  readonly quick: boolean;
   /** Applies quick fixes in memory, which costs several compilations for each suggestion. */
   readonly triesFixes: boolean;
   readonly progress: (text: string) => void;
@@ -80,13 +72,13 @@ export interface Optimized {
   readonly violation: string | undefined;
 }
 
-/** @throws UsageError when the budget is below the number of nodes, or a replay fails. */
+/** @throws UsageError when the budget is below the number of nodes. */
 export async function optimize(request: Request): Promise<Optimized> {
-  const { open, protocol, profile, program, inFlight, oneAddress, quick, progress } = request;
-  const listed: Conditions = { calibration: profile.calibration, inFlight, hops: profile.hops };
+  const { open, protocol, profile, program, inFlight, oneAddress, progress } = request;
+  const conditions: Conditions = { calibration: profile.calibration, inFlight, hops: profile.hops };
   const profiled = profiledRoles(protocol, profile, oneAddress);
   const nodes = total(profiled, (one) => one.profile.nodes);
-  const existing = request.existing && priceExisting(profiled, request.existing, listed);
+  const existing = request.existing && priceExisting(profiled, request.existing, conditions);
   const widest = Math.max(CURVE.least, CURVE.perNode * nodes);
   const budget = request.machines === "existing" ? (existing?.machines ?? nodes) : (request.machines ?? widest);
   if (budget < nodes) throw tooFewMachines(budget, profiled);
@@ -102,41 +94,24 @@ export async function optimize(request: Request): Promise<Optimized> {
   }
   const options = roles.map((one) => one.options);
   const caveats = [...caveatsOf(roles, profile)];
-  let subject = "";
-  const replay = confirming({
-    ...program,
-    open,
-    inFlight,
-    progress: (step) => progress(`${subject}: ${step} ...`),
-  });
-  const measure: Measure = async (name, allocation, build) => {
-    subject = name;
-    return quick ? unconfirmed(allocation, profile) : replay(allocation, build);
-  };
-  const original = await measure("the original", unchanged(options, listed), () => compileWithoutPlan(open, protocol));
-  const measured = await measureFinalists({ request, options, budget, listed, original, measure, caveats });
-  const found = preferred(original, measured);
-  const conditions = quick ? listed : corrected(listed, [original, ...measured, found]);
-  const priced = evaluate(found.choices, conditions);
+  const original = unchanged(options, conditions);
+  const accepted = firstAccepted(request, original, allocate(options, budget, conditions), caveats);
+  const found = preferred(original, accepted === undefined ? [] : [accepted]);
   const horizon = request.machines === undefined ? widest : Math.max(widest, 2 * budget);
   const curve = curveOf(options, horizon, conditions);
-  const build = (): CompileResult => compileProject(open, { typeCheckOutput: false });
-  const isSame = existing !== undefined && signatureOf(existing) === signatureOf(priced);
-  const current = isSame ? found : existing && (await measure("the existing plan", existing, build));
+  const current = existing !== undefined && signatureOf(existing) === signatureOf(found) ? found : existing;
   const violation = existing && violationOf(existing, budget, profiled);
-  // A replay may favour a plan that the prices do not, and an author may know a plan that the search does not.
+  // An author may know a plan that the search does not.
   const winner = current === undefined || violation !== undefined ? found : preferred(original, [current, found]);
-  const best = describeAllocation(winner, original);
+  const best = describeAllocation(winner, original, profile);
 
   progress("looking for the next change ...");
   await yieldToSignals();
   program.signal?.throwIfAborted();
-  const bottleneck = busiestOf(found).load.role;
   const fix = request.triesFixes ? fixerFor(open, protocol) : undefined;
-  // Other budgets are only priced, so they are scaled to agree with the replay of the chosen plan.
-  const speedupOf = ({ peak }: Allocation): number => (original.peak / found.peak) * (priced.peak / peak);
-  const last = curve.at(-1) ?? priced;
-  const worthwhile = (priced.peak * Math.min(1, winner.peak / found.peak)) / LEAST_SPEEDUP;
+  const speedupOf = ({ peak }: Allocation): number => original.peak / peak;
+  const last = curve.at(-1) ?? found;
+  const worthwhile = Math.min(found.peak, winner.peak) / LEAST_SPEEDUP;
   const larger =
     last.machines > budget && last.peak < worthwhile ? last : fasterBeyond(options, horizon, worthwhile, conditions);
   if (Math.max(best.machines, larger?.machines ?? 0) > FITTED_MACHINES)
@@ -158,19 +133,18 @@ export async function optimize(request: Request): Promise<Optimized> {
     caveats.push(
       "The few keys of the generated clients cannot load this many partitions evenly. Describe the real keys.",
     );
-  const suggestions = suggest({ roles, best: priced, bottleneck, speedup: speedupOf(priced), budget, conditions, fix });
+  const suggestions = suggest({ roles, best: found, speedup: speedupOf(found), budget, conditions, fix });
   const prediction: Prediction = {
     nodes,
     budget,
     workload: profile.hasGeneratedClients ? null : basename(program.workload.systemModule ?? ""),
     inFlight,
     oneAddress,
-    method: quick ? "profile" : "replay",
-    original: describeAllocation(original, original),
+    original: describeAllocation(original, original, profile),
     best,
-    existing: current === undefined ? null : current === winner ? best : describeAllocation(current, original),
+    existing: current === undefined ? null : current === winner ? best : describeAllocation(current, original, profile),
     curve: curve
-      .map((point, i) => ({ machines: point.machines, speedup: i === 0 ? 1 : speedupOf(point) }))
+      .map((point) => ({ machines: point.machines, speedup: speedupOf(point) }))
       .filter(({ speedup }, i) => i === 0 || speedup >= LEAST_SPEEDUP),
     withMoreMachines:
       larger !== undefined && larger.machines > budget
@@ -180,16 +154,16 @@ export async function optimize(request: Request): Promise<Optimized> {
     suggestions: suggestions.filter(({ speedup }) => speedup > best.speedup),
     caveats,
   };
-  const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, priced, best) };
+  const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, found, best) };
   const keepsExisting = winner !== found && winner !== original;
   const file = keepsExisting || winner === original ? undefined : planFile(open, protocol, text);
   return { prediction, file, keepsExisting, violation };
 }
 
 /** Returns the best of the plans that help, or else the original. Among equals, it returns the first. */
-function preferred(original: Measured, plans: readonly Measured[]): Measured {
+function preferred(original: Allocation, plans: readonly Allocation[]): Allocation {
   const helping = plans.filter(({ peak }) => original.peak / peak >= LEAST_SPEEDUP);
-  return rank(helping, ({ peak }) => peak)[0] ?? original;
+  return rank(helping)[0] ?? original;
 }
 
 function violationOf(existing: Allocation, budget: number, roles: readonly ProfiledRole[]): string | undefined {
@@ -212,54 +186,23 @@ function routedCalls({ choices }: Allocation, roles: readonly ProfiledRole[]): r
   });
 }
 
-type Measure = (name: string, allocation: Allocation, build: () => CompileResult) => Promise<Measured>;
-
-interface Final {
-  readonly request: Request;
-  readonly options: Options;
-  readonly budget: number;
-  /** The conditions with the prices as they are listed, before any correction. */
-  readonly listed: Conditions;
-  readonly original: Measured;
-  readonly measure: Measure;
-  readonly caveats: string[];
-}
-
-/** Builds and measures the most promising plan, corrects the prices by the result, and repeats while a better one is in sight. */
-async function measureFinalists({
-  request,
-  options,
-  budget,
-  listed,
-  original,
-  measure,
-  caveats,
-}: Final): Promise<readonly Measured[]> {
-  const { open, protocol, quick, progress } = request;
-  const measured: Measured[] = [];
-  const tried = new Set([signatureOf(original)]);
-  while (measured.length < (quick ? 1 : CONFIRMED)) {
-    const conditions = quick ? listed : corrected(listed, [original, ...measured]);
-    const next = allocate(options, budget, conditions).find((one) => !tried.has(signatureOf(one)));
-    if (next === undefined || next.peak > Math.min(...[original, ...measured].map(({ peak }) => peak)) * TOLERANCE)
-      break;
-    tried.add(signatureOf(next));
+/** Returns the first plan that the static checker accepts, whatever its trials said. Each refusal adds a caveat. */
+function firstAccepted(
+  { open, protocol, progress }: Request,
+  original: Allocation,
+  ranked: readonly Allocation[],
+  caveats: string[],
+): Allocation | undefined {
+  for (const plan of ranked) {
+    if (signatureOf(plan) === signatureOf(original)) continue;
+    if (plan.peak > original.peak * TOLERANCE || caveats.length > MOST_CAVEATS) break;
     progress("checking a plan ...");
-    // The static checker decides. A plan that it refuses is skipped, whatever its trials said.
-    const compiled = compileWithPlan(
-      open,
-      protocol,
-      planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, next) }),
-    );
-    const error = compiled.diagnostics.find(({ severity }) => severity === "error");
-    if (error === undefined) measured.push(await measure(`plan ${String(measured.length + 1)}`, next, () => compiled));
-    else if (
-      caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`) >
-      MOST_CAVEATS
-    )
-      break;
+    const file = planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, plan) });
+    const error = compileWithPlan(open, protocol, file).diagnostics.find(({ severity }) => severity === "error");
+    if (error === undefined) return plan;
+    caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`);
   }
-  return measured;
+  return undefined;
 }
 
 export function profiledRoles(
@@ -361,10 +304,10 @@ function* caveatsOf(
   }
 }
 
-function summaryOf({ best, budget, workload, inFlight, oneAddress, method }: Prediction): readonly string[] {
+function summaryOf({ best, budget, workload, inFlight, oneAddress }: Prediction): readonly string[] {
   const load = `${workload ?? "generated clients"}, ${String(inFlight)} commands in flight`;
   return [
     `Predicted speedup: ${printSpeedup(best)}, of a budget of ${String(budget)}. Bottleneck: ${printComponent(best, best.bottleneck)}.`,
-    `Workload: ${load}${oneAddress ? ", one address for clients" : ""}. ${method === "replay" ? "Confirmed" : "Not confirmed"} by replay.`,
+    `Workload: ${load}${oneAddress ? ", one address for clients" : ""}.`,
   ];
 }

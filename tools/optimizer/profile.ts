@@ -3,10 +3,7 @@
  * cached under a digest of the source and the machine, so planning again gives the same result.
  */
 import { cpus } from "node:os";
-import { join } from "node:path";
 import {
-  type CompileResult,
-  outputIndex,
   deriveSchema,
   deriveWorkload,
   findModule,
@@ -82,14 +79,6 @@ export async function profile(options: ProfileOptions): Promise<Profile> {
   const measured = await withMeasuringProgram(options, ({ run }) => run({ kind: "profile", workload }));
   writeCached(folder, "profile", key, measured);
   return measured;
-}
-
-/** Returns the generated files of a build. */
-export function builtFiles(compiled: CompileResult): NonNullable<ProgramOptions["rewritten"]> {
-  const overlay = Object.fromEntries(compiled.files.map(({ path, text }) => [join(compiled.root, path), text]));
-  const module =
-    compiled.plans.length === 0 ? undefined : outputIndex(compiled.folder, (path) => Object.hasOwn(overlay, path));
-  return { overlay, module };
 }
 
 export function handlerProfile({ handlers }: RoleProfile, name: string): HandlerProfile | undefined {

@@ -36,15 +36,13 @@ export type Fixer = (
 
 export interface Situation {
   readonly roles: readonly SearchedRole[];
-  /** The best legal allocation as it was priced, and the role that limits it. */
+  /** The best legal allocation. */
   readonly best: Allocation;
-  readonly bottleneck: string;
   /** The speedup that is reported for `best`. Gains are relative to it. */
   readonly speedup: number;
   readonly budget: number;
   readonly conditions: Conditions;
   readonly fix?: Fixer | undefined;
-  readonly beforeTrial?: (() => void) | undefined;
 }
 
 /** A refused plan of one role. */
@@ -59,7 +57,8 @@ interface Hypothesis {
 }
 
 export function suggest(situation: Situation): readonly Suggestion[] {
-  const { roles, best, bottleneck, speedup, budget, conditions, fix, beforeTrial } = situation;
+  const { roles, best, speedup, budget, conditions, fix } = situation;
+  const bottleneck = busiestOf(best).load.role;
   const index = roles.findIndex(({ role }) => role.name === bottleneck);
   const [searched, chosen] = [roles[index], best.choices[index]];
   if (searched === undefined || chosen === undefined) return [];
@@ -80,7 +79,6 @@ export function suggest(situation: Situation): readonly Suggestion[] {
         one.requests,
         mostBlockers,
         heatOf(searched.profile).handler,
-        beforeTrial,
       );
       // Only the legal plan shows the state that the partitions would still replicate, and its coordinator.
       const option =
@@ -111,7 +109,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
           : fixable.reduce<ReturnType<Fixer>>((found, requests) => found ?? fix?.(bottleneck, requests), undefined);
       const role = fixed?.protocol.roles.find(({ name }) => name === bottleneck);
       const replanned =
-        fixed && role && allocateWith(searchRole({ ...searched, protocol: fixed.protocol, role }, beforeTrial).options);
+        fixed && role && allocateWith(searchRole({ ...searched, protocol: fixed.protocol, role }).options);
       const exact = replanned !== undefined && gainOf(replanned) >= LEAST_GAIN ? replanned : undefined;
       const next = busiestOf(exact ?? allocation);
       return {
@@ -130,7 +128,7 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     .sort((a, b) => b.speedup - a.speedup);
 }
 
-export function busiestOf({ processes }: Allocation): Process {
+function busiestOf({ processes }: Allocation): Process {
   return processes.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
 }
 
@@ -179,11 +177,11 @@ function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypo
     },
   );
   const decouplings = candidates.refused
-    .filter(({ trial }) => trial.refusals.every(concernsProtocol))
+    .filter(({ refusals }) => refusals.every(concernsProtocol))
     .flatMap((candidate): readonly Hypothesis[] => {
       const forced = tryPlan(protocol, role, named(protocol, role, [candidate]), true);
       if (forced.components.length < 2 || entryComponents(forced).some((name) => name !== "main")) return [];
-      const moves = candidate.request.moves.map((move) => `\`${move}\``).join(", ");
+      const moves = candidate.step.moves.map((move) => `\`${move}\``).join(", ");
       return [
         {
           enables: `decoupling ${moves} from \`${role.name}\``,

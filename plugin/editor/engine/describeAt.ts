@@ -5,7 +5,8 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import type { CompileResult } from "../../pipeline.ts";
-import { tryNextSteps, type Step } from "./nextSteps.ts";
+import type { Step } from "../../planner/steps.ts";
+import { tryNextSteps } from "./nextSteps.ts";
 import { refusalsOfPlan } from "./planMarks.ts";
 
 export interface Hover {

@@ -15,7 +15,8 @@ import { printImportOf, type Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
-import { isOpen, STEP_PARTITIONS, tryNextSteps, type Step } from "./nextSteps.ts";
+import { isOpen, STEP_PARTITIONS, type Step } from "../../planner/steps.ts";
+import { tryNextSteps } from "./nextSteps.ts";
 
 /** Each refactoring costs a compilation. */
 const MAX_OFFERED = 4;

@@ -4,7 +4,8 @@
  */
 import type { Role } from "../../model/protocol.ts";
 import type { CompileResult } from "../../pipeline.ts";
-import { isOpen, tryNextSteps, type Step } from "./nextSteps.ts";
+import { isOpen, type Step } from "../../planner/steps.ts";
+import { tryNextSteps } from "./nextSteps.ts";
 
 export interface LegalStep {
   readonly step: Step;

@@ -67,7 +67,7 @@ describe("inferRewrites", () => {
   it("reports for each send whether it can move", () => {
     const [leader] = inferRewrites(protocol);
     expect(
-      leader?.sends.map(({ name, refusals, region }) => [name, refusals.map(({ code }) => code), region !== undefined]),
+      leader?.sends.map(({ name, refusals, proof }) => [name, refusals.map(({ code }) => code), proof !== undefined]),
     ).toEqual([
       ["propose -> Member.vote", [], true],
       ["voted -> Client.decided", [], true],

@@ -96,7 +96,7 @@ it("writes nothing when it is interrupted", async () => {
   expect(existsSync(join(cwd, "riven.plan.ts"))).toBe(false);
 });
 
-itLong("confirms a plan by replay", async () => {
+itLong("gives the best plan the speedup that the curve has for its machines", async () => {
   // A handler without work gains so little that noise could decide against the plan.
   const busy = store.replace(
     /const count = .*/,
@@ -105,7 +105,7 @@ itLong("confirms a plan by replay", async () => {
   const { out } = await riven(["plan", "--machines", "2", "--json"], { cwd: project(busy) });
   expect(JSON.parse(out)).toMatchObject({
     ok: true,
-    result: { method: "replay", best: { components: [{ by: "key" }] } },
+    result: { best: { components: [{ by: "key" }] } },
   });
   const { best, curve } = (JSON.parse(out) as { result: Prediction }).result;
   expect(curve.find(({ machines }) => machines === best.machines)?.speedup).toBeCloseTo(best.speedup);

@@ -9,7 +9,6 @@ import {
   type Choice,
   type RoleOption,
 } from "../../../tools/optimizer/allocate.ts";
-import { corrected, withWindows } from "../../../tools/optimizer/confirm.ts";
 import { busiestPartition, type ComponentLoad } from "../../../tools/optimizer/price.ts";
 import { CALIBRATION } from "./fixedProfile.ts";
 
@@ -165,30 +164,6 @@ it("places hot keys by the real routing hash", () => {
     ).microseconds;
   expect(busiestWith(b)).toBeCloseTo(70);
   expect(busiestWith(other)).toBeCloseTo(50);
-});
-
-it("lets replayed windows replace the prices, and move the bottleneck", () => {
-  const loads = [load("A", "main", 10, false), load("B", "main", 8, false), load("C", "main", 1, false)];
-  const priced = evaluate(
-    loads.map((one) => ({ option: option(1, one), partitions: [1] })),
-    conditions,
-  );
-  const windows = new Map([
-    ["A", [11, 12, 30]],
-    ["B", [25, 24, 20]],
-  ]);
-  const measured = withWindows(priced, ({ load: { role } }) => windows.get(role));
-  expect(measured.processes.map(({ microseconds }) => microseconds)).toEqual([12, 24, 2]);
-  expect([measured.peak, measured.range]).toEqual([24, [20, 30]]);
-});
-
-it("gives machines to a component that a replay shows to be slower than its price", () => {
-  const options = [[option(1, load("A", "main", 10, false))], [option(1, load("B", "main", 9, true))]];
-  const [first] = allocate(options, 8, conditions);
-  if (first === undefined) throw new Error("There is no allocation.");
-  const measured = withWindows(first, ({ load: { role } }) => (role === "A" ? [10] : [27]));
-  const [second] = allocate(options, 8, corrected(conditions, [measured]));
-  expect([first.machines, second?.machines]).toEqual([2, 4]);
 });
 
 it("finds a gain that needs many more machines, and none if the bottleneck cannot be divided", () => {

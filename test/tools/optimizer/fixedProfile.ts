@@ -83,7 +83,6 @@ export function plannerFor(
     machines: 16,
     inFlight: 2048,
     oneAddress: false,
-    quick: true,
     triesFixes: false,
     progress: () => undefined,
   };

@@ -32,10 +32,10 @@ describe("voting", () => {
     const { file } = await plan({ machines: 13, oneAddress: true });
     if (file === undefined) throw new Error("There is no plan.");
     expect(file.text).toMatchInlineSnapshot(`
-     "// Written by \`riven plan\` (65789dcd). You may edit this file; replacing it then takes --force.
+     "// Written by \`riven plan\` (aea623ae). You may edit this file; replacing it then takes --force.
      // Predicted speedup: 4.9 (4.1 to 6.0) on 10 machines, of a budget of 13. Bottleneck:
      // Leader.broadcaster.
-     // Workload: run.ts, 2048 commands in flight, one address for clients. Not confirmed by replay.
+     // Workload: run.ts, 2048 commands in flight, one address for clients.
      import { plan } from "riven";
      import { Leader } from "./protocol.ts";
 
@@ -126,7 +126,7 @@ describe("Multi-Paxos", () => {
     expect(best.machines).toBeLessThan(29);
     expect(withMoreMachines).toBeNull();
     expect(caveats).toEqual([
-      "These handlers never ran, and count as free: Proposer.votesOverdue, Proposer.preempted, Replica.install.",
+      "These handlers never ran, and count as free: Proposer.flush, Proposer.votesOverdue, Proposer.preempted, Replica.install.",
     ]);
   });
 });

@@ -134,7 +134,7 @@ function explainFolder(folder: string, effects: boolean, { io, colours, progress
   const plan = describePlan(rewrite);
   const sections = [
     renderRoles(roles, { effects }, colours),
-    renderRewrites(rewrites, colours),
+    renderRewrites(exploration, { ...colours, name }),
     renderPlan(plan, colours),
   ];
   // Only count the diagnostics: printing them is the job of `check`, and would bury the explanation.

@@ -42,8 +42,8 @@ const REPARTITION =
 export function declare(command: Command, run: Run): void {
   withSharedOptions(command)
     .description(
-      "Profiles the protocol under its workload, prices every legal plan, and confirms the best ones by replaying their " +
-        "components. Prints the plan, its predicted speedup, the bottleneck and the change to the protocol that would gain " +
+      "Profiles the protocol under its workload, and prices every legal plan. " +
+        "Prints the plan, its predicted speedup, the bottleneck and the change to the protocol that would gain " +
         "the most. The workload is bench.ts, otherwise run.ts, otherwise generated clients. See docs/guides/optimize.md.",
     )
     .argument("[folder]", "the protocol's folder", ".")
@@ -55,7 +55,7 @@ export function declare(command: Command, run: Run): void {
     .option("--in-flight <n>", "commands in flight in the whole system", wholeNumber(1, 1_000_000), 2048)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
     .option("--one-address", "keep the handlers that clients call at one address, for clients that cannot route")
-    .option("--quick", "skip the replay, and only price the plans")
+    .option("--quick", "do not try quick fixes for the suggested changes")
     .option("--write", "write the plan to riven.plan.ts, or remove that file if no plan helps")
     .option("--force", "with --write, replace a plan that was written or edited by hand")
     .addOption(new Option("--check", "fail if the existing plan is more than 15 % behind the best").conflicts("write"))
@@ -132,7 +132,6 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
     inFlight,
     oneAddress: options.oneAddress === true,
     triesFixes: options.quick === undefined,
-    quick: options.quick === true || (machines ?? options.check) === undefined,
     progress,
   });
   const { file, keepsExisting, violation } = optimized;

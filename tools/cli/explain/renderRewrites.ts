@@ -1,49 +1,56 @@
 /** Renders the rewrites that the rules accept and refuse for each role, independently of any plan. */
-import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { RoutingOptions, RewriteOptions, Refusal } from "../../../plugin/internal.ts";
+import { count, wrap, type Colours, type Diagnostic } from "../../../plugin/diagnostics/index.ts";
+import { refusalsOf, type KeyOptions, type RoleRewrites } from "../../../plugin/internal.ts";
 
-export function renderRewrites(roles: readonly RewriteOptions[], colours: Colours): string {
-  return roles.map((role) => renderRole(role, colours)).join("\n\n");
+/** `name` maps the path of a protocol file to the name that users see. */
+type Style = Colours & { readonly name: (file: string) => string };
+
+export function renderRewrites(roles: readonly RoleRewrites[], style: Style): string {
+  return roles.map((role) => renderRole(role, style)).join("\n\n");
 }
 
 function renderRole(
-  { role, groups, handlers: forwarding, sets, sends, fields, keys }: RewriteOptions,
-  colours: Colours,
+  { role, groups, handlers: forwarding, sets, sends, fields, keys }: RoleRewrites,
+  style: Style,
 ): string {
   const isSeparable = groups.length > 1;
   // A key that is refused for one group is refused for the whole role for the same reason, so list it once.
   const known = new Set(isSeparable ? groups.flatMap((group) => group.keys.refused.map(({ by }) => by)) : []);
   const whole = { ...keys, refused: keys.refused.filter(({ by }) => !known.has(by)) };
   const options = [
-    ...groups.flatMap(({ handlers, fields, rule, keys: groupKeys, inseparable }) => [
-      ...(isSeparable && rule !== null
-        ? [possible(`move ${listed(handlers, fields)} to a separate component`, rule, colours)]
+    ...groups.flatMap(({ handlers, fields, proof, keys: groupKeys, singleMoves }) => [
+      ...(proof !== undefined
+        ? [possible(`move ${listed(handlers, fields)} to a separate component`, proof.rule, style)]
         : []),
-      ...refusals(`split ${handlers.join(", ")} into independent components`, inseparable, colours),
-      ...(isSeparable ? renderKeys(handlers.join(", "), groupKeys, colours) : []),
+      ...refusals(
+        `split ${handlers.join(", ")} into independent components`,
+        singleMoves.flatMap((move) => move.refusals),
+        style,
+      ),
+      ...(isSeparable ? renderKeys(handlers.join(", "), groupKeys, style) : []),
     ]),
-    ...forwarding.map(({ name, split, returned, rule }) => {
+    ...forwarding.map(({ handler: name, split, returned, proof }) => {
       const along = split.length === 0 ? "" : `, with a fragment of ${split.join(", ")}`;
       const back = returned.length === 0 ? "" : `, forwarding its effects on ${returned.join(", ")} back`;
-      return possible(`move ${name} to a separate component${along}${back}`, rule, colours);
+      return possible(`move ${name} to a separate component${along}${back}`, proof.rule, style);
     }),
-    ...sets.map(({ handlers, rule }) =>
-      possible(`move ${handlers.join(", ")} together to a separate component`, rule, colours),
+    ...sets.map(({ handlers, proof }) =>
+      possible(`move ${handlers.join(", ")} together to a separate component`, proof.rule, style),
     ),
-    ...sends.flatMap(({ name, rule, refused }) =>
-      rule === null
-        ? refusals(`move the send ${name} to a separate component`, refused, colours)
-        : [possible(`move the send ${name} to a separate component`, rule, colours)],
+    ...sends.flatMap(({ name, proof, refusals: refused }) =>
+      proof === undefined
+        ? refusals(`move the send ${name} to a separate component`, refused, style)
+        : [possible(`move the send ${name} to a separate component`, proof.rule, style)],
     ),
-    ...fields.flatMap(({ name, split, rule, refused }) =>
-      rule === null
-        ? refusals(`move ${name} to a separate component`, refused, colours)
-        : [possible(`move ${name} to a separate component, with a fragment of ${split.join(", ")}`, rule, colours)],
+    ...fields.flatMap(({ field: name, split, proof, refusals: refused }) =>
+      proof === undefined
+        ? refusals(`move ${name} to a separate component`, refused, style)
+        : [possible(`move ${name} to a separate component, with a fragment of ${split.join(", ")}`, proof.rule, style)],
     ),
-    ...renderKeys(role, whole, colours),
+    ...renderKeys(role, whole, style),
   ];
   const sorted = options.toSorted((a, b) => Number(b.isLegal) - Number(a.isLegal));
-  return [`Possible rewrites of ${colours.bold(role)}`, ...sorted.flatMap(({ lines }) => lines)].join("\n");
+  return [`Possible rewrites of ${style.bold(role)}`, ...sorted.flatMap(({ lines }) => lines)].join("\n");
 }
 
 interface Option {
@@ -57,32 +64,36 @@ function listed(handlers: readonly string[], fields: readonly string[]): string 
     : `${handlers.join(", ")} (with ${fields.length === 1 ? "field" : "fields"} ${fields.join(", ")})`;
 }
 
-function renderKeys(subject: string, { legal, refused }: RoutingOptions, colours: Colours): readonly Option[] {
+function renderKeys(subject: string, { legal, refused }: KeyOptions, style: Style): readonly Option[] {
   return [
-    ...legal.map(({ by, rule, chosen, replicatedFields, replicatedHandlers }) => {
+    ...legal.map(({ by, proof: { rule }, chosen, replicatedFields, replicatedHandlers }) => {
       const why = [
         rule,
         ...(replicatedFields.length === 0 ? [] : [`replicates ${replicatedFields.join(", ")}`]),
         ...(replicatedHandlers.length === 0 ? [] : [`runs ${replicatedHandlers.join(", ")} on all partitions`]),
         ...(chosen && legal.length > 1 ? ["default key"] : []),
       ].join("; ");
-      return possible(`partition ${subject} by ${by}`, why, colours);
+      return possible(`partition ${subject} by ${by}`, why, style);
     }),
-    ...mergeByReasons(refused).flatMap(({ by, why }) => refusals(`partition ${subject} by ${by}`, why, colours)),
+    ...mergeByReasons(refused).flatMap(({ by, refusals: why }) =>
+      refusals(`partition ${subject} by ${by}`, why, style),
+    ),
   ];
 }
 
 /** Merges keys that are refused for the same reasons. For example, unkeyed state blocks every key. */
-function mergeByReasons(refused: RoutingOptions["refused"]): RoutingOptions["refused"] {
+function mergeByReasons(refused: KeyOptions["refused"]): KeyOptions["refused"] {
   const alike = new Map<string, (typeof refused)[number][]>();
   for (const option of refused) {
-    const reasons = option.why.map(({ message, place }) => `${place} ${withoutKey(message, option.by)}`).join("\n");
+    const reasons = option.refusals
+      .map(({ message, span }) => `${span.file}:${span.start} ${withoutKey(message, option.by)}`)
+      .join("\n");
     alike.set(reasons, [...(alike.get(reasons) ?? []), option]);
   }
   return [...alike.values()].map((group) => {
     const keys = group.map(({ by }) => by);
     const last = keys.pop() ?? "";
-    return { by: keys.length === 0 ? last : `${keys.join(", ")} or ${last}`, why: group[0]?.why ?? [] };
+    return { by: keys.length === 0 ? last : `${keys.join(", ")} or ${last}`, refusals: group[0]?.refusals ?? [] };
   });
 }
 
@@ -91,7 +102,7 @@ function withoutKey(message: string, by: string): string {
   return message.replace(` by \`${by}\`: `, ": ");
 }
 
-function possible(subject: string, rule: string, { green, dim }: Colours): Option {
+function possible(subject: string, rule: string, { green, dim }: Style): Option {
   return { isLegal: true, lines: [`  ${green("yes")}  ${subject}  ${dim(`(${rule})`)}`] };
 }
 
@@ -99,7 +110,8 @@ function possible(subject: string, rule: string, { green, dim }: Colours): Optio
 const REASONS_SHOWN = 3;
 
 /** Renders a refusal with its distinct reasons. Several handlers often produce the same reason. */
-function refusals(subject: string, why: readonly Refusal[], { red, dim }: Colours): readonly Option[] {
+function refusals(subject: string, diagnostics: readonly Diagnostic[], { red, dim, name }: Style): readonly Option[] {
+  const why = refusalsOf(diagnostics, name);
   if (why.length === 0) return [];
   const reasons = [...new Map(why.map((refused) => [`${refused.place} ${refused.code}`, refused])).values()];
   const others = reasons.length - REASONS_SHOWN;

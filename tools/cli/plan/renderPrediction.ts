@@ -143,14 +143,11 @@ function renderSuggestion(
   ].join("\n");
 }
 
-function methodOf({ workload, inFlight, method }: Prediction): string {
+function methodOf({ workload, inFlight }: Prediction): string {
   const load =
     workload === null
       ? "The workload is generated clients, which call every handler equally often with a few invented keys; describe the real one in bench.ts."
       : `The workload is ${workload}.`;
-  const how =
-    method === "replay"
-      ? "Each busy component was replayed alone, and the range is that of its windows."
-      : "The figures are priced from a profile and not confirmed by replay, so their error may exceed the range.";
+  const how = "The figures are priced from a profile, so their error may exceed the range; riven bench measures them.";
   return `${load} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${how}`;
 }

@@ -78,7 +78,7 @@ function decouplings(
       .filter(({ handler, effect }) => isInMain(handler) && placement.ofEffect(handler, effect) === main)
       .map((send) => candidate(quoted(send.name), ofHandler(send.handler), send)),
     ...fields
-      .filter((field) => [...field.handlers, ...field.split].some(isInMain))
+      .filter((field) => field.handlers.some(isInMain))
       .map((field) =>
         candidate(`state ${quoted(field.field)}`, { kind: "field", id: `${role}.${field.field}` }, field),
       ),

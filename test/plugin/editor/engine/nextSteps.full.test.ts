@@ -3,7 +3,8 @@ import type { Component } from "../../../../plugin/model/component.ts";
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import type { RequestedPlan } from "../../../../plugin/model/requestedPlan.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
-import { tryNextSteps, type Step } from "../../../../plugin/editor/engine/nextSteps.ts";
+import { tryNextSteps } from "../../../../plugin/editor/engine/nextSteps.ts";
+import type { Step } from "../../../../plugin/planner/steps.ts";
 import { codeOf, toRequestedPlan, tryPlan, type ComponentRequest } from "../../../../plugin/planner/trial.ts";
 import { longOnly } from "../../../support/tier.ts";
 

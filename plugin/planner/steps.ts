@@ -1,0 +1,191 @@
+/**
+ * Lists the steps that could extend a role's plan, and lets the rules decide them one at a time. `riven explain`, the
+ * optimizer and the editor differ in which steps they want, and in how many results they wait for.
+ */
+import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Component } from "../model/component.ts";
+import { printSend, type SendEffect } from "../model/effect.ts";
+import type { Handler, Protocol, Role } from "../model/protocol.ts";
+import type { RequestedPlan } from "../model/requestedPlan.ts";
+import { contains, type Span } from "../model/span.ts";
+import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
+
+/** The number of partitions that a step requests. The choice does not affect its safety. */
+export const STEP_PARTITIONS = 3;
+
+/** The name of a component that is only tried. */
+export const TRIAL_NAME = "newComponent";
+
+/** A change to one component of a plan. `subject` is the handler or field that it concerns, or "" for the role. */
+export type Step = Move | { readonly kind: "partition"; readonly subject: string; readonly component: string };
+
+export interface Move {
+  /** `move` creates the component, and `add` extends its `moves`. */
+  readonly kind: "move" | "add";
+  readonly subject: string;
+  readonly component: string;
+  readonly moves: readonly string[];
+  readonly hold?: true;
+}
+
+export interface TriedStep<Tried extends Step = Step> extends Decision {
+  readonly step: Tried;
+  /** The step's component in the extended plan, unless the step is refused. */
+  readonly component: Component | undefined;
+}
+
+export interface SearchOptions {
+  /** The plan that the steps extend. By default, it is empty. */
+  readonly plan?: RequestedPlan;
+  /** An author may choose a step that has a warning, such as a stale read. Riven never chooses one. */
+  readonly allowsWarnings?: boolean;
+  /** Tries a refused move again, with `hold` or with the code that its refusals point at. */
+  readonly repairs?: boolean;
+  /** Selects the steps to try, also among the repaired ones. */
+  readonly isWanted?: (step: Step) => boolean;
+}
+
+/** Tries steps lazily, and none of them twice. */
+export class StepTrials {
+  readonly #tried = new Set<string>();
+
+  constructor(
+    private readonly protocol: Protocol,
+    private readonly role: Role,
+    private readonly options: SearchOptions = {},
+  ) {}
+
+  /** Tries the steps in order, and then the extensions of the refused moves. */
+  *of<Tried extends Step>(steps: readonly Tried[]): Generator<TriedStep<Tried>> {
+    const queue = [...steps];
+    for (const step of queue) {
+      const tried = this.#attempt(step);
+      if (tried === undefined) continue;
+      yield tried;
+      const { refusals } = tried;
+      if (this.options.repairs !== true || step.kind !== "move" || refusals.length === 0) continue;
+      const held = refusals.every(mayNeedHold) ? this.#attempt({ ...step, hold: true }) : undefined;
+      if (held !== undefined) yield held;
+      if (steps.includes(step))
+        queue.push(...extensionsOf(this.role, step.moves, refusals).map((moves) => ({ ...step, moves })));
+    }
+  }
+
+  #attempt<Tried extends Step>(step: Tried): TriedStep<Tried> | undefined {
+    const { protocol, role, options } = this;
+    const { plan = toRequestedPlan(role, []), allowsWarnings = false, isWanted = () => true } = options;
+    const id = identify(step);
+    if (this.#tried.has(id) || !isOpen(step, plan) || !isWanted(step)) return undefined;
+    this.#tried.add(id);
+    const { components, refusals: all } = decidePlan(protocol, extend(role, plan, step));
+    const refusals = all.filter(({ severity }) => severity === "error" || !allowsWarnings);
+    const component = refusals.length === 0 ? components.find(({ name }) => name === step.component) : undefined;
+    return { step, component, components, refusals };
+  }
+}
+
+/** Returns the step that moves code or state to a new component. */
+export function moveOf(moves: readonly string[], subject = moves[0] ?? "", component = TRIAL_NAME): Move {
+  return { kind: "move", subject, component, moves };
+}
+
+/** The name of a new component does not affect the verdict. */
+function identify(step: Step): string {
+  if (step.kind === "partition") return step.component;
+  return JSON.stringify([step.kind === "add" && step.component, step.moves.toSorted(), step.hold]);
+}
+
+/** Tests whether a refusal may be about a stale read, which holding the outputs prevents. */
+function mayNeedHold({ code, severity }: Diagnostic): boolean {
+  return severity === "warning" || code === "RVN215" || code === "RVN213";
+}
+
+/** Tests whether a plan does not contain a step yet. */
+export function isOpen(step: Step, plan: RequestedPlan | undefined): boolean {
+  const own = plan?.components.find(({ name }) => name === step.component);
+  if (step.kind === "partition") return own?.into === undefined;
+  const fitsComponent = (step.kind === "add") === (own !== undefined);
+  return fitsComponent && step.moves.length > 0 && !step.moves.some((move) => movesIn(plan).includes(move));
+}
+
+export function movesIn(plan: RequestedPlan | undefined): readonly string[] {
+  const moves = plan?.components.flatMap((component) => component.moves ?? []) ?? [];
+  return moves.map(({ text }) => text.trim().replaceAll(/\s*->\s*/g, " -> "));
+}
+
+function extend(role: Role, plan: RequestedPlan, step: Step): RequestedPlan {
+  const name = step.component;
+  const request = step.kind === "partition" ? { name, into: STEP_PARTITIONS } : { ...step, name };
+  const components = toRequestedPlan(role, [request], plan.span).components.flatMap((added) => {
+    const own = plan.components.find((component) => component.name === name);
+    if (own === undefined) return [...plan.components, added];
+    const moves = own.moves && [...own.moves, ...(added.moves ?? [])];
+    return plan.components.with(plan.components.indexOf(own), { ...own, into: added.into ?? own.into, moves });
+  });
+  return { ...plan, components };
+}
+
+export interface Send {
+  /** The send's name in a plan: `propose -> Participant.vote`. */
+  readonly name: string;
+  readonly handler: string;
+  readonly effect: SendEffect;
+}
+
+export function sendsOf(handlers: readonly Handler[]): readonly Send[] {
+  return handlers.flatMap(({ name: handler, body }) =>
+    (body?.effects ?? [])
+      .filter((effect) => effect.kind === "send")
+      .map((effect) => ({ name: printSend(handler, effect), handler, effect })),
+  );
+}
+
+export function usedFields(role: Role, handlers: readonly Handler[]): readonly string[] {
+  return [...new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))))];
+}
+
+export function usersOf(role: Role, fields: readonly string[]): readonly Handler[] {
+  return role.handlers.filter((handler) => usedFields(role, [handler]).some((field) => fields.includes(field)));
+}
+
+/** Lists the handlers that use each field of these handlers, and each of these with all that shares its state. */
+export function handlerSets(role: Role, handlers: readonly Handler[]): readonly (readonly string[])[] {
+  const closure = (some: readonly Handler[]): readonly Handler[] => {
+    const more = usersOf(role, usedFields(role, some));
+    return more.length > some.length ? closure(more) : some;
+  };
+  return [
+    ...usedFields(role, handlers).map((field) => usersOf(role, [field])),
+    ...handlers.map((handler) => closure([handler])),
+  ].map((set) => set.map(({ name }) => name));
+}
+
+/** Extends a refused move by the handlers that its refusals point at, and separately by the fields. */
+function extensionsOf(role: Role, moves: readonly string[], refusals: readonly Diagnostic[]): readonly string[][] {
+  const spans = refusals.flatMap((refusal) => [refusal, ...refusal.related]).map(({ span }) => span);
+  const handlers = role.handlers.filter((handler) =>
+    spans.some((span) => contains(handler.span, span) || accessesAt(role, handler, span).length > 0),
+  );
+  // A handler that moves whole takes its sends with it.
+  const kept = moves.filter((move) => !sendsOf(handlers).some(({ name }) => name === move));
+  return [
+    [...kept, ...handlers.map(({ name }) => name)],
+    [...moves, ...spans.flatMap((span) => fieldsAt(role, span))],
+  ].map((set) => [...new Set(set)]);
+}
+
+/** Lists the state fields that the code at a span accesses, those of the smallest expression first. */
+export function fieldsAt(role: Role, span: Span): readonly string[] {
+  const distance = (other: Span): number => Math.abs(other.start - span.start) + Math.abs(other.end - span.end);
+  const fields = role.handlers
+    .flatMap((handler) => accessesAt(role, handler, span))
+    .sort((a, b) => distance(a.span) - distance(b.span))
+    .map(({ cell }) => cell.field);
+  return [...new Set(fields)].filter((name) => role.fields.some((field) => field.name === name));
+}
+
+function accessesAt(role: Role, handler: Handler, span: Span) {
+  const { accesses } = inferFootprint(role, handler);
+  return accesses.filter((access) => contains(span, access.span) || contains(access.span, span));
+}

@@ -1,14 +1,12 @@
 /** Limits the time and memory of a check. A check that reaches a limit reports "budget exhausted". */
 import { assertOperation, type Operation } from "./history.ts";
 import type { Model } from "./model.ts";
-import { partitionsOf, type Partition } from "./partitions.ts";
-import { search, type DeadEnd, type SearchProgress } from "./search.ts";
-import { isValidSequentially } from "./sequential.ts";
+import { search, type DeadEnd } from "./search.ts";
 import { shrinkToWitness, type Witness } from "./witness.ts";
 
 export interface Budget {
   /**
-   * The approximate maximum number of calls to `Model.step`.
+   * The approximate maximum number of calls to `Model.step` and of comparisons with visited configurations.
    * @defaultValue 100,000,000
    */
   readonly steps?: number;
@@ -19,20 +17,6 @@ export interface Budget {
   readonly bytes?: number;
 }
 
-/** A progress report. `steps` counts all partitions so far, and `bytes` only the current one. */
-export interface CheckProgress extends SearchProgress {
-  /** The number of operations in the partition being searched. */
-  readonly operations: number;
-  readonly partitionsDone: number;
-  readonly partitions: number;
-}
-
-/** Options for {@link checkLinearizability}. `onProgress` is called about every 130,000 steps of a search. */
-export interface CheckOptions {
-  readonly budget?: Budget;
-  readonly onProgress?: (progress: CheckProgress) => void;
-}
-
 /**
  * A valid sequential order of one partition's operations. It includes only the open operations that took effect in it.
  */
@@ -41,12 +25,15 @@ export interface Linearization<Input, Output> {
   readonly order: readonly Operation<Input, Output>[];
 }
 
-/** The evidence that a history is not linearizable. */
-export interface Violation<Input, Output> extends DeadEnd<Input, Output> {
-  /** The key of the partition that is not linearizable, or undefined if the model has no `partition` function. */
+/** The operations of a history that act on one independent sub-object. */
+export interface Partition<Input, Output> {
+  /** The result of `Model.partition`, or undefined if the model has no such function. */
   readonly key: unknown;
-  /** All operations of that partition. */
   readonly operations: readonly Operation<Input, Output>[];
+}
+
+/** The evidence that a history is not linearizable. */
+export interface Violation<Input, Output> extends DeadEnd<Input, Output>, Partition<Input, Output> {
   readonly witness: Witness<Input, Output>;
 }
 
@@ -96,34 +83,20 @@ const WITNESS_STEPS = 1_000_000;
 export function checkLinearizability<State, Input, Output>(
   history: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
-  { budget, onProgress }: CheckOptions = {},
+  { budget }: { readonly budget?: Budget } = {},
 ): CheckResult<Input, Output> {
   for (const operation of history) assertOperation(operation);
   const limits = { ...DEFAULT_BUDGET, ...budget };
   const partitions = partitionsOf(history, model);
   const linearizations: Linearization<Input, Output>[] = [];
   const undecided: Partition<Input, Output>[] = [];
-  let [steps, bytes] = [0, 0];
+  let steps = 0;
+  let bytes = 0;
   const effort = (): CheckStatistics => ({ operations: history.length, partitions: partitions.length, steps, bytes });
   for (const [done, { key, operations }] of partitions.entries()) {
-    if (isValidSequentially(operations, model)) {
-      steps += operations.length;
-      linearizations.push({ key, order: operations });
-      continue;
-    }
-    // // Later partitions are larger, so they inherit the unused budget.
+    // Later partitions are larger, so they inherit the unused budget.
     const share = Math.max(0, limits.steps - steps) / (partitions.length - done);
-    const report =
-      onProgress &&
-      ((progress: SearchProgress): void =>
-        onProgress({
-          ...progress,
-          steps: steps + progress.steps,
-          operations: operations.length,
-          partitionsDone: done,
-          partitions: partitions.length,
-        }));
-    const found = search(operations, model, { steps: share, bytes: limits.bytes }, report);
+    const found = search(operations, model, { steps: share, bytes: limits.bytes });
     steps += found.steps;
     bytes = Math.max(bytes, found.bytes);
     switch (found.verdict) {
@@ -142,4 +115,18 @@ export function checkLinearizability<State, Input, Output>(
   }
   if (undecided.length > 0) return { verdict: "budget exhausted", undecided, effort: effort() };
   return { verdict: "linearizable", linearizations, effort: effort() };
+}
+
+/** The smallest partition comes first, because a violation in it is faster to find and easier to read. */
+function partitionsOf<Input, Output>(
+  history: readonly Operation<Input, Output>[],
+  { partition }: Pick<Model<never, Input, Output>, "partition">,
+): readonly Partition<Input, Output>[] {
+  const partitions = new Map<unknown, Operation<Input, Output>[]>();
+  for (const operation of history) {
+    const key = partition?.(operation.input);
+    if (!partitions.has(key)) partitions.set(key, []);
+    partitions.get(key)?.push(operation);
+  }
+  return [...partitions].sort(([, a], [, b]) => a.length - b.length).map(([key, operations]) => ({ key, operations }));
 }

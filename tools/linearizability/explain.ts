@@ -2,23 +2,9 @@ import type { CheckResult, Violation } from "./check.ts";
 import type { Operation } from "./history.ts";
 import type { Model } from "./model.ts";
 import { showValue } from "./plainValue.ts";
-import { renderHistory } from "./render/text.ts";
+import { renderTimeline } from "./timeline.ts";
 
 type ModelDescription<Input, Output> = Pick<Model<never, Input, Output>, "name" | "describe">;
-
-/**
- * Returns the model's `describe` function, or a default that prints the input and output as JSON.
- *
- * @example
- * ```ts
- * describer(register<number>())({ f: "read" }, 1); // "read → 1"
- * ```
- */
-export function describer<Input, Output>({
-  describe,
-}: Pick<Model<never, Input, Output>, "describe">): (input: Input, output: Output | undefined) => string {
-  return describe ?? ((input, output) => `${showValue(input)}${output === undefined ? "" : ` → ${showValue(output)}`}`);
-}
 
 /**
  * Formats a verdict and its evidence as text.
@@ -55,25 +41,18 @@ export function explainLinearizability<Input, Output>(
 
 const MAX_SIZES = 8;
 
-/**
- * Formats a violation's witness and the point at which the search failed.
- *
- * @example
- * ```ts
- * if (result.verdict === "violated") console.log(explainViolation(result.violation, model));
- * ```
- */
-export function explainViolation<Input, Output>(
+/** Formats a violation's witness and the point at which the search failed. */
+function explainViolation<Input, Output>(
   { order, next, states, witness }: Violation<Input, Output>,
   model: ModelDescription<Input, Output>,
 ): string {
-  const describe = describer(model);
+  const { describe = describeAsJson } = model;
   const show = ({ process, input, output }: Operation<Input, Output>): string =>
     `${describe(input, output)} of process ${String(process)}`;
   const { contradiction, open } = witness;
   return [
     "These operations have no valid order:",
-    renderHistory(contradiction, describe),
+    renderTimeline(contradiction, show),
     ...(open.length === 0
       ? []
       : [
@@ -86,3 +65,7 @@ export function explainViolation<Input, Output>(
 }
 
 const MAX_OPEN = 6;
+
+function describeAsJson(input: unknown, output: unknown): string {
+  return `${showValue(input)}${output === undefined ? "" : ` → ${showValue(output)}`}`;
+}

@@ -9,6 +9,5 @@ export { queue } from "./models/queue.ts";
 export { counter, type CounterInput, type CounterOutput } from "./models/counter.ts";
 export { lock } from "./models/lock.ts";
 export { appendOnlyList, logAtMostOnce } from "./models/list.ts";
-export { describer, explainLinearizability } from "./explain.ts";
+export { explainLinearizability } from "./explain.ts";
 export { historyOf, linearizable, type EventMeaning } from "./fromEvents.ts";
-export { renderHistory } from "./render/text.ts";

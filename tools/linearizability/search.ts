@@ -13,13 +13,9 @@
  *
  * The search ends when it has ordered all completed operations, has no moves left, or exhausts its budget.
  */
-import { Entries } from "./entries.ts";
-import type { Operation } from "./history.ts";
+import { isOpen, type Operation } from "./history.ts";
 import type { Model } from "./model.ts";
-import { Numbering } from "./numbering.ts";
 import { keyOfPlainValue } from "./plainValue.ts";
-import { at } from "./typedArrays.ts";
-import { Visited, type Configuration } from "./visited.ts";
 
 export interface Limits {
   readonly steps: number;
@@ -38,342 +34,185 @@ export interface DeadEnd<Input, Output> {
   readonly states: readonly unknown[];
 }
 
-export type SearchResult<Input, Output> = { readonly steps: number; readonly bytes: number } & (
+type Outcome<Input, Output> =
   | { readonly verdict: "linearizable"; readonly order: readonly Operation<Input, Output>[] }
   | { readonly verdict: "violated"; readonly deadEnd: DeadEnd<Input, Output> }
-  | { readonly verdict: "budget exhausted"; readonly placed: number }
-);
+  | { readonly verdict: "budget exhausted" };
 
-export interface SearchProgress {
-  readonly steps: number;
-  readonly bytes: number;
-  /** The number of completed operations that have taken effect in the current configuration. */
-  readonly placed: number;
+/** A state, and the operations that have led to it. Operations are numbered in the order of their invocations. */
+interface Configuration<State, Input, Output> {
+  readonly state: State;
+  /**
+   * The completed operations that have taken effect are the first `invoked`, except for the `pending` ones. A
+   * configuration thus grows with the concurrency of a history, and not with its length.
+   */
+  readonly invoked: number;
+  readonly pending: readonly number[];
+  /** The earliest response of a pending operation. */
+  readonly deadline: number;
+  /** The open operations that have taken effect. */
+  readonly open: readonly number[];
+  readonly order: Order<Input, Output>;
 }
 
-const MAX_STATES = 8;
-const BYTES_OF_STATE = 100;
-const REPORT_EVERY = 2 ** 17;
-/** The result of {@link Search.step} for an impossible operation. */
-const IMPOSSIBLE = -1;
-const NONE = -1;
+/** A list whose beginning is shared with the configurations before it. */
+type Order<Input, Output> =
+  { readonly before: Order<Input, Output>; readonly last: Operation<Input, Output> } | undefined;
 
+const MAX_STATES = 8;
+
+/** The estimated size of a cached state or configuration, without its key. */
+const ENTRY_BYTES = 160;
+
+/** A `Map` throws beyond 2^24 entries. */
+const MAX_BYTES = 2 ** 23 * ENTRY_BYTES;
+
+/** Returns the verdict, with the steps and bytes that it took. */
 export function search<State, Input, Output>(
   operations: readonly Operation<Input, Output>[],
   model: Model<State, Input, Output>,
   limits: Limits,
-  onProgress?: (progress: SearchProgress) => void,
-): SearchResult<Input, Output> {
-  return new Search(operations, model, limits, onProgress).run();
+): Outcome<Input, Output> & Limits {
+  const running = new Search(operations, model);
+  return { ...running.run(limits), steps: running.steps, bytes: running.bytes };
 }
 
-/**
- * A move is encoded as the entry of a completed operation's invocation, or as `firstOpen + 1` plus the index of an open
- * operation.
- */
 class Search<State, Input, Output> {
-  private readonly model: Model<State, Input, Output>;
-  private readonly limits: Limits;
-  private readonly onProgress: ((progress: SearchProgress) => void) | undefined;
-  private readonly entries: Entries<Input, Output>;
-  private readonly firstOpen: number;
+  steps = 0;
+  bytes = 0;
+  readonly #model: Model<State, Input, Output>;
+  readonly #completed: readonly Operation<Input, Output>[];
+  /** Open reads are omitted, because they affect no other operation. */
+  readonly #open: readonly Operation<Input, Output>[];
+  /** For each open operation, the number of the previous one with the same input. */
+  readonly #twins: readonly (number | undefined)[];
+  readonly #stateNumbers = new Map<unknown, number>();
+  /** By state and completed operations: the open operations of each visited configuration. */
+  readonly #visited = new Map<string, (readonly number[])[]>();
 
-  private readonly numbers = new Numbering();
-  private readonly states: State[] = [];
-  private readonly visited: Visited;
-  /** Maps each open operation to the previous one with the same input, or to {@link NONE}. */
-  private readonly twins: Int32Array;
-  private readonly tookEffect: Uint8Array;
-  /** Flags the completed operations that are reads. */
-  private readonly reads: Uint8Array;
-
-  /** The current configuration, updated in place. */
-  private readonly current: Configuration;
-  private placed = 0;
-  private steps = 0;
-  private reported = 0;
-  private noRoom = false;
-
-  /** The height of the search stack, which the following arrays store. */
-  private depth = 0;
-  private readonly moves: Int32Array;
-  private readonly statesBefore: Int32Array;
-  private readonly highsBefore: Int32Array;
-  /** Flags the moves that have no alternative to try. */
-  private readonly forced: Uint8Array;
-
-  /** The response entry of the dead end to report: the latest one, with ties broken by depth. */
-  private farthest = NONE;
-  private farthestDepth = 0;
-  private readonly farthestMoves: Int32Array;
-  /** The length of the common prefix of `moves` and {@link farthestMoves}. */
-  private shared = 0;
-  private readonly farthestStates = new Set<number>();
-
-  constructor(
-    operations: readonly Operation<Input, Output>[],
-    model: Model<State, Input, Output>,
-    limits: Limits,
-    onProgress: ((progress: SearchProgress) => void) | undefined,
-  ) {
-    this.model = model;
-    this.limits = limits;
-    this.onProgress = onProgress;
-    this.entries = new Entries(operations, ({ input, output }) => model.isRead?.(input, output) !== true);
-    const { completed, open, head } = this.entries;
-    this.firstOpen = head;
-    this.visited = new Visited(limits.bytes);
-    this.twins = twinsOf(open);
-    this.tookEffect = new Uint8Array(open.length);
-    this.reads = Uint8Array.from(completed, ({ input, output }) => (model.isRead?.(input, output) === true ? 1 : 0));
-    this.current = {
-      state: this.numberOf(model.init()),
-      high: 0,
-      stragglers: new Int32Array(completed.length),
-      stragglerCount: 0,
-      open: new Int32Array(open.length),
-      openCount: 0,
-    };
-    const longest = completed.length + open.length;
-    this.moves = new Int32Array(longest);
-    this.statesBefore = new Int32Array(longest);
-    this.highsBefore = new Int32Array(longest);
-    this.forced = new Uint8Array(longest);
-    this.farthestMoves = new Int32Array(longest);
+  constructor(operations: readonly Operation<Input, Output>[], model: Model<State, Input, Output>) {
+    const sorted = operations.toSorted((a, b) => a.invoked - b.invoked);
+    this.#model = model;
+    this.#completed = sorted.filter((operation) => !isOpen(operation));
+    this.#open = sorted.filter((operation) => isOpen(operation) && !this.#isRead(operation));
+    this.#twins = twinsOf(this.#open);
   }
 
-  run(): SearchResult<Input, Output> {
-    const { completed, head } = this.entries;
-    let tried = NONE;
-    while (this.placed < completed.length) {
-      if (this.isExhausted()) {
-        return { verdict: "budget exhausted", placed: this.placed, steps: this.steps, bytes: this.bytes };
-      }
-      this.report();
-      const moved = (tried === NONE && this.applyRead()) || this.tryNextMove(tried === NONE ? head : tried);
-      if (moved) {
-        tried = NONE;
+  run(limits: Limits): Outcome<Input, Output> {
+    const initial: Configuration<State, Input, Output> = {
+      state: this.#model.init(),
+      ...this.#invokeMore(0, []),
+      open: [],
+      order: undefined,
+    };
+    const stack = [{ current: initial, moves: this.#movesFrom(initial) }];
+    let farthest = { current: initial, depth: 0, states: new Map<number, State>() };
+    for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
+      const { current, moves } = top;
+      if (current.pending.length === 0) return { verdict: "linearizable", order: listOf(current.order) };
+      if (this.steps > limits.steps || this.bytes > Math.min(limits.bytes, MAX_BYTES))
+        return { verdict: "budget exhausted" };
+      const move = moves.next();
+      if (move.done !== true) {
+        if (this.#visit(move.value)) stack.push({ current: move.value, moves: this.#movesFrom(move.value) });
         continue;
       }
-      this.recordDeadEnd();
-      tried = this.backtrack();
-      if (tried === NONE) {
-        return { verdict: "violated", deadEnd: this.deadEnd(), steps: this.steps, bytes: this.bytes };
-      }
+      stack.pop();
+      // The reported dead end is the latest one, with ties broken by depth.
+      const depth = stack.length;
+      if (current.deadline < farthest.current.deadline) continue;
+      if (current.deadline > farthest.current.deadline) farthest = { current, depth, states: new Map() };
+      else if (depth > farthest.depth) farthest = { ...farthest, current, depth };
+      if (farthest.states.size < MAX_STATES) farthest.states.set(this.#numberOf(current.state), current.state);
     }
-    return {
-      verdict: "linearizable",
-      order: this.orderOf(this.moves, this.depth),
-      steps: this.steps,
-      bytes: this.bytes,
-    };
+    const { pending, order } = farthest.current;
+    const next = pending.map((number) => this.#completedAt(number)).reduce((a, b) => (b.returned < a.returned ? b : a));
+    return { verdict: "violated", deadEnd: { next, order: listOf(order), states: [...farthest.states.values()] } };
   }
 
-  private get bytes(): number {
-    return this.visited.bytes + BYTES_OF_STATE * this.states.length;
-  }
-
-  private isExhausted(): boolean {
-    return this.noRoom || this.steps + this.visited.comparisons > this.limits.steps || this.bytes > this.limits.bytes;
-  }
-
-  private report(): void {
-    if (this.onProgress === undefined || this.steps - this.reported < REPORT_EVERY) return;
-    this.reported = this.steps;
-    this.onProgress({ steps: this.steps, bytes: this.bytes, placed: this.placed });
-  }
-
-  /** Applies a completed read if one is possible. No alternative needs to be tried. */
-  private applyRead(): boolean {
-    const { entries, current } = this;
-    let call = entries.after(entries.head);
-    for (; at(entries.isReturn, call) === 0; call = entries.after(call)) {
-      const isRead = at(this.reads, at(entries.operationOf, call)) === 1;
-      if (isRead && this.stepCompleted(call) === current.state) {
-        this.make(call, current.state, true);
-        return true;
-      }
+  *#movesFrom(from: Configuration<State, Input, Output>): Generator<Configuration<State, Input, Output>, void> {
+    const reads = from.pending.filter((number) => this.#isRead(this.#completedAt(number)));
+    for (const number of new Set([...reads, ...from.pending])) {
+      const next = this.#apply(from, this.#completedAt(number));
+      if (next === undefined) continue;
+      const others = from.pending.filter((other) => other !== number);
+      yield { ...next, ...this.#invokeMore(from.invoked, others) };
+      if (reads.includes(number) && this.#numberOf(next.state) === this.#numberOf(from.state)) return;
     }
-    return false;
+    for (const [number, operation] of this.#open.entries()) {
+      if (operation.invoked > from.deadline) return;
+      const twin = this.#twins[number];
+      const awaitsTwin = twin !== undefined && !from.open.includes(twin);
+      if (awaitsTwin || from.open.includes(number)) continue;
+      const next = this.#apply(from, operation);
+      if (next !== undefined && this.#numberOf(next.state) !== this.#numberOf(from.state))
+        yield { ...next, open: [...from.open, number] };
+    }
+  }
+
+  #apply(from: Configuration<State, Input, Output>, operation: Operation<Input, Output>): typeof from | undefined {
+    this.steps++;
+    const step = this.#model.step(from.state, operation.input, operation.output);
+    return step.ok ? { ...from, state: step.state, order: { before: from.order, last: operation } } : undefined;
+  }
+
+  /** Makes the operations pending that were invoked up to the earliest response. A tie makes two operations concurrent. */
+  #invokeMore(before: number, remaining: readonly number[]) {
+    const pending = [...remaining];
+    let deadline = pending.reduce((least, number) => Math.min(least, this.#completedAt(number).returned), Infinity);
+    let invoked = before;
+    for (; invoked < this.#completed.length && this.#completedAt(invoked).invoked <= deadline; invoked++) {
+      pending.push(invoked);
+      deadline = Math.min(deadline, this.#completedAt(invoked).returned);
+    }
+    return { invoked, pending, deadline };
   }
 
   /**
-   * Makes the first move after `tried` that reaches a new configuration. The list head means that no move was tried
-   * yet.
+   * Caches a configuration (Lowe, "Testing for linearizability", 2017), unless a visited one subsumes it. An open
+   * operation may take effect later or never, so that is one that differs only in having used fewer of them.
    */
-  private tryNextMove(tried: number): boolean {
-    const { entries } = this;
-    if (tried <= entries.head) {
-      let call = entries.after(tried);
-      for (; at(entries.isReturn, call) === 0; call = entries.after(call)) {
-        if (this.tryMove(call, this.stepCompleted(call))) return true;
-      }
-    }
-    return this.tryOpenMove(tried <= entries.head ? 0 : tried - this.firstOpen);
+  #visit({ state, invoked, pending, open }: Configuration<State, Input, Output>): boolean {
+    const key = [this.#numberOf(state), invoked, ...pending].join();
+    const known = this.#visited.get(key) ?? [];
+    // With many open operations, these comparisons take longer than the steps of the model.
+    this.steps += known.length;
+    if (known.some((fewer) => fewer.every((number) => open.includes(number)))) return false;
+    this.#visited.set(key, known.concat([open]));
+    this.bytes += ENTRY_BYTES + key.length + 8 * open.length;
+    return true;
   }
 
-  private tryOpenMove(from: number): boolean {
-    const { entries, current, twins, tookEffect } = this;
-    if (from >= tookEffect.length) return false;
-    const deadline = this.firstReturn();
-    for (let operation = from; operation < tookEffect.length; operation++) {
-      if (at(entries.openFrom, operation) > deadline) return false;
-      if (at(tookEffect, operation) === 1) continue;
-      const twin = at(twins, operation);
-      if (twin !== NONE && at(tookEffect, twin) === 0) continue;
-      const state = this.step(entries.open[operation]);
-      if (state !== current.state && this.tryMove(this.firstOpen + 1 + operation, state)) return true;
-    }
-    return false;
+  #numberOf(state: State): number {
+    const key = this.#model.key === undefined ? state : this.#model.key(state);
+    const known = this.#stateNumbers.get(key);
+    if (known !== undefined) return known;
+    this.bytes += ENTRY_BYTES + (typeof key === "string" ? 2 * key.length : 0);
+    this.#stateNumbers.set(key, this.#stateNumbers.size);
+    return this.#stateNumbers.size - 1;
   }
 
-  /** Makes a move unless it is impossible or reaches a visited configuration. */
-  private tryMove(move: number, state: number): boolean {
-    if (state === IMPOSSIBLE) return false;
-    this.make(move, state, false);
-    this.findStragglers();
-    const addition = this.visited.add(this.current);
-    if (addition === "new") return true;
-    if (addition === "no room") this.noRoom = true;
-    this.undo();
-    return false;
+  #completedAt(number: number): Operation<Input, Output> {
+    return this.#completed[number] as Operation<Input, Output>;
   }
 
-  private make(move: number, state: number, isForced: boolean): void {
-    const { depth, current, entries } = this;
-    this.moves[depth] = move;
-    this.statesBefore[depth] = current.state;
-    this.highsBefore[depth] = current.high;
-    this.forced[depth] = isForced ? 1 : 0;
-    this.depth += 1;
-    current.state = state;
-    if (move > this.firstOpen) {
-      const operation = move - this.firstOpen - 1;
-      this.tookEffect[operation] = 1;
-      insert(current.open, current.openCount++, operation);
-    } else {
-      const operation = at(entries.operationOf, move);
-      entries.lift(operation);
-      current.high = Math.max(current.high, operation + 1);
-      this.placed += 1;
-    }
-  }
-
-  /** Reverts the last move and returns it. */
-  private undo(): number {
-    const { current, entries } = this;
-    this.depth -= 1;
-    const move = at(this.moves, this.depth);
-    this.shared = Math.min(this.shared, this.depth);
-    current.state = at(this.statesBefore, this.depth);
-    current.high = at(this.highsBefore, this.depth);
-    if (move > this.firstOpen) {
-      const operation = move - this.firstOpen - 1;
-      this.tookEffect[operation] = 0;
-      remove(current.open, current.openCount--, operation);
-    } else {
-      entries.unlift(at(entries.operationOf, move));
-      this.placed -= 1;
-    }
-    return move;
-  }
-
-  /** Backtracks to the last move that has alternatives and returns it, or {@link NONE}. */
-  private backtrack(): number {
-    while (this.depth > 0) {
-      const move = this.undo();
-      if (at(this.forced, this.depth) === 0) return move;
-    }
-    return NONE;
-  }
-
-  private findStragglers(): void {
-    const { entries, current } = this;
-    current.stragglerCount = 0;
-    let call = entries.after(entries.head);
-    for (; call < entries.head && at(entries.isReturn, call) === 0; call = entries.after(call)) {
-      const operation = at(entries.operationOf, call);
-      if (operation >= current.high) return;
-      current.stragglers[current.stragglerCount++] = operation;
-    }
-  }
-
-  private firstReturn(): number {
-    const { entries } = this;
-    let entry = entries.after(entries.head);
-    while (at(entries.isReturn, entry) === 0) entry = entries.after(entry);
-    return entry;
-  }
-
-  private stepCompleted(call: number): number {
-    return this.step(this.entries.completed[at(this.entries.operationOf, call)]);
-  }
-
-  /** Returns the number of the state after `operation`. */
-  private step(operation: Operation<Input, Output> | undefined): number {
-    this.steps += 1;
-    if (operation === undefined) return IMPOSSIBLE;
-    const state = this.states[this.current.state] as State;
-    const step = this.model.step(state, operation.input, operation.output);
-    return step.ok ? this.numberOf(step.state) : IMPOSSIBLE;
-  }
-
-  private numberOf(state: State): number {
-    const number = this.numbers.of(this.model.key === undefined ? state : this.model.key(state));
-    if (number === this.states.length) this.states.push(state);
-    return number;
-  }
-
-  private recordDeadEnd(): void {
-    const end = this.firstReturn();
-    if (end < this.farthest || (end === this.farthest && this.farthestStates.size >= MAX_STATES)) return;
-    if (end > this.farthest) this.farthestStates.clear();
-    this.farthestStates.add(this.current.state);
-    if (end > this.farthest || this.depth > this.farthestDepth) {
-      this.farthest = end;
-      this.farthestDepth = this.depth;
-      this.farthestMoves.set(this.moves.subarray(this.shared, this.depth), this.shared);
-      this.shared = this.depth;
-    }
-  }
-
-  private deadEnd(): DeadEnd<Input, Output> {
-    const { entries } = this;
-    const next = entries.completed[at(entries.operationOf, this.farthest)];
-    if (next === undefined) throw new Error("The search reached a dead end without a pending operation.");
-    return {
-      next,
-      order: this.orderOf(this.farthestMoves, this.farthestDepth),
-      states: [...this.farthestStates].map((number) => this.states[number]),
-    };
-  }
-
-  private orderOf(moves: Int32Array, length: number): readonly Operation<Input, Output>[] {
-    const { completed, open, operationOf } = this.entries;
-    return Array.from(moves.subarray(0, length), (move) =>
-      move > this.firstOpen ? open[move - this.firstOpen - 1] : completed[at(operationOf, move)],
-    ).filter((operation) => operation !== undefined);
+  #isRead({ input, output }: Operation<Input, Output>): boolean {
+    return this.#model.isRead?.(input, output) === true;
   }
 }
 
-function twinsOf(open: readonly Operation[]): Int32Array {
+function twinsOf(open: readonly Operation[]): readonly (number | undefined)[] {
   const last = new Map<unknown, number>();
-  return Int32Array.from(open, ({ input }, operation) => {
+  return open.map(({ input }, number) => {
     const key = keyOfPlainValue(input);
     const twin = key === undefined ? undefined : last.get(key);
-    last.set(key, operation);
-    return twin ?? NONE;
+    last.set(key, number);
+    return twin;
   });
 }
 
-/** Inserts `value` into the first `count` elements of `list`, which are in ascending order. */
-function insert(list: Int32Array, count: number, value: number): void {
-  let place = count;
-  for (; place > 0 && at(list, place - 1) > value; place--) list[place] = at(list, place - 1);
-  list[place] = value;
-}
-
-function remove(list: Int32Array, count: number, value: number): void {
-  const place = list.subarray(0, count).indexOf(value);
-  list.copyWithin(place, place + 1, count);
+function listOf<Input, Output>(order: Order<Input, Output>): readonly Operation<Input, Output>[] {
+  const operations: Operation<Input, Output>[] = [];
+  for (let rest = order; rest !== undefined; rest = rest.before) operations.push(rest.last);
+  return operations.reverse();
 }

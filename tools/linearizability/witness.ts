@@ -59,7 +59,7 @@ export function shrinkToWitness<State, Input, Output>(
   let remaining = endingAt(end);
   for (let size = Math.ceil(remaining.length / 2); size > 1; size = Math.ceil(size / 2))
     remaining = pass(remaining, size);
-  // // Weakening one operation can make another one unnecessary, so repeat until nothing changes.
+  // Weakening one operation can make another one unnecessary, so repeat until nothing changes.
   for (let before = -1; before !== weightOf(remaining);) {
     before = weightOf(remaining);
     remaining = pass(remaining, 1);
@@ -94,7 +94,7 @@ function firstViolatedEnd(
 ): number {
   const ends = [...new Set(operations.filter((one) => !isOpen(one)).map(({ returned }) => returned))];
   ends.sort((a, b) => a - b);
-  // // The search found a valid order up to this response.
+  // The search found a valid order up to this response.
   let low = ends.indexOf(guess);
   let high = ends.length - 1;
   for (let middle = low; low < high; middle = Math.floor((low + high) / 2)) {

@@ -1,17 +1,15 @@
 import {
   checkLinearizability,
-  describer,
   explainLinearizability,
   register,
-  renderHistory,
   type Operation,
   type RegisterInput,
 } from "../../../tools/linearizability/index.ts";
+import { renderTimeline } from "../../../tools/linearizability/timeline.ts";
 
 type OnRegister = Operation<RegisterInput<unknown>>;
 
 const model = register<unknown>();
-const described = describer(model);
 const open = Number.POSITIVE_INFINITY;
 const stale: readonly OnRegister[] = [
   { process: 0, input: { f: "write", value: 1 }, invoked: 0, returned: 1 },
@@ -20,29 +18,19 @@ const stale: readonly OnRegister[] = [
   { process: 2, input: { f: "read" }, output: 1, invoked: 4, returned: 5 },
 ];
 
-test("renders a line per process, and leaves an open operation unclosed", () => {
-  expect(renderHistory(stale, described)).toBe(
-    [
-      " 0  [write 1  ]",
-      " 1             [write 2  ]",
-      " 2                        [read → 1  ]",
-      "10              [write 9················",
-    ].join("\n"),
-  );
-});
-
-test("gives a process with two concurrent operations two lines", () => {
-  const both: readonly OnRegister[] = [
-    { process: "a", input: { f: "read" }, output: 1, invoked: 0, returned: 3 },
-    { process: "a", input: { f: "read" }, output: 2, invoked: 1, returned: 2 },
+test("draws operations so that they overlap if they are concurrent", () => {
+  const operations = [
+    { process: "a", input: null, invoked: 0, returned: 30 },
+    { process: "b", input: null, invoked: 30, returned: 31 },
+    { process: "c", input: null, invoked: 90, returned: 90 },
   ];
-  expect(renderHistory(both, described).split("\n")).toHaveLength(2);
+  expect(renderTimeline(operations, ({ process }) => process)).toBe("[--]     a\n  [--]   b\n      [] c");
 });
 
 test("explains a violation with the contradiction, the open operations and the dead end", () => {
   const text = explainLinearizability(checkLinearizability(stale, model), model);
   expect(text).toContain("not linearizable: 4 operations on a register.");
-  expect(text).toContain("[write 1  ]");
+  expect(text).toContain("[--]         write 1 of process 0");
   expect(text).toContain("do not resolve the contradiction (1): write 9 of process 10.");
   expect(text).toContain("then read → 1 of process 2 is impossible in");
 });
@@ -56,5 +44,6 @@ test("explains an exhausted budget", () => {
 });
 
 test("prints operations as JSON if the model has no describe function", () => {
-  expect(describer<unknown, unknown>({})({ f: "get", key: "k" }, "v")).toBe('{"f":"get","key":"k"} → "v"');
+  const text = explainLinearizability(checkLinearizability(stale, model), { name: "register" });
+  expect(text).toContain('{"f":"read"} → 1 of process 2');
 });

@@ -6,8 +6,6 @@ import {
   type Model,
   type Operation,
 } from "../../../tools/linearizability/index.ts";
-import { Numbering } from "../../../tools/linearizability/numbering.ts";
-import { Visited, type Configuration } from "../../../tools/linearizability/visited.ts";
 
 /** Concurrent writes and a read of a value that none of them wrote, which forces an exhaustive search. */
 function hard(writes: number): readonly Operation<{ f: "add"; value: number } | { f: "read" }, number>[] {
@@ -49,16 +47,6 @@ test("reports a violation even if another partition exhausts its budget", () => 
   expect(checked).toMatchObject({ verdict: "violated", violation: { key: "wrong" } });
 });
 
-test("reports progress during a search", () => {
-  const seen: number[] = [];
-  checkLinearizability(hard(16), counter(), {
-    onProgress: ({ steps }) => seen.push(steps),
-    budget: { steps: 500_000 },
-  });
-  expect(seen.length).toBeGreaterThan(1);
-  expect(seen).toEqual([...seen].sort((a, b) => a - b));
-});
-
 test("handles a long history with one long operation in bounded stack and memory", () => {
   const history: Operation<{ f: "read" } | { f: "write"; value: number }, number | boolean | null>[] = [
     { process: "slow", input: { f: "write", value: -1 }, invoked: 0, returned: 1e9 },
@@ -72,52 +60,14 @@ test("handles a long history with one long operation in bounded stack and memory
   expect(checked.effort.bytes).toBeLessThan(100_000_000);
 });
 
-test("continues numbering when a map is full", () => {
-  const numbers = new Numbering(4);
-  const keys = Array.from({ length: 30 }, (_, i) => `key ${i % 15}`);
-  expect(keys.map((key) => numbers.of(key))).toEqual(keys.map((_, i) => i % 15));
-  expect(numbers.find("another")).toBeUndefined();
-});
-
-describe("the set of visited configurations", () => {
-  const configuration = (
-    state: number,
-    high: number,
-    stragglers: readonly number[] = [],
-    open: readonly number[] = [],
-  ): Configuration => ({
-    state,
-    high,
-    stragglers: Int32Array.from(stragglers),
-    stragglerCount: stragglers.length,
-    open: Int32Array.from(open),
-    openCount: open.length,
-  });
-
-  test("retains its entries when it grows", () => {
-    const visited = new Visited(2 ** 24, 2);
-    const all = Array.from({ length: 3000 }, (_, i) =>
-      configuration(i % 7, i % 50, i % 3 === 0 ? [i] : [i, i + 1], i % 5 === 0 ? [] : [i]),
-    );
-    expect(all.map((one) => visited.add(one)).every((addition) => addition === "new")).toBe(true);
-    expect(all.map((one) => visited.add(one)).every((addition) => addition === "known")).toBe(true);
-    expect(visited.size).toBe(3000);
-  });
-
-  test("treats a configuration as visited if one with fewer open operations subsumes it", () => {
-    const visited = new Visited(2 ** 20);
-    expect(visited.add(configuration(1, 2, [0], [3, 5]))).toBe("new");
-    expect(visited.add(configuration(1, 2, [0], [3, 4, 5]))).toBe("known");
-    expect(visited.add(configuration(1, 2, [0], [3, 4]))).toBe("new");
-    expect(visited.add(configuration(1, 2, [0], [5]))).toBe("new");
-    expect(visited.add(configuration(1, 2, [1], [3, 5]))).toBe("new");
-    expect(visited.add(configuration(2, 2, [0], [3, 5]))).toBe("new");
-  });
-
-  test("reports when it is out of memory", () => {
-    const visited = new Visited(8000, 2);
-    const additions = Array.from({ length: 3000 }, (_, i) => visited.add(configuration(i, i)));
-    expect(additions).toContain("no room");
-    expect(visited.bytes).toBeLessThanOrEqual(8000);
-  });
+test("does not try every subset of equal open operations", () => {
+  const additions = Array.from({ length: 20 }, (_, i) => ({
+    process: i,
+    input: { f: "add", value: 1 } as const,
+    invoked: 0,
+    returned: Infinity,
+  }));
+  const read = { process: "reader", input: { f: "read" }, output: -1, invoked: 1, returned: 2 } as const;
+  const budget = { steps: 1000 };
+  expect(checkLinearizability([...additions, read], counter(), { budget }).verdict).toBe("violated");
 });

@@ -1,6 +1,5 @@
 /** An operation on a counter. */
 import { impossible, type Model } from "../model.ts";
-import { showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type CounterInput = Keyed & ({ readonly f: "add"; readonly value: number } | { readonly f: "read" });
@@ -25,10 +24,6 @@ export function counter(initial = 0): Model<number, CounterInput, CounterOutput>
     step: (state, input, output) => {
       const after = input.f === "add" ? state + input.value : state;
       return output === undefined || output === after ? { ok: true, state: after } : impossible;
-    },
-    describe: (input, output) => {
-      const answer = output === undefined ? "" : ` → ${showValue(output)}`;
-      return input.f === "read" ? `read${answer}` : `add ${showValue(input.value)}${answer}`;
     },
   };
 }

@@ -1,6 +1,5 @@
 /** An operation on a map with string values. */
 import { impossible, type Model } from "../model.ts";
-import { showValue } from "../plainValue.ts";
 import { keyed } from "./keyed.ts";
 
 export type KeyValueInput = { readonly key: unknown } & (
@@ -49,20 +48,6 @@ export function keyValueMap(absent: "" | null = null): Model<string | null, KeyV
           if (output !== undefined && output !== matches) return impossible;
           return { ok: true, state: matches ? input.to : state };
         }
-      }
-    },
-    describe: (input, output) => {
-      const answer = output === undefined ? "" : ` → ${showValue(output)}`;
-      const key = showValue(input.key);
-      switch (input.f) {
-        case "get":
-        case "delete":
-          return `${input.f} ${key}${answer}`;
-        case "put":
-        case "append":
-          return `${input.f} ${key} ${showValue(input.value)}${answer}`;
-        case "cas":
-          return `cas ${key} ${showValue(input.from)} ${showValue(input.to)}${answer}`;
       }
     },
   };

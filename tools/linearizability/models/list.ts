@@ -1,7 +1,6 @@
 /** An operation on an append-only list. */
 import { impossible, type Model } from "../model.ts";
-import { showValue } from "../plainValue.ts";
-import { Chain } from "./chain.ts";
+import { equalValues, keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type ListInput = Keyed & ({ readonly f: "append"; readonly value: unknown } | { readonly f: "read" });
@@ -17,8 +16,8 @@ export type ListOutput = readonly unknown[] | number;
  * checkLinearizability(history, appendOnlyList());
  * ```
  */
-export function appendOnlyList(): Model<Chain, ListInput, ListOutput> {
-  return listModel("append-only list", (list, value) => ({ list: list.with(value), place: list.length }));
+export function appendOnlyList(): Model<readonly unknown[], ListInput, ListOutput> {
+  return listModel("append-only list", (list) => list.length);
 }
 
 /**
@@ -30,37 +29,34 @@ export function appendOnlyList(): Model<Chain, ListInput, ListOutput> {
  * checkLinearizability(history, logAtMostOnce());
  * ```
  */
-export function logAtMostOnce(): Model<Chain, ListInput, ListOutput> {
+export function logAtMostOnce(): Model<readonly unknown[], ListInput, ListOutput> {
   return listModel("deduplicating log", (list, value) => {
-    const known = list.indexOf(value);
-    return known < 0 ? { list: list.with(value), place: list.length } : { list, place: known };
+    const known = list.findIndex((entry) => equalValues(entry, value));
+    return known < 0 ? list.length : known;
   });
 }
 
+/** @param placeOf Returns the index that an appended value gets. */
 function listModel(
   name: string,
-  append: (list: Chain, value: unknown) => { readonly list: Chain; readonly place: number },
-): Model<Chain, ListInput, ListOutput> {
+  placeOf: (list: readonly unknown[], value: unknown) => number,
+): Model<readonly unknown[], ListInput, ListOutput> {
   return {
     name,
-    init: () => Chain.empty(),
+    init: () => [],
+    key: keyOfValue,
     ...keyed,
     isRead: ({ f }) => f === "read",
     step: (state, input, output) => {
       switch (input.f) {
         case "read":
-          return output === undefined || (typeof output === "object" && state.equals(output))
-            ? { ok: true, state }
-            : impossible;
+          return output === undefined || equalValues(state, output) ? { ok: true, state } : impossible;
         case "append": {
-          const { list, place } = append(state, input.value);
+          const place = placeOf(state, input.value);
+          const list = place < state.length ? state : [...state, input.value];
           return output === undefined || output === place ? { ok: true, state: list } : impossible;
         }
       }
-    },
-    describe: (input, output) => {
-      const answer = output === undefined ? "" : ` → ${showValue(output)}`;
-      return input.f === "read" ? `read${answer}` : `append ${showValue(input.value)}${answer}`;
     },
   };
 }

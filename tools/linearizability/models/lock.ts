@@ -1,6 +1,5 @@
 /** An operation on a mutual exclusion lock. */
 import { impossible, type Model } from "../model.ts";
-import { showValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type LockInput = Keyed & {
@@ -34,7 +33,5 @@ export function lock(): Model<LockState, LockInput, LockOutput> {
       if (!succeeds) return { ok: true, state };
       return { ok: true, state: f === "acquire" ? owner : null };
     },
-    describe: ({ f, owner }, output) =>
-      `${f} by ${String(owner)}${output === undefined ? "" : ` → ${showValue(output)}`}`,
   };
 }

@@ -1,6 +1,6 @@
 /** An operation on a FIFO queue. */
 import { impossible, type Model } from "../model.ts";
-import { equalValues, keyOfValue, showValue } from "../plainValue.ts";
+import { equalValues, keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type QueueInput = Keyed & ({ readonly f: "enqueue"; readonly value: unknown } | { readonly f: "dequeue" });
@@ -32,10 +32,6 @@ export function queue(): Model<readonly unknown[], QueueInput, QueueOutput> {
           return { ok: true, state: state.length === 0 ? state : state.slice(1) };
         }
       }
-    },
-    describe: (input, output) => {
-      if (input.f === "enqueue") return `enqueue ${showValue(input.value)}`;
-      return output === undefined ? "dequeue" : `dequeue → ${showValue(output)}`;
     },
   };
 }

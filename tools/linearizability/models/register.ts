@@ -1,6 +1,6 @@
 /** An operation on a compare-and-set register. */
 import { impossible, type Model } from "../model.ts";
-import { equalValues, keyOfValue, showValue } from "../plainValue.ts";
+import { equalValues, keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type RegisterInput<Value> = Keyed &
@@ -42,17 +42,6 @@ export function register<Value>(
           if (output !== undefined && output !== matches) return impossible;
           return { ok: true, state: matches ? input.to : state };
         }
-      }
-    },
-    describe: (input, output) => {
-      const answer = output === undefined ? "" : ` → ${showValue(output)}`;
-      switch (input.f) {
-        case "read":
-          return `read${answer}`;
-        case "write":
-          return `write ${showValue(input.value)}`;
-        case "cas":
-          return `cas ${showValue(input.from)} ${showValue(input.to)}${answer}`;
       }
     },
   };

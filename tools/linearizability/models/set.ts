@@ -1,6 +1,6 @@
 /** An operation on a set. */
 import { impossible, type Model, type Step } from "../model.ts";
-import { keyOfValue, showValue } from "../plainValue.ts";
+import { keyOfValue } from "../plainValue.ts";
 import { keyed, type Keyed } from "./keyed.ts";
 
 export type SetInput = Keyed &
@@ -54,10 +54,6 @@ export function set(): Model<SetState, SetInput, SetOutput> {
           return answer(wasPresent ? state.filter((one) => one !== text) : state, wasPresent, output);
         }
       }
-    },
-    describe: (input, output) => {
-      const suffix = output === undefined ? "" : ` → ${showValue(output)}`;
-      return input.f === "read" ? `read${suffix}` : `${input.f} ${showValue(input.value)}${suffix}`;
     },
   };
 }

@@ -15,7 +15,6 @@ import type { Network, Packet } from "./network.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import { SealedSends } from "./trace/sealedSends.ts";
 import type { Interceptor } from "./interceptor.ts";
-import type { Trace } from "./trace/trace.ts";
 
 export interface DeparturesOptions {
   readonly deployment: Deployment;
@@ -23,7 +22,6 @@ export interface DeparturesOptions {
   readonly forwards: Forwards;
   readonly incarnations: Incarnations;
   readonly activations: Activations;
-  readonly trace: Trace;
   readonly interceptor: Interceptor;
   readonly onProblem: (problem: string) => void;
 }
@@ -52,10 +50,7 @@ export class Departures {
           : this.#sendFragment(outgoing, origin, sender, now);
       if (message !== undefined) messages.push(message);
     };
-    for (const outgoing of sent) {
-      this.#options.trace.sent(outgoing);
-      this.#options.interceptor.send(outgoing, origin, dispatch);
-    }
+    for (const outgoing of sent) this.#options.interceptor.send(outgoing, origin, dispatch);
     return messages;
   }
 

@@ -15,7 +15,7 @@ import type { PendingTimer } from "./host/simulatedClock.ts";
 
 export interface ExternalNodesOptions {
   readonly clients: readonly SimulatedClient[];
-  readonly perform: (instance: DeployedInstance, handler: string, id: number, command: Command) => Step;
+  readonly perform: (instance: DeployedInstance, handler: string, command: Command) => Step;
   /** Transmits messages, and returns their logical counterparts. */
   readonly send: (sent: readonly Outgoing[], origin: DeployedInstance) => readonly LogicalMessage[];
   readonly choose: Choose;
@@ -45,28 +45,28 @@ export class ExternalNodes {
 
   issue(client: SimulatedClient): void {
     const operation = client.begin();
-    const step = this.#perform(client, "request", 0, { kind: "request", operation, choose: this.#options.choose });
+    const step = this.#perform(client, "request", { kind: "request", operation, choose: this.#options.choose });
     if (typeof step.returned === "string") client.track(step.returned);
     this.#send(step.sent, client);
   }
 
   receive(client: SimulatedClient, incoming: Incoming, message: LogicalMessage): void {
     this.#note("received", client, message);
-    const step = this.#perform(client, message.handler, message.id, { kind: "deliver", incoming });
+    const step = this.#perform(client, message.handler, { kind: "deliver", incoming });
     client.complete(step.returned);
     this.#send(step.sent, client);
   }
 
   /** Fires a timer or a deadline of a driver. */
   expire(client: SimulatedClient, timer: PendingTimer): void {
-    const step = this.#perform(client, timer.handler, 0, { kind: "expire", timer });
+    const step = this.#perform(client, timer.handler, { kind: "expire", timer });
     client.complete(step.returned);
     this.#send(step.sent, client);
   }
 
-  #perform({ instance }: SimulatedClient, handler: string, id: number, command: Command): Step {
+  #perform({ instance }: SimulatedClient, handler: string, command: Command): Step {
     const { perform, onProblem } = this.#options;
-    const step = perform(instance, handler, id, command);
+    const step = perform(instance, handler, command);
     // A driver may reject a request, and need not handle the deadline of its own.
     const isAsked = command.kind === "deliver" && command.incoming.ask !== undefined && !resumptionOf(handler);
     const isExpected = isAsked || step.failure?.error instanceof OutcomeUnknown;

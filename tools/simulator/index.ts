@@ -18,7 +18,7 @@ export type { StateNumber } from "./modelcheck/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
 export { isRunaway, monitorActivations, withTimeLimit, withWatchdog } from "./host/watchdog.ts";
 export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
-export { type DurableFields, type Step } from "./trace/run.ts";
+export { NO_CHANNELS, NO_COORDINATION, NO_FAULTS, type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
 export type { RecordedInput } from "./host/simulatedInputs.ts";
@@ -31,6 +31,7 @@ export type {
   CoordinationCounts,
   Durability,
   ExternalStep,
+  FaultCounts,
   Fragment,
   LogicalMessage,
   SimulatedRun,

@@ -1,6 +1,6 @@
 /** Maps the rounds of each coordinator to the activations that they belong to. */
 import type { DeployedInstance, DeployedNode, Deployment, HostCoordination } from "../../runtime/index.ts";
-import type { Activation, CoordinationCounts } from "./trace/run.ts";
+import { NO_COORDINATION, type Activation, type CoordinationCounts } from "./trace/run.ts";
 
 interface CoordinatorRounds {
   /** The number of undecided rounds that began in the coordinator's current incarnation. */
@@ -20,7 +20,7 @@ interface Processes {
 export class Rounds {
   readonly #processes: Processes;
   readonly #coordinators = new Map<DeployedInstance, CoordinatorRounds>();
-  readonly #counts = { begun: 0, decided: 0, overlapping: 0, repeated: 0, stopped: 0, merged: 0 };
+  readonly #counts = { ...NO_COORDINATION };
 
   constructor({ instances, table }: Deployment, processes: Processes) {
     this.#processes = processes;

@@ -7,11 +7,9 @@ import {
   type Deployment,
   type Incoming,
   type Outgoing,
-  printInstance,
   printLogical,
 } from "../../runtime/index.ts";
 import { Activations } from "./activations.ts";
-import { Arrivals } from "./arrivals.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import { Departures } from "./departures.ts";
 import { FaultInjector } from "./faults/faultInjector.ts";
@@ -41,7 +39,7 @@ import { SimulatedClient } from "./simulatedClient.ts";
 import type { PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedCluster, type Command, type Release } from "./simulatedCluster.ts";
 import { withoutSinks } from "./trace/access.ts";
-import { Trace } from "./trace/trace.ts";
+import { digestOf } from "./trace/digest.ts";
 
 /** The activation and fragment that a step belongs to. Steps of external nodes have neither. */
 interface Work {
@@ -88,9 +86,7 @@ class Simulation {
   readonly #injector: FaultInjector | undefined;
   readonly #external: ExternalNodes;
   readonly #moves: Moves;
-  readonly #arrivals: Arrivals;
   readonly #oneShots: OneShots;
-  readonly #trace = new Trace();
   readonly #activations: Activations;
   readonly #departures: Departures;
   readonly #rounds: Rounds;
@@ -134,58 +130,38 @@ class Simulation {
         const window = 1 + scheduler.choose(2, "workload");
         return new SimulatedClient(instance, operations, profile?.hasOpenLoopClients === true ? operations : window);
       });
-    const [cluster, network, incarnations, forwards] = [
-      this.#cluster,
-      this.#network,
-      this.#incarnations,
-      this.#forwards,
-    ];
-    const [trace, ledger, rounds] = [this.#trace, this.#ledger, new Rounds(deployment, cluster)];
-    const activations = new Activations(deployment, incarnations);
-    [this.#rounds, this.#activations] = [rounds, activations];
-    const shared = { deployment, network, forwards, incarnations, trace, interceptor };
-    this.#arrivals = new Arrivals({ ...shared, cluster, rounds });
-    this.#departures = new Departures({
-      ...shared,
-      activations,
-      onProblem: (problem) => this.#problems.push(problem),
-    });
-    if (profile !== undefined) {
-      const onRestart = (node: DeployedNode): void => {
-        forwards.noteRestart(node);
-        rounds.noteRestart(node);
-      };
-      this.#injector = new FaultInjector({
-        faults: profile,
-        deployment,
-        cluster,
-        network,
-        incarnations,
-        ledger,
-        interceptor,
-        onRestart,
-      });
-    }
+    this.#rounds = new Rounds(deployment, this.#cluster);
+    this.#activations = new Activations(deployment, this.#incarnations);
+    const onProblem = (problem: string): void => void this.#problems.push(problem);
+    const shared = {
+      deployment,
+      interceptor,
+      cluster: this.#cluster,
+      network: this.#network,
+      incarnations: this.#incarnations,
+      forwards: this.#forwards,
+    };
+    this.#departures = new Departures({ ...shared, activations: this.#activations, onProblem });
+    const onRestart = (node: DeployedNode): void => {
+      this.#forwards.noteRestart(node);
+      this.#rounds.noteRestart(node);
+    };
+    this.#injector = profile && new FaultInjector({ ...shared, faults: profile, ledger: this.#ledger, onRestart });
     this.#external = new ExternalNodes({
       clients,
-      perform: (instance, handler, id, command) => this.#perform(instance, handler, id, command, EXTERNAL_WORK),
+      perform: (instance, handler, command) => this.#perform(instance, handler, command, EXTERNAL_WORK),
       send: (sent, origin) => this.#departures.send(sent, origin, undefined, this.#now),
       choose,
       now: () => this.#now,
-      onProblem: (problem) => this.#problems.push(problem),
+      onProblem,
     });
-    const [oneShots, injector] = [this.#oneShots, this.#injector];
     this.#moves = new Moves({
-      deployment,
+      ...shared,
       scheduler,
-      ids: this.#ids,
-      cluster,
-      network,
-      forwards,
-      incarnations,
       clients,
-      oneShots,
-      injector,
+      ids: this.#ids,
+      oneShots: this.#oneShots,
+      injector: this.#injector,
     });
   }
 
@@ -193,7 +169,7 @@ class Simulation {
     for (; this.#now < this.#maxSteps && this.#cluster.violation === undefined; this.#now++) {
       this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.inspect(instance));
       if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
-      for (const event of this.#injector?.inject(this.#now) ?? []) this.#trace.note(event);
+      this.#injector?.inject(this.#now);
       const move = this.#moves.choose();
       if (move === undefined) return this.#summary(true);
       this.#applyMove(move);
@@ -203,7 +179,7 @@ class Simulation {
 
   #summary(isQuiescent: boolean): SimulatedRun {
     const { once, repeatable, ordered, acknowledged } = this.#forwards.counts;
-    return {
+    const run: Omit<SimulatedRun, "hash"> = {
       deployment: this.#deployment,
       isQuiescent,
       steps: this.#now,
@@ -225,8 +201,8 @@ class Simulation {
       problems: [...this.#cluster.crashes, ...this.#problems],
       violation: this.#cluster.violation,
       rejections: this.#cluster.rejections,
-      hash: this.#trace.digest(),
     };
+    return { ...run, hash: digestOf(run) };
   }
 
   /** Groups the items of all instances by node, and omits nodes that have none. */
@@ -277,14 +253,37 @@ class Simulation {
   #arrive(packet: Packet): void {
     const { content, destination } = packet;
     if (this.#injector?.losesMessage(packet, this.#isStale(packet)) === true) {
-      this.#trace.note(`lost ${content.kind === "acknowledgement" ? content.kind : content.outgoing.handler}`);
       this.#interceptor.lose(packet, () => this.#forwards.noteLost(packet));
       return;
     }
     if (content.kind === "acknowledgement") return this.#acknowledge(destination, content.acknowledgement);
     this.#ensureStarted(destination);
-    for (const incoming of this.#arrivals.accept(packet, content.outgoing)) this.#handle(destination, incoming);
-    this.#arrivals.acknowledge(destination);
+    if (this.#forwards.isDuplicated(packet)) this.#network.send(packet);
+    const accepted = this.#interceptor.accept(packet, content.outgoing, () =>
+      this.#offer(destination, content.outgoing),
+    );
+    for (const incoming of accepted) this.#handle(destination, incoming);
+    this.#sendAcknowledgements(destination);
+  }
+
+  /** Passes a message through the channels of its destination, and returns the messages to handle now, in order. */
+  #offer(destination: DeployedInstance, outgoing: Outgoing): readonly Incoming[] {
+    const wasStopped = this.#cluster.isStopped(destination);
+    const accepted = this.#cluster.accept(destination, outgoing);
+    if (accepted.length > 0) return accepted;
+    if (outgoing.stamp !== undefined) this.#forwards.noteStalled(outgoing);
+    else if (wasStopped) this.#rounds.noteStopped();
+    return accepted;
+  }
+
+  /** Sends the acknowledgements that `origin` owes for the forwards that it has applied. */
+  #sendAcknowledgements(origin: DeployedInstance): void {
+    for (const acknowledgement of this.#cluster.takeAcknowledgements(origin)) {
+      const destination = this.#deployment.instances[acknowledgement.sender];
+      if (destination === undefined) throw new Error(`There is no instance ${String(acknowledgement.sender)}.`);
+      const incarnation = this.#incarnations.incarnationOf(origin.node);
+      this.#network.send({ destination, origin, incarnation, content: { kind: "acknowledgement", acknowledgement } });
+    }
   }
 
   /**
@@ -329,16 +328,14 @@ class Simulation {
   }
 
   #acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): void {
-    this.#trace.note(`${printInstance(instance)} hears of ${String(acknowledgement.sequence)}`);
     this.#releaseAll(instance, this.#cluster.acknowledge(instance, acknowledgement));
-    this.#arrivals.acknowledge(instance);
+    this.#sendAcknowledgements(instance);
   }
 
   #resend(): void {
     const { resendable } = this.#forwards;
     const chosen = resendable[this.#scheduler.choose(resendable.length, "network")];
     if (chosen === undefined) return;
-    this.#trace.note("something is sent again");
     this.#forwards.noteResent(chosen);
     this.#network.send(chosen);
   }
@@ -394,7 +391,7 @@ class Simulation {
 
   #runFragment(activation: Activation, instance: DeployedInstance, handler: string, command: Command): void {
     const work: Work = { activation, fragment: undefined };
-    const step = this.#perform(instance, handler, activation.id, command, work);
+    const step = this.#perform(instance, handler, command, work);
     const fragment: Fragment = {
       instance,
       incarnation: this.#incarnations.incarnationOf(instance.node),
@@ -418,11 +415,10 @@ class Simulation {
     const points = this.#cluster.storageOf(instance).syncPoints;
     const point = points[this.#scheduler.choose(points.length, "schedule")];
     if (point === undefined) return;
-    this.#trace.note(`${printInstance(instance)} is stable up to ${String(point)}`);
     const releases = this.#cluster.sync(instance, point);
     this.#ledger.settle(instance, this.#cluster.storageOf(instance).stable, this.#now);
     this.#releaseAll(instance, releases);
-    this.#arrivals.acknowledge(instance);
+    this.#sendAcknowledgements(instance);
   }
 
   /** Sends the messages that earlier fragments had to hold. */
@@ -440,8 +436,7 @@ class Simulation {
     fragment.sent.push(...this.#departures.send(sent, instance, activation, this.#now));
   }
 
-  #perform(instance: DeployedInstance, handler: string, id: number, command: Command, work: Work): Step {
-    this.#trace.step(instance, handler, id);
+  #perform(instance: DeployedInstance, handler: string, command: Command, work: Work): Step {
     const step = this.#cluster.perform(instance, command, work);
     for (const { to, reason } of step.deadLetters) {
       // A message to an unknown id is lost in the original system too.

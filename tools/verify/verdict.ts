@@ -1,6 +1,6 @@
 /** The result of a verification, as plain data. */
 
-import type { ChannelCounts, CoordinationCounts } from "../simulator/index.ts";
+import type { ChannelCounts, CoordinationCounts, FaultCounts } from "../simulator/index.ts";
 import type { SchedulerName } from "./portfolio.ts";
 import type { Reach } from "./reach.ts";
 
@@ -14,8 +14,18 @@ import type { Reach } from "./reach.ts";
  * - `ownership`: a handler touched state that its component or its routing key does not own.
  * - `crash`: a handler threw in only one of the two systems, or a message had no handler.
  */
-export type ViolationKind =
-  "cycle" | "replay mismatch" | "lost wake-up" | "invariant" | "durability" | "assumption" | "ownership" | "crash";
+export type ViolationKind = (typeof VIOLATION_KINDS)[number];
+
+export const VIOLATION_KINDS = [
+  "cycle",
+  "replay mismatch",
+  "lost wake-up",
+  "invariant",
+  "durability",
+  "assumption",
+  "ownership",
+  "crash",
+] as const;
 
 export interface Violation {
   readonly kind: ViolationKind;
@@ -67,7 +77,7 @@ export type SeedVerdict = "refines" | "violated" | "idle" | "unfinished";
 export type Verdict = "refines" | "counterexample" | "bound reached" | "nothing exercised";
 
 /** Counts of what the runs exercised, summed over all runs. */
-export interface Coverage {
+export interface Coverage extends FaultCounts {
   readonly runs: number;
   readonly runsByScheduler: Readonly<Partial<Record<SchedulerName, number>>>;
   /** Simulator steps, such as deliveries, timer firings and client operations. */
@@ -89,28 +99,13 @@ export interface Coverage {
   readonly coordination: CoordinationCounts;
   /** Runs in which the strict replay failed, but a different order gave a witness. */
   readonly witnessRuns: number;
-  /** Process crashes. */
-  readonly crashes: number;
-  readonly losses: number;
-  /** Restarts of a whole node. `replacements` counts processes that restarted alone. */
-  readonly restarts: number;
-  readonly replacements: number;
-  /** Crashes that left a partly written log record. */
-  readonly tornWrites: number;
-  readonly slowSyncs: number;
-  readonly networkPartitions: number;
-  readonly omissions: number;
   /** The number of distinct trace hashes. */
   readonly distinctTraces: number;
-  /** Distinct global states of the replayed original. Undefined unless `countStates` is set. */
-  readonly distinctStates: number | undefined;
+  /** Runs in which a handler wrote to a field. */
+  readonly writingRuns: number;
   /** The number of instances of rewritten roles that ran a fragment, out of `instances`. */
   readonly instancesTouched: number;
   readonly instances: number;
-  /**
-   * Distinct paths through rewritten nodes. A path is a handler and the sequence of components that ran its fragments.
-   */
-  readonly pathsTaken: number;
 }
 
 export interface Verification {

@@ -87,7 +87,7 @@ it("chooses two values for a slot if `settled` is ignored, which neither clients
   const plan = planRuns({ system, faults: true, clients: 1, operations: 4 });
   const seeds = Array.from({ length: RUNS_UNTIL_CHOSEN_TWICE }, (_, i) => i + 1);
   const wrong = seeds.find((seed) =>
-    findDisagreements(simulate(plan.planRun(seed).simulation)).some((what) => what.startsWith("chosen, slot")),
+    findDisagreements(simulate(plan.planRun(seed))).some((what) => what.startsWith("chosen, slot")),
   );
   expect(wrong).toBeDefined();
 });

@@ -77,10 +77,9 @@ const coverage: Coverage = {
   coordination: { begun: 0, decided: 0, overlapping: 0, repeated: 0, stopped: 0, merged: 0 },
   witnessRuns: 0,
   distinctTraces: 3,
-  distinctStates: 40,
+  writingRuns: 2,
   instancesTouched: 2,
   instances: 4,
-  pathsTaken: 3,
   losses: 0,
   crashes: 0,
   restarts: 0,
@@ -117,7 +116,7 @@ test("renders a successful verification with its coverage", () => {
   20 activations, 6 of them conflicting
   1 forward between components
   2 of 4 instances of rewritten roles exercised
-  3 distinct traces, 40 distinct global states
+  3 distinct traces
   1 idle run not counted`,
   );
 });

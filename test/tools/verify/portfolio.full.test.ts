@@ -11,7 +11,7 @@ test("gives each scheduler a share of the seeds, and the random scheduler the la
   expect(coverage.runsByScheduler).toEqual({ random: 16, swarm: 8, pos: 8, pct: 8 });
   expect(seeds).toHaveLength(40);
   expect(coverage.steps).toBeGreaterThan(40 * 10);
-  expect(coverage.pathsTaken).toBeGreaterThan(1);
+  expect(coverage.writingRuns).toBe(40);
 });
 
 test.each(SCHEDULERS)("uses the %s scheduler for every run on request", (scheduler) => {

@@ -170,7 +170,6 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
       ...verifySystem({
         ...settings,
         system,
-        countStates: name === first.name,
         ...(name !== first.name && { maxSteps: FURTHER_STEPS }),
         ...(seed === undefined
           ? { seeds: name === first.name ? options.seeds : Math.ceil(options.seeds / 4) }

@@ -70,15 +70,7 @@ export function renderUnstableRoute({ handler, summary }: UnstableRoute, colours
 }
 
 function renderCoverage(coverage: Coverage): readonly string[] {
-  const {
-    activations,
-    conflictingActivations,
-    issuedOperations,
-    completedOperations,
-    forwards,
-    distinctTraces,
-    distinctStates,
-  } = coverage;
+  const { activations, conflictingActivations, issuedOperations, completedOperations, forwards } = coverage;
   return [
     `${completedOperations} of ${count(issuedOperations, "operation")} completed`,
     ...(completedOperations < issuedOperations
@@ -89,8 +81,8 @@ function renderCoverage(coverage: Coverage): readonly string[] {
     ...renderChannels(coverage),
     ...renderCoordination(coverage),
     `${coverage.instancesTouched} of ${count(coverage.instances, "instance")} of rewritten roles exercised`,
-    `${count(distinctTraces, "distinct trace")}${distinctStates === undefined ? "" : `, ${count(distinctStates, "distinct global state")}`}`,
-    ...(distinctStates === 1
+    count(coverage.distinctTraces, "distinct trace"),
+    ...(coverage.writingRuns === 0
       ? ["no run changed any state; if a role has state, write a client in run.ts that does"]
       : []),
     ...renderFaults(coverage),

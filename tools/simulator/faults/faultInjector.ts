@@ -1,11 +1,5 @@
 /** Injects crashes and network faults into a run, repairs them, and finally heals the system. */
-import {
-  type DeployedInstance,
-  type DeployedNode,
-  type Deployment,
-  printInstance,
-  printLogical,
-} from "../../../runtime/index.ts";
+import type { DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
 import type { FaultProfile, CrashScope } from "./faultProfile.ts";
 import { Delays } from "./delays.ts";
 import type { Ledger } from "./ledger.ts";
@@ -84,15 +78,14 @@ export class FaultInjector {
     this.#lastSender = { instance, handler };
   }
 
-  /** Injects and repairs faults before a step, and returns their descriptions for the trace. */
-  inject(now: number): readonly string[] {
+  /** Injects and repairs faults before a step. */
+  inject(now: number): void {
     const { faults, incarnations, network } = this.#options;
     const lastSender = this.#lastSender;
     this.#lastSender = undefined;
     network.advance(now);
-    if (!faults.isActiveAt(now)) return [];
+    if (!faults.isActiveAt(now)) return;
     this.#slowDisks.advance(now);
-    const events: string[] = [];
     const { crashable } = incarnations;
     if (
       lastSender !== undefined &&
@@ -100,14 +93,13 @@ export class FaultInjector {
       faults.crashesAfter(lastSender.handler)
     ) {
       const instances = this.#selectVictims(faults.pick(["node", "instance"]), this.#alive(lastSender.instance.node));
-      for (const instance of instances) events.push(this.#crash(instance, now));
+      for (const instance of instances) this.#crash(instance, now);
     } else if (crashable.length > 0 && faults.happens("crashes")) {
-      for (const instance of this.#victims(crashable)) events.push(this.#crash(instance, now));
+      for (const instance of this.#victims(crashable)) this.#crash(instance, now);
     }
-    events.push(...this.#networkFaults.inject());
+    this.#networkFaults.inject();
     const broken = [...incarnations.dead, ...this.#networkFaults.active];
-    if (broken.length > 0 && faults.repairs()) events.push(this.#repair(faults.pick(broken), now));
-    return events;
+    if (broken.length > 0 && faults.repairs()) this.#repair(faults.pick(broken), now);
   }
 
   /** Decides whether a message is lost: its destination is down, it is `refused`, or the network drops it. */
@@ -175,7 +167,7 @@ export class FaultInjector {
     return length > stable;
   }
 
-  #crash(instance: DeployedInstance, now: number): string {
+  #crash(instance: DeployedInstance, now: number): void {
     const { cluster, incarnations, ledger, interceptor } = this.#options;
     const storage = cluster.storageOf(instance);
     interceptor.crash({ instance, storage }, () => this.#tear(storage));
@@ -184,7 +176,6 @@ export class FaultInjector {
     incarnations.markDown(instance);
     this.#delays.noteCrash(instance, now);
     this.#crashes++;
-    return `${printInstance(instance)} dies with ${String(storage.length)} records`;
   }
 
   /** Discards a suffix of the unsynced records, and may tear the first of them. */
@@ -196,13 +187,9 @@ export class FaultInjector {
     storage.crash(survivors, tear);
   }
 
-  #repair(broken: DeployedInstance | NetworkFault, now: number): string {
-    if (!("node" in broken)) {
-      this.#networkFaults.remove(broken);
-      return "a link is clean again";
-    }
-    this.#restartNode(broken.node, now);
-    return `${printLogical(broken.node)} is up again`;
+  #repair(broken: DeployedInstance | NetworkFault, now: number): void {
+    if ("node" in broken) this.#restartNode(broken.node, now);
+    else this.#networkFaults.remove(broken);
   }
 
   /**

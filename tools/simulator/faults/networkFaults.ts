@@ -1,5 +1,5 @@
 /** Temporary network faults. Clogs and network partitions delay messages, and omissions lose them. */
-import { type Deployment, printInstance } from "../../../runtime/index.ts";
+import type { Deployment } from "../../../runtime/index.ts";
 import type { FaultProfile } from "./faultProfile.ts";
 import { matches, type Clog, type Link, type Network } from "../network.ts";
 
@@ -13,7 +13,7 @@ export class NetworkFaults {
   readonly #faults: FaultProfile;
   readonly #network: Network;
   #active: readonly NetworkFault[] = [];
-  readonly #counts = { partitions: 0, omissions: 0 };
+  readonly counts = { networkPartitions: 0, omissions: 0 };
 
   constructor(deployment: Deployment, faults: FaultProfile, network: Network) {
     this.#deployment = deployment;
@@ -25,18 +25,12 @@ export class NetworkFaults {
     return this.#active;
   }
 
-  get counts(): { readonly partitions: number; readonly omissions: number } {
-    return this.#counts;
-  }
-
-  /** Injects faults before a step, and returns their descriptions for the trace. */
-  inject(): readonly string[] {
-    const events: string[] = [];
+  /** Injects faults before a step. */
+  inject(): void {
     const { links } = this.#network;
-    if (links.length > 0 && this.#faults.happens("clogs")) events.push(this.#clogLink(this.#faults.pick(links)));
-    if (this.#faults.happens("partitions")) events.push(this.#partition());
-    if (this.#faults.happens("omissions")) events.push(this.#omit());
-    return events;
+    if (links.length > 0 && this.#faults.happens("clogs")) this.#clogLink(this.#faults.pick(links));
+    if (this.#faults.happens("partitions")) this.#partition();
+    if (this.#faults.happens("omissions")) this.#omit();
   }
 
   remove(fault: NetworkFault): void {
@@ -57,18 +51,17 @@ export class NetworkFaults {
     this.#network.clog(active.flatMap(({ loses, clogs }) => (loses ? [] : clogs)));
   }
 
-  #clogLink({ origin, destination }: Link): string {
+  #clogLink({ origin, destination }: Link): void {
     const clog = this.#faults.pick<Clog>([
       { origins: new Set([origin]), destinations: new Set([destination]) },
       { origins: new Set([origin]), destinations: undefined },
       { origins: undefined, destinations: new Set([destination]) },
     ]);
     this.#set([...this.#active, { loses: false, clogs: [clog] }]);
-    return `clogged ${clog.origins ? printInstance(origin) : "*"} > ${clog.destinations ? printInstance(destination) : "*"}`;
   }
 
   /** Isolates some nodes or individual instances from all others, in one direction or both. */
-  #partition(): string {
+  #partition(): void {
     const { nodes, instances } = this.#deployment;
     const isolated = this.#faults.pick([true, false])
       ? new Set(this.#faults.pickSome(nodes).flatMap((node) => instances.filter((one) => one.node === node)))
@@ -78,12 +71,11 @@ export class NetworkFaults {
     const inbound: Clog = { origins: others, destinations: isolated };
     const clogs = this.#faults.pick([[outbound, inbound], [outbound], [inbound]]);
     this.#set([...this.#active, { loses: false, clogs }]);
-    this.#counts.partitions++;
-    return `${[...isolated].map(printInstance).join(", ")} cut off ${clogs.map((clog) => (clog === outbound ? "there" : "back")).join(" and ")}`;
+    this.counts.networkPartitions++;
   }
 
   /** Makes a node or one of its instances fail to send, to receive, or both. */
-  #omit(): string {
+  #omit(): void {
     const instances = this.#deployment.instances.filter(
       ({ role }) => this.#deployment.roles.get(role)?.external !== true,
     );
@@ -95,7 +87,6 @@ export class NetworkFaults {
     const receives: Clog = { origins: undefined, destinations: affected };
     const clogs = this.#faults.pick([[sends], [receives], [sends, receives]]);
     this.#set([...this.#active, { loses: true, clogs }]);
-    this.#counts.omissions++;
-    return `${[...affected].map(printInstance).join(", ")} omit to ${clogs.map((clog) => (clog === sends ? "send" : "receive")).join(" and ")}`;
+    this.counts.omissions++;
   }
 }

@@ -72,8 +72,6 @@ export class Automaton {
   /** Hosts that reached a known state by a new path. Their next reaction is compared with that of the first path. */
   readonly #converged = new WeakSet<LocalHost>();
   #textLength = 0;
-  /** Counts the hosts that were rebuilt from their initial state, and the inputs replayed for them. */
-  readonly rebuilding = { hosts: 0, inputs: 0 };
   /** The handlers for which a message has arrived, as `Role.handler`. */
   readonly delivered = new Set<string>();
 
@@ -236,8 +234,6 @@ export class Automaton {
     const host = new LocalHost(this.#deployment, instance, this.#limits);
     host.start();
     for (const input of inputs.reverse()) host.perform(input);
-    this.rebuilding.hosts++;
-    this.rebuilding.inputs += inputs.length;
     if (host.describe() !== this.#texts[number]) throw hiddenStateError(instance);
     return host;
   }

@@ -15,7 +15,8 @@ import { HistoryError } from "./histories.ts";
 import { BreadthFirst, type Bound, type Path, type SearchProgress } from "./breadthFirst.ts";
 import { createWorld, type StateSpaceOptions } from "./options.ts";
 import { eventsOf, type Step, type World } from "./world.ts";
-import { WorldSnapshot } from "./worldSnapshot.ts";
+import type { Snapshot } from "../../../runtime/index.ts";
+import { nodesOf } from "../clusterSnapshot.ts";
 
 export interface ModelCheckOptions extends StateSpaceOptions {
   /**
@@ -261,7 +262,13 @@ class InvariantChecker {
 
   #checkNodes(words: Uint32Array): string | undefined {
     if (this.#overNodes.length === 0) return undefined;
-    const snapshot = new WorldSnapshot(this.#deployment, this.#world, words);
+    const world = this.#world;
+    const snapshot: Snapshot = {
+      all: (role) => nodesOf(this.#deployment, role, (instance) => world.localState(words, instance).view),
+      get history() {
+        return world.histories.eventsOf(world.historyOf(words));
+      },
+    };
     for (const { name, always } of this.#overNodes) {
       try {
         if (!always(snapshot)) return name;

@@ -1,11 +1,5 @@
 import type { Deployment } from "../../../runtime/index.ts";
-import {
-  OmittedHistories,
-  RecordedHistories,
-  SummarisedHistories,
-  type Histories,
-  type HistorySummary,
-} from "./histories.ts";
+import { Histories, type HistorySummary } from "./histories.ts";
 import { World, type FaultBudget } from "./world.ts";
 
 /** Defines the states and transitions of a system. */
@@ -70,16 +64,11 @@ export function createWorld(deployment: Deployment, options: StateSpaceOptions, 
   const mayCrash = (faults.crashes ?? 0) > 0;
   return new World(deployment, {
     limits: { operations, window, issuesEagerly: issue === "eager", firings, mayCrash },
-    histories: createHistories(options.history ?? "recorded"),
+    histories: new Histories(options.history ?? "recorded"),
     faults,
     idleDeliveries: deliveries === "all",
     needsViews,
   });
-}
-
-function createHistories(history: NonNullable<StateSpaceOptions["history"]>): Histories {
-  if (history === "recorded") return new RecordedHistories();
-  return history === "omitted" ? new OmittedHistories() : new SummarisedHistories(history);
 }
 
 function assertInteger(name: string, value: number, least: number): void {

@@ -11,6 +11,15 @@ export class PairTable {
   #values = new Uint32Array(FIRST_CAPACITY);
   #size = 0;
 
+  get size(): number {
+    return this.#size;
+  }
+
+  /** The number of bytes that adding one pair may allocate. */
+  get bytesToAdd(): number {
+    return this.#size >= this.#capacity * MAX_LOAD ? 2 * this.bytes : 0;
+  }
+
   get bytes(): number {
     return this.#capacity * 12;
   }

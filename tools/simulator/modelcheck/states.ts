@@ -3,6 +3,9 @@
  * members and needs several times the memory.
  */
 
+import { PairTable } from "./pairTable.ts";
+import { enlarged } from "./wordList.ts";
+
 export interface States {
   readonly size: number;
   readonly bytes: number;
@@ -59,72 +62,29 @@ function finish(hashed: number): number {
  * collision is about n(m - n)/2^64. TLC reports the same figure as its optimistic estimate.
  */
 export class FingerprintSet implements States {
-  #capacity = FIRST_CAPACITY;
-  #upper = new Uint32Array(FIRST_CAPACITY);
-  /** A free slot is 0 in both arrays. */
-  #lower = new Uint32Array(FIRST_CAPACITY);
-  #size = 0;
+  readonly #table = new PairTable();
 
   get size(): number {
-    return this.#size;
+    return this.#table.size;
   }
 
   get bytes(): number {
-    return 8 * this.#capacity;
+    return this.#table.bytes;
   }
 
   get bytesToAdd(): number {
-    return this.#isFull ? 16 * this.#capacity : 0;
+    return this.#table.bytesToAdd;
   }
 
   has(words: Uint32Array, length: number): boolean {
-    return !this.#isFree(this.#slotOf(words, length));
+    hash(words, length);
+    return this.#table.get(upper, lower) >= 0;
   }
 
   add(words: Uint32Array, length: number): boolean {
-    if (this.#isFull) this.#grow();
-    const slot = this.#slotOf(words, length);
-    if (!this.#isFree(slot)) return false;
-    this.#upper[slot] = upper;
-    this.#lower[slot] = lower;
-    this.#size++;
-    return true;
-  }
-
-  get #isFull(): boolean {
-    return this.#size >= this.#capacity * MAX_LOAD;
-  }
-
-  #slotOf(words: Uint32Array, length: number): number {
-    hash(words, length);
-    if ((upper | lower) === 0) lower = 1;
-    return this.#find();
-  }
-
-  #isFree(slot: number): boolean {
-    return this.#upper[slot] === 0 && this.#lower[slot] === 0;
-  }
-
-  #find(): number {
-    const [uppers, lowers, mask] = [this.#upper, this.#lower, this.#capacity - 1];
-    for (let slot = lower & mask; ; slot = (slot + 1) & mask) {
-      const [u, l] = [uppers[slot] ?? 0, lowers[slot] ?? 0];
-      if ((u === 0 && l === 0) || (u === upper && l === lower)) return slot;
-    }
-  }
-
-  #grow(): void {
-    const [uppers, lowers] = [this.#upper, this.#lower];
-    this.#capacity *= 2;
-    this.#upper = new Uint32Array(this.#capacity);
-    this.#lower = new Uint32Array(this.#capacity);
-    for (let old = 0; old < uppers.length; old++) {
-      [upper, lower] = [uppers[old] ?? 0, lowers[old] ?? 0];
-      if (upper === 0 && lower === 0) continue;
-      const slot = this.#find();
-      this.#upper[slot] = upper;
-      this.#lower[slot] = lower;
-    }
+    const isNew = !this.has(words, length);
+    if (isNew) this.#table.add(upper, lower, 0);
+    return isNew;
   }
 }
 
@@ -223,10 +183,3 @@ export class StateStore implements States {
 
 /** An assumed bound on the length of a state, used only to estimate memory. */
 const MAX_STATE_WORDS = 1 << 12;
-
-/** Returns a copy of `array` with at least twice its length and at least `least` elements. */
-export function enlarged<A extends Uint32Array | Uint16Array>(array: A, least: number): A {
-  const copy = new (array.constructor as new (length: number) => A)(Math.max(2 * array.length, least));
-  copy.set(array);
-  return copy;
-}

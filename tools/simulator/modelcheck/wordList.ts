@@ -1,5 +1,3 @@
-import { enlarged } from "./states.ts";
-
 /** A growable list of unsigned 32-bit integers. */
 export class WordList {
   #words = new Uint32Array(1 << 12);
@@ -13,13 +11,19 @@ export class WordList {
     return 4 * this.#words.length;
   }
 
+  /** Returns 0 for a position that was never set. */
   get(index: number): number {
     return this.#words[index] ?? 0;
   }
 
+  set(index: number, word: number): void {
+    if (index >= this.#words.length) this.#words = enlarged(this.#words, index + 1);
+    this.#words[index] = word;
+    this.#length = Math.max(this.#length, index + 1);
+  }
+
   push(word: number): void {
-    if (this.#length === this.#words.length) this.#words = enlarged(this.#words, 0);
-    this.#words[this.#length++] = word;
+    this.set(this.#length, word);
   }
 
   /** Appends the first `length` elements of `words`. */
@@ -30,7 +34,7 @@ export class WordList {
     this.#length = end;
   }
 
-  /** Returns a view that is valid only until the list changes. */
+  /** Returns a view that is valid until these positions are written again. */
   slice(from: number, to: number): Uint32Array {
     return this.#words.subarray(from, to);
   }
@@ -39,4 +43,11 @@ export class WordList {
   clear(): void {
     this.#length = 0;
   }
+}
+
+/** Returns a copy of `array` with at least twice its length and at least `least` elements. */
+export function enlarged(array: Uint32Array, least: number): Uint32Array<ArrayBuffer> {
+  const copy = new Uint32Array(Math.max(2 * array.length, least));
+  copy.set(array);
+  return copy;
 }

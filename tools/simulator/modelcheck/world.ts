@@ -7,7 +7,7 @@ import { Automaton, type LocalState, type Reaction } from "./automaton.ts";
 import type { Histories } from "./histories.ts";
 import { printInput, type Input } from "./input.ts";
 import type { LocalLimits } from "./localHost.ts";
-import { enlarged } from "./states.ts";
+import { enlarged } from "./wordList.ts";
 import { Wire } from "./wire.ts";
 
 /** The maximum number of faults of each kind per run, from 0 to 1023. */

@@ -9,7 +9,7 @@
  * order is under uniform scheduling.
  */
 import type { Alternative, Scheduler } from "./scheduler.ts";
-import { streamsOf, type Draw } from "./streams.ts";
+import { streamsOf, withStrategy, type Draw } from "./streams.ts";
 
 export interface PctOptions {
   /** The number of events whose order the targeted bugs depend on. It is at least 1. */
@@ -40,11 +40,7 @@ const FAIRNESS_FACTOR = 4;
 export function pctScheduler(seed: number, options: PctOptions): Scheduler {
   const streams = streamsOf(seed);
   const events = new ChainedEvents(streams.strategy, options);
-  return {
-    choose(n, concern, alternatives) {
-      return alternatives === undefined ? streams[concern](n) : events.choose(alternatives);
-    },
-  };
+  return withStrategy(streams, (alternatives) => events.choose(alternatives));
 }
 
 class ChainedEvents {

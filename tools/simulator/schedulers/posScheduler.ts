@@ -6,7 +6,7 @@
  * about equally likely, however many independent events lie between them.
  */
 import type { Alternative, Scheduler } from "./scheduler.ts";
-import { streamsOf, type Draw } from "./streams.ts";
+import { streamsOf, withStrategy, type Draw } from "./streams.ts";
 
 const PRIORITIES = 2 ** 30;
 
@@ -19,13 +19,7 @@ const PRIORITIES = 2 ** 30;
 export function posScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const priorities = new Map<number, number>();
-  return {
-    choose(n, concern, alternatives) {
-      return alternatives === undefined
-        ? streams[concern](n)
-        : chooseByPriority(alternatives, priorities, streams.strategy);
-    },
-  };
+  return withStrategy(streams, (events) => chooseByPriority(events, priorities, streams.strategy));
 }
 
 function chooseByPriority(alternatives: readonly Alternative[], priorities: Map<number, number>, draw: Draw): number {

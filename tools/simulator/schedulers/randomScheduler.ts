@@ -1,5 +1,5 @@
 import type { Alternative, Scheduler } from "./scheduler.ts";
-import { pick, streamsOf, type Draw, type Streams } from "./streams.ts";
+import { pick, streamsOf, withStrategy, type Draw, type Streams } from "./streams.ts";
 
 /** Arrivals outweigh other events, so that operations make progress before new ones begin. */
 const ARRIVAL_WEIGHT = 3;
@@ -22,11 +22,7 @@ const SLOW_DELIVERY_RATE = 8;
 export function randomScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new RandomEvents(streams);
-  return {
-    choose(n, concern, alternatives) {
-      return alternatives === undefined ? streams[concern](n) : events.choose(alternatives);
-    },
-  };
+  return withStrategy(streams, (alternatives) => events.choose(alternatives));
 }
 
 class RandomEvents {

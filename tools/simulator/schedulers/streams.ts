@@ -2,7 +2,7 @@
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import type { JumpableRandomGenerator } from "pure-rand/types/JumpableRandomGenerator";
-import { CONCERNS, type Concern } from "./scheduler.ts";
+import { CONCERNS, type Alternative, type Concern, type Scheduler } from "./scheduler.ts";
 
 /** Draws uniformly from 0 to `n - 1`. It consumes no randomness if `n` is 1. */
 export type Draw = (n: number) => number;
@@ -24,6 +24,11 @@ export function streamsOf(seed: number): Streams {
     drawFrom(streamOf(seed, index)),
   ) as [Draw, Draw, Draw, Draw, Draw];
   return { schedule, network, workload, faults, strategy };
+}
+
+/** Returns a scheduler that lets a strategy choose the next event, and makes all other choices uniformly. */
+export function withStrategy(streams: Streams, chooseEvent: (events: readonly Alternative[]) => number): Scheduler {
+  return { choose: (n, concern, events) => (events === undefined ? streams[concern](n) : chooseEvent(events)) };
 }
 
 function drawFrom(stream: JumpableRandomGenerator): Draw {

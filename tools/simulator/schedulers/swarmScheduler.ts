@@ -6,7 +6,7 @@
  * common in some runs. `FaultProfile` varies faults in the same way, under every scheduler.
  */
 import type { Alternative, Scheduler, EventKind } from "./scheduler.ts";
-import { pick, streamsOf, type Draw } from "./streams.ts";
+import { pick, streamsOf, withStrategy, type Draw } from "./streams.ts";
 
 /** The neutral weight. Each trait of an event scales the event's weight relative to it. */
 const ORDINARY = 32;
@@ -34,11 +34,7 @@ const TRAITS: readonly Trait[] = [
 export function swarmScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new SwarmedEvents(streams.strategy, streams.schedule);
-  return {
-    choose(n, concern, alternatives) {
-      return alternatives === undefined ? streams[concern](n) : events.choose(alternatives);
-    },
-  };
+  return withStrategy(streams, (alternatives) => events.choose(alternatives));
 }
 
 class SwarmedEvents {

@@ -157,7 +157,7 @@ export interface FaultCounts {
   /** Syncs that a slow disk delayed. */
   readonly slowSyncs: number;
   /** Network partitions that isolated nodes or instances. */
-  readonly partitions: number;
+  readonly networkPartitions: number;
   /** Periods in which a node or an instance failed to send or receive. */
   readonly omissions: number;
 }
@@ -169,7 +169,7 @@ export const NO_FAULTS: FaultCounts = {
   losses: 0,
   tornWrites: 0,
   slowSyncs: 0,
-  partitions: 0,
+  networkPartitions: 0,
   omissions: 0,
 };
 
@@ -189,6 +189,17 @@ export interface ChannelCounts {
   /** Messages that waited for state from another component. */
   readonly parked: number;
 }
+
+export const NO_CHANNELS: ChannelCounts = {
+  once: 0,
+  repeatable: 0,
+  ordered: 0,
+  acknowledged: 0,
+  stalled: 0,
+  repeated: 0,
+  held: 0,
+  parked: 0,
+};
 
 /** The durable state of one instance. */
 export interface StoredByInstance {
@@ -211,6 +222,15 @@ export interface CoordinationCounts {
   /** Messages that were merged from fragments. */
   readonly merged: number;
 }
+
+export const NO_COORDINATION: CoordinationCounts = {
+  begun: 0,
+  decided: 0,
+  overlapping: 0,
+  repeated: 0,
+  stopped: 0,
+  merged: 0,
+};
 
 /** The result of `simulate`: everything that happened in the run, and its final state. */
 export interface SimulatedRun {
@@ -244,7 +264,7 @@ export interface SimulatedRun {
   readonly violation?: OwnershipError | undefined;
   /** Failures outside the handlers of roles, such as unhandled messages and drivers that threw. */
   readonly problems: readonly string[];
-  /** A digest of all events of the run, including payloads. */
+  /** A digest of the fragments, the external events and the restarts, with their steps and payloads. */
   readonly hash: string;
 }
 

@@ -13,12 +13,6 @@ export interface SealedSend {
 
 export class SealedSends {
   readonly #sends = new Map<string, SealedSend>();
-  #completed = 0;
-
-  /** The number of messages whose fragments have all been sent. */
-  get completed(): number {
-    return this.#completed;
-  }
 
   /** Records a fragment, and returns the send that it belongs to. */
   add(outgoing: Outgoing, origin: DeployedInstance): SealedSend {
@@ -37,7 +31,6 @@ export class SealedSends {
   complete(send: SealedSend): readonly Outgoing[] | undefined {
     const fragments = [...send.fragments].sort(([a], [b]) => a - b).map(([, outgoing]) => outgoing);
     if (fragments.length < (fragments[0]?.fragment?.partitions ?? 1)) return undefined;
-    this.#completed++;
     return fragments;
   }
 }

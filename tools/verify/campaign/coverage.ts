@@ -1,161 +1,84 @@
 /** Accumulates the coverage of a series of runs. */
-import { type DeployedInstance, type Deployment, printInstance } from "../../../runtime/index.ts";
-import type { Activation, ChannelCounts, CoordinationCounts, SimulatedRun } from "../../simulator/index.ts";
-import { DistinctStates } from "../refinement/distinctStates.ts";
+import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
+import type { SimulatedRun } from "../../simulator/index.ts";
 import type { SchedulerName } from "../portfolio.ts";
 import type { Coverage } from "../verdict.ts";
-
-interface VerdictCounts {
-  readonly conflictingActivations: number;
-  readonly neededWitness: boolean;
-}
-
-const NO_CHANNELS: ChannelCounts = {
-  once: 0,
-  repeatable: 0,
-  ordered: 0,
-  acknowledged: 0,
-  stalled: 0,
-  repeated: 0,
-  held: 0,
-  parked: 0,
-};
-
-const NO_COORDINATION: CoordinationCounts = {
-  begun: 0,
-  decided: 0,
-  overlapping: 0,
-  repeated: 0,
-  stopped: 0,
-  merged: 0,
-};
+import { NO_CHANNELS, NO_COORDINATION, NO_FAULTS } from "../../simulator/index.ts";
+import type { RunVerdict } from "../refinement/verifyRun.ts";
 
 export class CoverageCounter {
-  #runs = 0;
-  #steps = 0;
-  #unfinished = 0;
+  readonly #totals = {
+    runs: 0,
+    steps: 0,
+    unfinishedRuns: 0,
+    idleRuns: 0,
+    witnessRuns: 0,
+    writingRuns: 0,
+    activations: 0,
+    conflictingActivations: 0,
+    issuedOperations: 0,
+    completedOperations: 0,
+    forwards: 0,
+    ...NO_FAULTS,
+  };
   readonly #byScheduler: Partial<Record<SchedulerName, number>> = {};
-  #idleRuns = 0;
-  #activations = 0;
-  #conflicting = 0;
-  #issued = 0;
-  #completed = 0;
-  #forwards = 0;
-  #channels: ChannelCounts = NO_CHANNELS;
-  #coordination: CoordinationCounts = NO_COORDINATION;
-  #witnessRuns = 0;
-  #crashes = 0;
-  #losses = 0;
-  #restarts = 0;
-  #replacements = 0;
-  #tornWrites = 0;
-  #slowSyncs = 0;
-  #partitions = 0;
-  #omissions = 0;
-  /** Counts the global states of the replayed original. Undefined when counting is off. */
-  readonly states: DistinctStates | undefined;
+  readonly #channels = { ...NO_CHANNELS };
+  readonly #coordination = { ...NO_COORDINATION };
   readonly #traces = new Set<string>();
-  readonly #touched = new Set<string>();
-  /** Instances are identified by name, because each routing salt has its own deployment. */
-  readonly #instances: ReadonlySet<string>;
-  readonly #names = new Map<DeployedInstance, string | undefined>();
-  readonly #paths = new Set<string>();
+  /** Instances are identified by number, because each routing salt has its own deployment. */
+  readonly #touched = new Set<number>();
+  readonly #rewritten: readonly DeployedInstance[];
 
-  constructor(deployment: Deployment, countsStates: boolean) {
-    this.states = countsStates ? new DistinctStates() : undefined;
-    this.#instances = new Set(
-      deployment.instances.filter((instance) => isRewritten(deployment, instance)).map(printInstance),
-    );
+  constructor(deployment: Deployment) {
+    this.#rewritten = deployment.instances.filter((instance) => isRewritten(deployment, instance));
   }
 
   /** Records a run that reached the step limit. Such a run contributes only its steps. */
   addUnfinished({ steps }: SimulatedRun, scheduler: SchedulerName): void {
-    this.#runs++;
-    this.#unfinished++;
-    this.#steps += steps;
-    this.#byScheduler[scheduler] = (this.#byScheduler[scheduler] ?? 0) + 1;
+    addTo(this.#totals, { runs: 1, unfinishedRuns: 1, steps });
+    addTo(this.#byScheduler, { [scheduler]: 1 });
   }
 
-  add(
-    run: SimulatedRun,
-    scheduler: SchedulerName,
-    { conflictingActivations, neededWitness }: VerdictCounts,
-    idle: boolean,
-  ): void {
-    this.#runs++;
-    this.#steps += run.steps;
-    this.#byScheduler[scheduler] = (this.#byScheduler[scheduler] ?? 0) + 1;
-    if (idle) this.#idleRuns++;
-    this.#activations += run.activations.length;
-    this.#conflicting += conflictingActivations;
-    this.#issued += run.operations.issued;
-    this.#completed += run.operations.completed;
-    this.#forwards += run.forwards;
-    this.#channels = addUp<keyof ChannelCounts>(this.#channels, run.channels);
-    this.#coordination = addUp<keyof CoordinationCounts>(this.#coordination, run.coordination);
-    if (neededWitness) this.#witnessRuns++;
-    this.#crashes += run.faults.crashes;
-    this.#losses += run.faults.losses;
-    this.#restarts += run.faults.restarts;
-    this.#replacements += run.faults.replacements;
-    this.#tornWrites += run.faults.tornWrites;
-    this.#slowSyncs += run.faults.slowSyncs;
-    this.#partitions += run.faults.partitions;
-    this.#omissions += run.faults.omissions;
+  add(run: SimulatedRun, scheduler: SchedulerName, verdict: RunVerdict | undefined, idle: boolean): void {
+    const fragments = run.activations.flatMap((activation) => activation.fragments);
+    const writes = fragments.some(({ accesses }) =>
+      accesses.some(({ kind, cell }) => kind !== "read" && cell.field !== ""),
+    );
+    addTo(this.#totals, {
+      runs: 1,
+      steps: run.steps,
+      idleRuns: Number(idle),
+      witnessRuns: Number(verdict?.neededWitness === true),
+      writingRuns: Number(writes),
+      activations: run.activations.length,
+      conflictingActivations: verdict?.conflictingActivations ?? 0,
+      issuedOperations: run.operations.issued,
+      completedOperations: run.operations.completed,
+      forwards: run.forwards,
+      ...run.faults,
+    });
+    addTo(this.#byScheduler, { [scheduler]: 1 });
+    addTo(this.#channels, run.channels);
+    addTo(this.#coordination, run.coordination);
     this.#traces.add(run.hash);
-    for (const activation of run.activations) this.#addPath(activation);
-  }
-
-  #addPath({ handler, fragments }: Activation): void {
-    let path = "";
-    for (const { instance } of fragments) {
-      const name = this.#instanceName(instance);
-      if (name === undefined) continue;
-      this.#touched.add(name);
-      path += ` ${instance.component}`;
-    }
-    if (path !== "") this.#paths.add(`${fragments[0]?.instance.role ?? ""}.${handler}${path}`);
-  }
-
-  /** Returns the name of an instance, or undefined if its role is not rewritten. */
-  #instanceName(instance: DeployedInstance): string | undefined {
-    if (!this.#names.has(instance)) {
-      const name = printInstance(instance);
-      this.#names.set(instance, this.#instances.has(name) ? name : undefined);
-    }
-    return this.#names.get(instance);
+    for (const { instance } of fragments) this.#touched.add(instance.number);
   }
 
   get coverage(): Coverage {
     return {
-      runs: this.#runs,
-      runsByScheduler: { ...this.#byScheduler },
-      steps: this.#steps,
-      unfinishedRuns: this.#unfinished,
-      idleRuns: this.#idleRuns,
-      activations: this.#activations,
-      conflictingActivations: this.#conflicting,
-      issuedOperations: this.#issued,
-      completedOperations: this.#completed,
-      forwards: this.#forwards,
+      ...this.#totals,
+      runsByScheduler: this.#byScheduler,
       channels: this.#channels,
       coordination: this.#coordination,
-      witnessRuns: this.#witnessRuns,
-      crashes: this.#crashes,
-      losses: this.#losses,
-      restarts: this.#restarts,
-      replacements: this.#replacements,
-      tornWrites: this.#tornWrites,
-      slowSyncs: this.#slowSyncs,
-      networkPartitions: this.#partitions,
-      omissions: this.#omissions,
       distinctTraces: this.#traces.size,
-      distinctStates: this.states?.count,
-      instancesTouched: this.#touched.size,
-      instances: this.#instances.size,
-      pathsTaken: this.#paths.size,
+      instancesTouched: this.#rewritten.filter(({ number }) => this.#touched.has(number)).length,
+      instances: this.#rewritten.length,
     };
   }
+}
+
+function addTo<Name extends string>(totals: Partial<Record<Name, number>>, counts: NoInfer<typeof totals>): void {
+  for (const name of Object.keys(counts) as Name[]) totals[name] = (totals[name] ?? 0) + (counts[name] ?? 0);
 }
 
 /**
@@ -182,13 +105,4 @@ export function isRewritten(deployment: Deployment, { role }: Pick<DeployedInsta
   if (deployed === undefined || deployed.external) return false;
   const { components, roleClass } = deployed;
   return components.length > 1 || components.some((each) => each.partitions > 1 || each.componentClass !== roleClass);
-}
-
-function addUp<Name extends string>(
-  a: Readonly<Record<Name, number>>,
-  b: Readonly<Record<Name, number>>,
-): Record<Name, number> {
-  const sum: Record<Name, number> = { ...a };
-  for (const name of Object.keys(a) as Name[]) sum[name] += b[name];
-  return sum;
 }

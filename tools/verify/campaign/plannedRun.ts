@@ -5,19 +5,14 @@ import { schedulerOf, createScheduler, type SchedulerName } from "../portfolio.t
 import { saltRouting } from "./saltRouting.ts";
 import type { VerifyOptions } from "./verifyOptions.ts";
 
-export interface PlannedRun {
-  /** The scheduler in these options is stateful, so they serve for one run only. */
-  readonly simulation: SimulationOptions;
-  readonly scheduler: SchedulerName;
-}
-
 export interface PlannedRuns {
   /** The original system, deployed with the same clients. */
   readonly original: Deployment;
   /** The rewritten system, deployed with salt 0. */
   readonly deployment: Deployment;
   schedulerOf(seed: number): SchedulerName;
-  planRun(seed: number): PlannedRun;
+  /** The scheduler in the result is stateful, so it serves for one run only. */
+  planRun(seed: number): SimulationOptions;
 }
 
 /** Each seed selects one of these salts, which determines how keys map to partitions. */
@@ -43,8 +38,7 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
     deployment: deployments[0] ?? original,
     planRun(seed) {
       const deployment = deployments[seed % deployments.length] ?? original;
-      const scheduler = schedulerFor(seed);
-      return { simulation: { ...common, deployment, scheduler: createScheduler(scheduler, seed) }, scheduler };
+      return { ...common, deployment, scheduler: createScheduler(schedulerFor(seed), seed) };
     },
   };
 }

@@ -6,16 +6,14 @@ import {
   simulate,
   withHostTraps,
   withWatchdog,
-  type Activation,
   type SimulatedRun,
   type SimulationOptions,
 } from "../../simulator/index.ts";
 import { isRewritten } from "./coverage.ts";
 import { describeActivation } from "../describe.ts";
-import type { DistinctStates } from "../refinement/distinctStates.ts";
-import type { VerifierObserver } from "../refinement/verifierObserver.ts";
 import type { Caveat, Problem } from "../verdict.ts";
 import { verifyRun, type RunVerdict } from "../refinement/verifyRun.ts";
+import type { Evidence } from "../refinement/evidence.ts";
 
 export interface RunOutcome {
   /** Undefined when a host call, such as reading the clock, aborted the run. */
@@ -23,21 +21,17 @@ export interface RunOutcome {
   /** Undefined when the run was not compared with the original, or the comparison says nothing about the rewrite. */
   readonly verdict?: RunVerdict;
   readonly problem: Problem | undefined;
+  /** Undefined when the problem was found before the activation order was built. */
+  readonly evidence?: Evidence | undefined;
   readonly caveat?: Omit<Caveat, "seed">;
   /** True if the watchdog ended an activation, which makes the run expensive to repeat. */
   readonly ranAway: boolean;
 }
 
-export interface SimulateAndVerifyOptions {
-  readonly original: Deployment;
-  readonly observer?: VerifierObserver | undefined;
-  readonly states?: DistinctStates | undefined;
-}
-
 /** @param plan Creates the run's options with a fresh scheduler. It is called again if the watchdog repeats the run. */
-export function simulateAndVerify(plan: () => SimulationOptions, options: SimulateAndVerifyOptions): RunOutcome {
+export function simulateAndVerify(plan: () => SimulationOptions, original: Deployment): RunOutcome {
   try {
-    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), options), options.original));
+    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), original), original));
   } catch (error) {
     if (!(error instanceof HostCallError)) throw error;
     const { site, call } = error;
@@ -52,23 +46,17 @@ export function simulateAndVerify(plan: () => SimulationOptions, options: Simula
   }
 }
 
-function compare(run: SimulatedRun, { original, observer, states }: SimulateAndVerifyOptions): RunOutcome {
+function compare(run: SimulatedRun, original: Deployment): RunOutcome {
   const inRewritten = run.activations.find(({ fragments }) => fragments.some(ranAwayIn));
   const ranAway = inRewritten !== undefined;
   if (!run.isQuiescent && run.violation === undefined) return { run, problem: undefined, ranAway };
-  const inOriginal: Activation[] = [];
-  const watching: VerifierObserver = {
-    ...forwardTo(observer),
-    onStep(activation, step) {
-      if (ranAwayIn(step)) inOriginal.push(activation);
-      observer?.onStep(activation, step);
-    },
-  };
+  const attempts: Evidence[] = [];
   // Invariants and assumptions describe the author's clients. Generated clients send whatever the types allow.
   const isGenerated = original.system.generated !== undefined;
-  const verdict = verifyRun(run, original, isGenerated ? [] : allInvariants(original.system), watching, states);
+  const verdict = verifyRun(run, original, isGenerated ? [] : allInvariants(original.system), attempts);
   const { problem } = verdict;
-  const [unbounded] = inOriginal;
+  const replayed = attempts.flatMap((attempt) => (attempt.kind === "replay" ? [...attempt.steps] : []));
+  const [unbounded] = replayed.find(([, step]) => ranAwayIn(step)) ?? [];
   if (unbounded !== undefined) {
     const handler = `${unbounded.node.role}.${unbounded.handler}`;
     const summary = describeActivation(run, unbounded, undefined, Infinity);
@@ -78,20 +66,10 @@ function compare(run: SimulatedRun, { original, observer, states }: SimulateAndV
     const caveat = { kind: "assumption", handler: problem.handler ?? "", summary: problem.summary } as const;
     return { run, problem: undefined, caveat, ranAway };
   }
-  return { run, verdict, problem, ranAway };
+  const evidence = attempts.find((attempt) => attempt.problem?.summary === problem?.summary) ?? attempts[0];
+  return { run, verdict, problem, evidence, ranAway };
 }
 
 function ranAwayIn({ failure }: { readonly failure: { readonly error: unknown } | undefined }): boolean {
   return isRunaway(failure?.error);
-}
-
-function forwardTo(observer: VerifierObserver | undefined): VerifierObserver {
-  return {
-    onCycle: (...args) => observer?.onCycle(...args),
-    onReplay: (actions) => observer?.onReplay(actions),
-    onStep: (activation, step) => observer?.onStep(activation, step),
-    onDifference: (difference) => observer?.onDifference(difference),
-    onEnd: () => observer?.onEnd(),
-    onReplayed: (problem) => observer?.onReplayed(problem),
-  };
 }

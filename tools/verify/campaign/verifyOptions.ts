@@ -27,8 +27,6 @@ export interface VerifyOptions {
   readonly partitions?: number | undefined;
   /** No further seed is tried after this many violations. @defaultValue 1 */
   readonly stopAfter?: number | undefined;
-  /** Counts distinct global states, which takes up to 25% longer. @defaultValue false */
-  readonly countStates?: boolean | undefined;
   /** No further seed is tried once the runs have taken this many steps together. @defaultValue Infinity */
   readonly budget?: number | undefined;
   /** No further seed is tried after this time. @defaultValue Infinity */

@@ -33,7 +33,7 @@ export function verifySystem(options: VerifyOptions): Verification {
   const firstSeed = options.firstSeed ?? 1;
   const plan = planRuns(options);
   const { original } = plan;
-  const counter = new CoverageCounter(plan.deployment, options.countStates === true);
+  const counter = new CoverageCounter(plan.deployment);
   const reached = new ReachCounter(plan.deployment);
   const violations: Violation[] = [];
   const caveats: Caveat[] = [];
@@ -42,7 +42,7 @@ export function verifySystem(options: VerifyOptions): Verification {
 
   const verifySeed = (seed: number): SeedVerdict => {
     const scheduler = plan.schedulerOf(seed);
-    const outcome = simulateAndVerify(() => plan.planRun(seed).simulation, { original, states: counter.states });
+    const outcome = simulateAndVerify(() => plan.planRun(seed), original);
     const { run, verdict, problem, caveat } = outcome;
     if (outcome.ranAway) runaways++;
     steps += SETUP_STEPS + (run?.steps ?? 0);
@@ -58,7 +58,7 @@ export function verifySystem(options: VerifyOptions): Verification {
       return "unfinished";
     }
     const idle = verdict === undefined || isIdle(run);
-    counter.add(run, scheduler, verdict ?? { conflictingActivations: 0, neededWitness: false }, idle);
+    counter.add(run, scheduler, verdict, idle);
     if (verdict !== undefined) reached.add(run);
     return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };

@@ -4,7 +4,6 @@ import type { Problem, Violation } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 import type { Diagram } from "./diagram/diagram.ts";
 import { drawRun } from "./diagram/drawRun.ts";
-import { EvidenceCollector } from "./evidence.ts";
 import { RunReplayer, type RecordedRun, type RunSetup, type SystemUnderTest } from "./recordedRun.ts";
 import { shrinkRun, stepsOf, type ShrinkProgress } from "./shrinkRun.ts";
 
@@ -82,8 +81,7 @@ export function explainCounterexample(
   { setup, choices }: RecordedRun,
 ): ExplainedCounterexample | undefined {
   const replayer = new RunReplayer(verified);
-  const observer = new EvidenceCollector();
-  const { problem, run } = replayer.verify(setup, choices, { observer });
+  const { problem, run, evidence } = replayer.verify(setup, choices);
   if (problem === undefined) return undefined;
   if (run === undefined) return { problem, run, diagram: undefined, involved: new Map() };
   const { diagram, involved } = drawRun({
@@ -91,7 +89,7 @@ export function explainCounterexample(
     run,
     original: replayer.original(setup),
     problem,
-    evidence: observer.evidenceOf(problem),
+    evidence,
   });
   return { problem, run, diagram, involved };
 }

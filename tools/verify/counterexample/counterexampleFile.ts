@@ -1,10 +1,10 @@
 /** The versioned JSON format of a saved counterexample. */
-import type { Choices, Concern, FaultOptions } from "../../simulator/index.ts";
+import type { Choices, FaultOptions } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
-import type { Problem, ViolationKind } from "../verdict.ts";
 import { WORKLOADS, type WorkloadName } from "../campaign/workloads.ts";
 import type { Counterexample } from "./counterexample.ts";
 import type { RunSetup } from "./recordedRun.ts";
+import { VIOLATION_KINDS } from "../verdict.ts";
 
 export interface CounterexampleFile extends Counterexample {
   /** The protocol's folder, relative to the file, with forward slashes. */
@@ -14,17 +14,6 @@ export interface CounterexampleFile extends Counterexample {
 
 const FORMAT = "riven counterexample";
 const VERSION = 1;
-const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults"];
-const KINDS: { readonly [K in ViolationKind]: true } = {
-  cycle: true,
-  "replay mismatch": true,
-  "lost wake-up": true,
-  invariant: true,
-  durability: true,
-  assumption: true,
-  ownership: true,
-  crash: true,
-};
 
 export function printCounterexampleFile({ protocol, workload, setup, choices, problem }: CounterexampleFile): string {
   const { seed, clients, operations, partitions, faults } = setup;
@@ -47,24 +36,78 @@ export function printCounterexampleFile({ protocol, workload, setup, choices, pr
 
 /** @throws Error if the text is not a counterexample of this version. The message names the offending field. */
 export function parseCounterexampleFile(text: string): CounterexampleFile {
-  const file = new JsonCursor(parseJson(text), "");
-  if (file.at("format").value !== FORMAT) throw new Error(`it has no "format": "${FORMAT}".`);
-  const version = file.at("version").value;
-  if (version !== VERSION)
-    throw new Error(`it has version ${String(version)}, and this Riven reads version ${String(VERSION)}.`);
+  const file = asObject(parseJson(text), "it");
+  if (file["format"] !== FORMAT) throw new Error(`it has no "format": "${FORMAT}".`);
+  if (file["version"] !== VERSION)
+    throw new Error(`it has version ${String(file["version"])}, and this Riven reads version ${String(VERSION)}.`);
   return {
-    protocol: file.at("protocol").text(),
-    workload: parseWorkload(file.at("workload").value),
-    setup: parseSetup(file.at("setup")),
-    choices: parseChoices(file.at("choices")),
-    problem: parseProblem(file.at("verdict")),
+    protocol: asString(file["protocol"], "protocol"),
+    workload: oneOf(WORKLOADS)(file["workload"] ?? "declared", "workload"),
+    setup: asSetup(file["setup"], "setup"),
+    choices: asChoices(file["choices"], "choices"),
+    problem: asProblem(file["verdict"], "verdict"),
   };
 }
 
-function parseWorkload(value: unknown): WorkloadName {
-  const found = WORKLOADS.find((name) => name === (value ?? "declared"));
-  if (found === undefined) throw new Error(`its workload is none of ${WORKLOADS.join(", ")}.`);
-  return found;
+/** Checks a part of the file, or throws an error that names its path. */
+type Parser<T> = (value: unknown, path: string) => T;
+
+const asString = expecting<string>("a string", (value) => typeof value === "string");
+const asBoolean = expecting<boolean>("true or false", (value) => typeof value === "boolean");
+const asList = expecting<readonly unknown[]>("a list", Array.isArray);
+const asObject = expecting<Record<string, unknown>>(
+  "an object",
+  (value) => typeof value === "object" && value !== null && !Array.isArray(value),
+);
+const asNumbers = listOf(wholeNumber(0));
+const asChoices = recordOf<Choices>({
+  schedule: asNumbers,
+  network: asNumbers,
+  workload: asNumbers,
+  faults: asNumbers,
+});
+const asSetup = recordOf<RunSetup>({
+  seed: wholeNumber(0),
+  clients: wholeNumber(1, MAX_CLIENTS),
+  operations: wholeNumber(1, MAX_OPERATIONS),
+  partitions: (value, path) => (value === null ? undefined : wholeNumber(1, MAX_PARTITIONS)(value, path)),
+  faults: asFaults,
+});
+const asProblem = recordOf({ kind: oneOf(VIOLATION_KINDS), summary: asString, trace: listOf(asString) });
+
+/** Accepts a boolean for all faults, or an object with one boolean per kind of fault. */
+function asFaults(value: unknown, path: string): FaultOptions {
+  if (typeof value === "boolean") return value;
+  const kinds = Object.entries(asObject(value, path));
+  return Object.fromEntries(kinds.map(([kind, isOn]) => [kind, asBoolean(isOn, `${path}.${kind}`)]));
+}
+
+function expecting<T>(expected: string, holds: (value: unknown) => boolean): Parser<T> {
+  return (value, path) => {
+    if (!holds(value)) throw new Error(`${path} is not ${expected}.`);
+    return value as T;
+  };
+}
+
+function wholeNumber(least: number, most = Infinity): Parser<number> {
+  const range = most < Infinity ? ` from ${least} to ${most}` : `, ${least} or more`;
+  return expecting(`a whole number${range}`, (n) => Number.isSafeInteger(n) && Number(n) >= least && Number(n) <= most);
+}
+
+function oneOf<T extends string>(names: readonly T[]): Parser<T> {
+  return expecting(`one of ${names.join(", ")}`, (value) => names.some((name) => name === value));
+}
+
+function listOf<T>(parse: Parser<T>): Parser<readonly T[]> {
+  return (value, path) => asList(value, path).map((item, i) => parse(item, `${path}[${i}]`));
+}
+
+function recordOf<T>(parsers: { readonly [Name in keyof T]: Parser<T[Name]> }): Parser<T> {
+  const entries = Object.entries<Parser<unknown>>(parsers);
+  return (value, path) =>
+    Object.fromEntries(
+      entries.map(([name, parse]) => [name, parse(asObject(value, path)[name], `${path}.${name}`)]),
+    ) as T;
 }
 
 function parseJson(text: string): unknown {
@@ -72,97 +115,5 @@ function parseJson(text: string): unknown {
     return JSON.parse(text) as unknown;
   } catch (error) {
     throw new Error(`it is not JSON: ${error instanceof Error ? error.message : String(error)}`);
-  }
-}
-
-function parseSetup(setup: JsonCursor): RunSetup {
-  const partitions = setup.at("partitions");
-  return {
-    seed: setup.at("seed").wholeNumber(0),
-    clients: setup.at("clients").wholeNumber(1, MAX_CLIENTS),
-    operations: setup.at("operations").wholeNumber(1, MAX_OPERATIONS),
-    partitions: partitions.value === null ? undefined : partitions.wholeNumber(1, MAX_PARTITIONS),
-    faults: parseFaults(setup.at("faults")),
-  };
-}
-
-/** Accepts a boolean for all faults, or an object with one boolean per kind of fault. */
-function parseFaults(faults: JsonCursor): FaultOptions {
-  if (typeof faults.value === "boolean") return faults.value;
-  return Object.fromEntries(faults.entries().map(([name, value]) => [name, value.boolean()]));
-}
-
-function parseChoices(choices: JsonCursor): Choices {
-  const [schedule, network, workload, faults] = CONCERNS.map((concern) =>
-    choices
-      .at(concern)
-      .items()
-      .map((item) => item.wholeNumber(0)),
-  );
-  return { schedule: schedule ?? [], network: network ?? [], workload: workload ?? [], faults: faults ?? [] };
-}
-
-function parseProblem(verdict: JsonCursor): Problem {
-  const kind = verdict.at("kind");
-  const known = (Object.keys(KINDS) as ViolationKind[]).find((one) => one === kind.value);
-  if (known === undefined) throw kind.mismatch(`one of ${Object.keys(KINDS).join(", ")}`);
-  return {
-    kind: known,
-    summary: verdict.at("summary").text(),
-    trace: verdict
-      .at("trace")
-      .items()
-      .map((item) => item.text()),
-  };
-}
-
-/** A value in a JSON document, with its path for error messages. */
-class JsonCursor {
-  constructor(
-    readonly value: unknown,
-    readonly path: string,
-  ) {}
-
-  at(name: string): JsonCursor {
-    const path = this.path === "" ? name : `${this.path}.${name}`;
-    return new JsonCursor(this.#record()[name], path);
-  }
-
-  entries(): readonly (readonly [string, JsonCursor])[] {
-    return Object.keys(this.#record()).map((name) => [name, this.at(name)]);
-  }
-
-  items(): readonly JsonCursor[] {
-    if (!Array.isArray(this.value)) throw this.mismatch("a list");
-    return this.value.map((item: unknown, i) => new JsonCursor(item, `${this.path}[${String(i)}]`));
-  }
-
-  text(): string {
-    if (typeof this.value !== "string") throw this.mismatch("a string");
-    return this.value;
-  }
-
-  boolean(): boolean {
-    if (typeof this.value !== "boolean") throw this.mismatch("true or false");
-    return this.value;
-  }
-
-  wholeNumber(least: number, most = Number.MAX_SAFE_INTEGER): number {
-    const { value } = this;
-    if (typeof value === "number" && Number.isSafeInteger(value) && value >= least && value <= most) return value;
-    const isBounded = most < Number.MAX_SAFE_INTEGER;
-    throw this.mismatch(
-      `a whole number${isBounded ? ` from ${String(least)} to ${String(most)}` : `, ${String(least)} or more`}`,
-    );
-  }
-
-  mismatch(expected: string): Error {
-    return new Error(`${this.path === "" ? "it" : this.path} is not ${expected}.`);
-  }
-
-  #record(): { readonly [name: string]: unknown } {
-    if (typeof this.value !== "object" || this.value === null || Array.isArray(this.value))
-      throw this.mismatch("an object");
-    return this.value as { readonly [name: string]: unknown };
   }
 }

@@ -5,15 +5,11 @@ import {
   replayScheduler,
   type Choices,
   type FaultOptions,
-  type SimulatedRun,
   type SimulationOptions,
   type Watch,
 } from "../../simulator/index.ts";
-import { isIdle } from "../campaign/coverage.ts";
-import type { VerifierObserver } from "../refinement/verifierObserver.ts";
-import { simulateAndVerify } from "../campaign/simulateAndVerify.ts";
+import { simulateAndVerify, type RunOutcome } from "../campaign/simulateAndVerify.ts";
 import { planRuns, type PlannedRuns } from "../campaign/plannedRun.ts";
-import type { Problem } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 
 /** The parameters of a run, other than the scheduler's choices. */
@@ -33,22 +29,12 @@ export interface RecordedRun {
   readonly choices: Choices;
 }
 
-export interface VerifiedRun extends RecordedRun {
-  /** Undefined when no violation was found. */
-  readonly problem: Problem | undefined;
-  /** True if no operation completed, no rewritten path was taken, or the run did not reach quiescence. */
-  readonly idle: boolean;
-  /** Undefined when a host call, such as reading the clock, aborted the run. */
-  readonly run: SimulatedRun | undefined;
-  /** True if the watchdog ended an activation. */
-  readonly ranAway: boolean;
-}
+export type VerifiedRun = RecordedRun & RunOutcome;
 
 /** The options that are the same for every run. */
 export type SystemUnderTest = Pick<VerifyOptions, "system" | "rewritten" | "interceptor" | "scheduler">;
 
 export interface VerifyRunOptions {
-  readonly observer?: VerifierObserver | undefined;
   /** A run that is not quiescent after this many steps is not checked. */
   readonly maxSteps?: number | undefined;
   readonly watch?: Watch | undefined;
@@ -64,7 +50,7 @@ export class RunReplayer {
   }
 
   setupOf(options: VerifyOptions, seed: number): RunSetup {
-    const { faults, operations, deployment } = planRuns(options).planRun(seed).simulation;
+    const { faults, operations, deployment } = planRuns(options).planRun(seed);
     return {
       seed,
       clients: deployment.clients,
@@ -90,19 +76,18 @@ export class RunReplayer {
    * @param choices The choices to replay. If absent, the seed's scheduler makes them.
    * @throws Error if the setup does not match the system.
    */
-  verify(setup: RunSetup, choices?: Choices, { observer, maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
+  verify(setup: RunSetup, choices?: Choices, { maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
     const plan = this.#codeFor(setup);
     const { operations, faults } = setup;
     let made: Choices = { schedule: [], network: [], workload: [], faults: [] };
     const planned = (): SimulationOptions => {
-      const { simulation } = plan.planRun(setup.seed);
+      const simulation = plan.planRun(setup.seed);
       const recorded = recordChoices(choices === undefined ? simulation.scheduler : replayScheduler(choices));
       made = recorded.choices;
       return { ...simulation, operations, faults, scheduler: recorded.scheduler, maxSteps, watch };
     };
-    const { run, problem, verdict, ranAway } = simulateAndVerify(planned, { original: plan.original, observer });
-    const idle = run !== undefined && (verdict === undefined || isIdle(run));
-    return { setup, choices: made, problem, idle, run, ranAway };
+    const outcome = simulateAndVerify(planned, plan.original);
+    return { ...outcome, setup, choices: made };
   }
 
   #codeFor({ clients, operations, partitions, faults }: RunSetup): PlannedRuns {

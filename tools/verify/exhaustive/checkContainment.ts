@@ -45,16 +45,14 @@ import type {
   ContainmentProblem,
   ContainmentStep,
 } from "./containmentVerdict.ts";
-import { SILENT } from "./eventNames.ts";
-import { ExploredGraph } from "./exploredGraph.ts";
+import { ExploredGraph, SILENT } from "./exploredGraph.ts";
 import { VisitedPairs, type Pair } from "./visitedPairs.ts";
 import type { PossibleStates } from "./possibleStates.ts";
-import type { Specification } from "./specification.ts";
 import { trappedStates } from "./trappedStates.ts";
 
 export interface ContainmentOptions {
   readonly rewritten: TransitionSystem;
-  readonly original: Specification;
+  readonly original: PossibleStates;
   readonly bounds?: ContainmentBounds | undefined;
   /** Compares the ends of runs as well as histories. @defaultValue true */
   readonly comparesEnds?: boolean | undefined;
@@ -80,11 +78,10 @@ const PROGRESS_STEP = 1000;
 class Search {
   readonly #options: ContainmentOptions;
   readonly #rewritten: ExploredGraph;
-  readonly #original: Specification;
+  readonly #original: PossibleStates;
   readonly #limits: Limits;
   readonly #comparesEnds: boolean;
   readonly #visited = new VisitedPairs();
-  #possible: PossibleStates | undefined;
   /** The number of expanded pairs. */
   #done = 0;
 
@@ -119,71 +116,64 @@ class Search {
   }
 
   #expandBatch(): Containment | undefined {
-    const possible = this.#original.within(this.#limits);
-    this.#possible = possible;
+    this.#original.limits = this.#limits;
     if (this.#visited.count === 0) {
-      const first = this.#visited.addFirst(this.#options.rewritten.initial, possible.initial);
-      if (this.#isLostWakeUp(first, possible))
-        return this.#conclude(this.#explain("lost wake-up", first, possible), undefined);
+      const first = this.#visited.addFirst(this.#options.rewritten.initial, this.#original.initial);
+      if (this.#isLostWakeUp(first)) return this.#conclude(this.#explain("lost wake-up", first), undefined);
     }
     for (let some = 0; some < PROGRESS_STEP; some++, this.#done++) {
-      if (this.#done === this.#visited.count) return this.#conclude(this.#findLivelock(possible), undefined);
-      const problem = this.#expand(this.#visited.at(this.#done), possible);
+      if (this.#done === this.#visited.count) return this.#conclude(this.#findLivelock(), undefined);
+      const problem = this.#expand(this.#visited.at(this.#done));
       if (problem !== undefined) return this.#conclude(problem, undefined);
     }
     return undefined;
   }
 
-  #expand(pair: Pair, possible: PossibleStates): ContainmentCounterexample | undefined {
+  #expand(pair: Pair): ContainmentCounterexample | undefined {
     const graph = this.#rewritten;
     const degree = graph.degree(pair.state);
     this.#limits.check();
     for (let index = 0; index < degree; index++) {
       const event = graph.event(pair.state, index);
-      const set = event === SILENT ? pair.set : possible.after(pair.set, event);
-      if (set === undefined) return this.#explain("impossible event", pair, possible, index);
-      const next = this.#visited.add(graph.target(pair.state, index), set, pair, index, possible.sets);
+      const set = event === SILENT ? pair.set : this.#original.after(pair.set, event);
+      if (set === undefined) return this.#explain("impossible event", pair, index);
+      const next = this.#visited.add(graph.target(pair.state, index), set, pair, index, this.#original);
       if (next === undefined) continue;
       this.#limits.checkPairs(this.#visited.count);
-      if (this.#isLostWakeUp(next, possible)) return this.#explain("lost wake-up", next, possible);
+      if (this.#isLostWakeUp(next)) return this.#explain("lost wake-up", next);
     }
     return undefined;
   }
 
   /** Tests whether the rewritten system is quiescent although the original cannot end here. */
-  #isLostWakeUp({ state, set }: Pair, possible: PossibleStates): boolean {
-    return this.#comparesEnds && this.#rewritten.isQuiescent(state) && !possible.mayEnd(set);
+  #isLostWakeUp({ state, set }: Pair): boolean {
+    return this.#comparesEnds && this.#rewritten.isQuiescent(state) && !this.#original.mayEnd(set);
   }
 
   /**
    * Finds a pair in which the rewritten system livelocks although the original cannot end. Requires a complete search.
    */
-  #findLivelock(possible: PossibleStates): ContainmentCounterexample | undefined {
+  #findLivelock(): ContainmentCounterexample | undefined {
     if (!this.#comparesEnds) return undefined;
     const trapped = trappedStates(this.#rewritten, this.#visited.states());
     if (trapped.size === 0) return undefined;
     for (let number = 0; number < this.#visited.count; number++) {
       const pair = this.#visited.at(number);
-      if (trapped.has(pair.state) && !possible.mayEnd(pair.set)) return this.#explain("livelock", pair, possible);
+      if (trapped.has(pair.state) && !this.#original.mayEnd(pair.set)) return this.#explain("livelock", pair);
     }
     return undefined;
   }
 
   /** @param failing The index of the transition out of the pair's state that produces the impossible event. */
-  #explain(
-    kind: ContainmentProblem,
-    pair: Pair,
-    possible: PossibleStates,
-    failing?: number,
-  ): ContainmentCounterexample {
+  #explain(kind: ContainmentProblem, pair: Pair, failing?: number): ContainmentCounterexample {
     const steps = this.#visited
       .pathTo(pair)
       .map(({ state, index }) => this.#stepOf(state, index))
       .concat(failing === undefined ? [] : [this.#stepOf(pair.state, failing)]);
     const history = steps.flatMap(({ event }) => (event === undefined ? [] : [event]));
-    const instead = possible
+    const instead = this.#original
       .eventsAfter(pair.set)
-      .map((event) => this.#original.events.nameOf(event))
+      .flatMap((event) => this.#original.events.values[event] ?? [])
       .sort();
     return { kind, summary: SUMMARIES[kind], steps, history, instead };
   }
@@ -202,15 +192,14 @@ class Search {
   }
 
   #coverage(isComplete: boolean): ContainmentCoverage {
-    const sets = this.#possible?.sets.count ?? 0;
     return {
       pairs: this.#visited.count,
       subsumed: this.#visited.subsumed,
       rewrittenStates: this.#rewritten.known,
       originalStates: this.#original.graph.known,
-      sets,
-      largestSet: this.#possible?.largest ?? 0,
-      events: this.#original.events.count,
+      sets: this.#original.sets.size,
+      largestSet: this.#original.largest,
+      events: this.#original.events.values.length,
       depth: this.#visited.count === 0 ? 0 : this.#visited.at(Math.min(this.#done, this.#visited.count - 1)).depth,
       isComplete,
     };

@@ -1,8 +1,13 @@
 import type { StateNumber, Transition, TransitionSystem } from "../../simulator/modelcheck/transitionSystem.ts";
-import type { EventNames } from "./eventNames.ts";
-import { NumberList } from "./numberList.ts";
+import type { Interned } from "../../simulator/modelcheck/interned.ts";
+import { WordList } from "../../simulator/modelcheck/wordList.ts";
 
-const [UNKNOWN, QUIESCENT, ACTIVE] = [0, 1, 2];
+/** The event number of a transition that has no external event. */
+export const SILENT = 2 ** 30 - 1;
+
+const UNKNOWN = 0;
+const QUIESCENT = 1;
+const ACTIVE = 2;
 
 /**
  * The explored subgraph of a transition system. It computes the successors of each state once, and stores each
@@ -10,17 +15,17 @@ const [UNKNOWN, QUIESCENT, ACTIVE] = [0, 1, 2];
  */
 export class ExploredGraph {
   readonly #system: TransitionSystem;
-  readonly #names: EventNames;
+  readonly #names: Interned<string>;
   /** By state: the offset of its entry in `#transitions` plus 1, or 0 if the state is unexplored. */
-  readonly #begins = new NumberList();
+  readonly #begins = new WordList();
   /** For each explored state: its degree, then the target and event of each transition. */
-  readonly #transitions = new NumberList();
+  readonly #transitions = new WordList();
   /** By state: the cached result of `isQuiescent`. */
-  readonly #quiescence = new NumberList();
+  readonly #quiescence = new WordList();
   #known = 0;
   #visible = 0;
 
-  constructor(system: TransitionSystem, names: EventNames) {
+  constructor(system: TransitionSystem, names: Interned<string>) {
     this.#system = system;
     this.#names = names;
   }
@@ -36,16 +41,16 @@ export class ExploredGraph {
   }
 
   degree(state: StateNumber): number {
-    return this.#transitions.at(this.#locate(state));
+    return this.#transitions.get(this.#locate(state));
   }
 
   target(state: StateNumber, index: number): StateNumber {
-    return this.#transitions.at(this.#locate(state) + 1 + 2 * index);
+    return this.#transitions.get(this.#locate(state) + 1 + 2 * index);
   }
 
-  /** Returns the event number of a transition, or 0 if it is silent. */
+  /** Returns the event number of a transition, or {@link SILENT}. */
   event(state: StateNumber, index: number): number {
-    return this.#transitions.at(this.#locate(state) + 2 + 2 * index);
+    return this.#transitions.get(this.#locate(state) + 2 + 2 * index);
   }
 
   /** Recomputes a transition, including its description. */
@@ -56,7 +61,7 @@ export class ExploredGraph {
   }
 
   isQuiescent(state: StateNumber): boolean {
-    const known = this.#quiescence.peek(state);
+    const known = this.#quiescence.get(state);
     if (known !== UNKNOWN) return known === QUIESCENT;
     const isQuiescent = this.#system.isQuiescent(state);
     this.#quiescence.set(state, isQuiescent ? QUIESCENT : ACTIVE);
@@ -69,7 +74,7 @@ export class ExploredGraph {
   }
 
   #locate(state: StateNumber): number {
-    const begin = this.#begins.peek(state);
+    const begin = this.#begins.get(state);
     return begin === 0 ? this.#inspectState(state) : begin - 1;
   }
 
@@ -80,7 +85,7 @@ export class ExploredGraph {
     this.#transitions.push(successors.length);
     for (const { to, event } of successors) {
       this.#transitions.push(to);
-      this.#transitions.push(this.#names.numberOf(event));
+      this.#transitions.push(event === undefined ? SILENT : this.#names.numberOf(event));
       if (event !== undefined) this.#visible++;
     }
     this.#known++;

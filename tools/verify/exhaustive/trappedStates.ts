@@ -1,6 +1,5 @@
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
-import { SILENT } from "./eventNames.ts";
-import type { ExploredGraph } from "./exploredGraph.ts";
+import { SILENT, type ExploredGraph } from "./exploredGraph.ts";
 
 /**
  * Returns the livelocked states: those from which no silent path leads to an event, to quiescence or to a state that a

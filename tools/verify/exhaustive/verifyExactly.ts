@@ -25,7 +25,7 @@ import { saltRouting } from "../campaign/saltRouting.ts";
 import type { ContainmentBounds } from "./bounds.ts";
 import { checkContainment } from "./checkContainment.ts";
 import type { Containment, ContainmentCoverage, ContainmentVerdict } from "./containmentVerdict.ts";
-import { Specification } from "./specification.ts";
+import { PossibleStates } from "./possibleStates.ts";
 
 export interface ExactOptions {
   readonly system: SystemDefinition;
@@ -177,7 +177,7 @@ interface Systems {
   readonly configuration: ExactConfiguration;
   readonly rewritten: Deployment;
   readonly stateSpace: StateSpaceOptions;
-  readonly specification: Specification;
+  readonly specification: PossibleStates;
 }
 
 /** @param before The previous deployment, whose explored original is reused if the size is the same. */
@@ -190,10 +190,10 @@ function deploySystems(
   const deployed = deploy(system, { clients, partitions, rewritten: rewritten && saltRouting(rewritten, salt) });
   const stateSpace = { operations, window: window ?? operations, firings, faults: { crashes } };
   const isKnown = before?.configuration.clients === clients && before.configuration.operations === operations;
-  const explored = (): Specification => {
+  const explored = (): PossibleStates => {
     // The original's timers may fire arbitrarily often. It suffices to match the firings of all partitions together.
     const timers = { firings: firings * maxInstancesPerTimer(deployed) };
-    return new Specification(
+    return new PossibleStates(
       explore(deploy(system, { clients, schema: deployed.schema }), { ...stateSpace, ...timers }),
     );
   };

@@ -1,7 +1,6 @@
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
-import { NumberList } from "./numberList.ts";
-import type { StateSet } from "./possibleStates.ts";
-import type { StateSets } from "./stateSets.ts";
+import { WordList } from "../../simulator/modelcheck/wordList.ts";
+import type { PossibleStates, StateSet } from "./possibleStates.ts";
 
 /** A state of the rewritten system, and the set of states in which the original can be after the same history. */
 export interface Pair {
@@ -14,12 +13,12 @@ export interface Pair {
 
 /** The pairs that a search has discovered, in order, each with the step that led to it. */
 export class VisitedPairs {
-  readonly #states = new NumberList();
-  readonly #sets = new NumberList();
-  readonly #depths = new NumberList();
+  readonly #states = new WordList();
+  readonly #sets = new WordList();
+  readonly #depths = new WordList();
   /** By pair: its predecessor, and the index of the transition from the predecessor's state. */
-  readonly #parents = new NumberList();
-  readonly #indexes = new NumberList();
+  readonly #parents = new WordList();
+  readonly #indexes = new WordList();
   /** By state: the antichain of minimal sets with which it was visited. */
   readonly #smallest = new Map<StateNumber, StateSet[]>();
   #subsumed = 0;
@@ -36,9 +35,9 @@ export class VisitedPairs {
   at(number: number): Pair {
     return {
       number,
-      state: this.#states.at(number),
-      set: this.#sets.at(number),
-      depth: this.#depths.at(number),
+      state: this.#states.get(number),
+      set: this.#sets.get(number),
+      depth: this.#depths.get(number),
     };
   }
 
@@ -52,7 +51,7 @@ export class VisitedPairs {
   }
 
   /** Adds a pair. Returns undefined if a visited pair has the same state and a subset of `set`. */
-  add(state: StateNumber, set: StateSet, parent: Pair, index: number, sets: StateSets): Pair | undefined {
+  add(state: StateNumber, set: StateSet, parent: Pair, index: number, sets: PossibleStates): Pair | undefined {
     const known = this.#smallest.get(state) ?? [];
     if (known.some((small) => sets.isSubset(small, set))) {
       this.#subsumed++;
@@ -65,8 +64,8 @@ export class VisitedPairs {
   /** Returns the transitions that lead to a pair, each as its source state and index. */
   pathTo({ number }: Pair): { readonly state: StateNumber; readonly index: number }[] {
     const path: { state: StateNumber; index: number }[] = [];
-    for (let at = number; at !== 0; at = this.#parents.at(at))
-      path.push({ state: this.#states.at(this.#parents.at(at)), index: this.#indexes.at(at) });
+    for (let at = number; at !== 0; at = this.#parents.get(at))
+      path.push({ state: this.#states.get(this.#parents.get(at)), index: this.#indexes.get(at) });
     return path.reverse();
   }
 

@@ -3,14 +3,14 @@ import type { Access, LogicalMessage, SimulatedRun } from "../../simulator/index
 import type { ActivationGraph, Reason, ActivationAccess, Vertex } from "./order/activationGraph.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { findShortestCycle } from "./order/findCycle.ts";
-import type { VerifierObserver, CycleEdge } from "./verifierObserver.ts";
 import type { Problem } from "../verdict.ts";
+import type { CycleEdge, Evidence } from "./evidence.ts";
 
 /** Returns the violation for a shortest cycle, or undefined if the graph is acyclic. */
 export function explainShortestCycle(
   run: SimulatedRun,
   graph: ActivationGraph,
-  observer?: VerifierObserver,
+  attempts: Evidence[],
 ): Problem | undefined {
   const isTime = (from: number, to: number): boolean => graph.successors[from]?.get(to)?.kind === "time";
   const cycle = findShortestCycle(graph.successors, (from, to) => !isTime(from, to));
@@ -19,7 +19,7 @@ export function explainShortestCycle(
   const trace = edges.map(({ text }) => text);
   const summary = `The activation order has a cycle: each of these ${String(trace.length)} activations must precede the next, and the last must precede the first.`;
   const problem: Problem = { kind: "cycle", summary, trace };
-  observer?.onCycle(problem, edges);
+  attempts.push({ kind: "cycle", problem, edges });
   return problem;
 }
 

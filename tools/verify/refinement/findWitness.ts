@@ -36,13 +36,13 @@ import { explainShortestCycle } from "./explainCycle.ts";
 import { actionsInOrder, impliedOrder } from "./order/impliedOrder.ts";
 import { InFlight, printMessage, type Message } from "./inFlight.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
-import { withObserver, type VerifierObserver } from "./verifierObserver.ts";
 import { isFifo } from "./order/messageOrder.ts";
 import { replayOriginal, type ReplayAction, type ReplayObserver } from "./replayOriginal.ts";
 import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
+import type { Evidence } from "./evidence.ts";
 
 export type WitnessSearch =
   /** The system has no order-insensitive instance. */
@@ -59,12 +59,12 @@ export function findWitness(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly SnapshotInvariant[],
-  observer?: VerifierObserver,
+  attempts: Evidence[],
 ): WitnessSearch {
   const insensitive = orderInsensitiveInstances(run.deployment);
   if (insensitive.size === 0) return { kind: "not tried" };
   const { graph, influences } = impliedOrder(run, insensitive);
-  const cycle = explainShortestCycle(run, graph, observer);
+  const cycle = explainShortestCycle(run, graph, attempts);
   if (cycle !== undefined) return { kind: "none", why: cycle.summary, inAnyOrder: cycle };
   let best: WitnessSearch = { kind: "not tried" };
   const candidates = [
@@ -73,7 +73,7 @@ export function findWitness(
     () => actionsInOrder(run, graph, "last fragment"),
   ];
   for (const candidate of candidates) {
-    const found = new WitnessReplay(run, original, invariants, insensitive).replay(candidate(), observer);
+    const found = new WitnessReplay(run, original, invariants, insensitive).replay(candidate(), attempts);
     if (found.kind === "found") return found;
     if (best.kind !== "none" || best.inAnyOrder === undefined) best = found;
   }
@@ -112,8 +112,7 @@ class WitnessReplay {
     this.#withLostSends = run.activations.filter(mayHaveLostSends);
   }
 
-  replay(actions: readonly ReplayAction[], observer: VerifierObserver | undefined): WitnessSearch {
-    observer?.onReplay(actions);
+  replay(actions: readonly ReplayAction[], attempts: Evidence[]): WitnessSearch {
     const replay: ReplayObserver = {
       rewritten: this.#run.deployment,
       watch: this.#watch,
@@ -143,8 +142,8 @@ class WitnessReplay {
           this.#compareSent() ?? compareAtQuiescence(this.#run, this.#original, final) ?? this.#compareJournals();
       },
     };
-    replayOriginal(this.#original, actions, withObserver(replay, observer));
-    observer?.onReplayed(this.#inAnyOrder);
+    const replayed = replayOriginal(this.#original, actions, replay);
+    attempts.push({ kind: "replay", ...replayed, problem: this.#inAnyOrder, difference: undefined });
     if (this.#inAnyOrder !== undefined)
       return { kind: "none", why: this.#inAnyOrder.summary, inAnyOrder: this.#inAnyOrder };
     return this.#why === undefined

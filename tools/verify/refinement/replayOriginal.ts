@@ -110,9 +110,21 @@ export interface QuiescentOriginal {
   readonly starts: StartHandlers;
 }
 
+export interface Replayed {
+  readonly actions: readonly ReplayAction[];
+  /** The original's step for each activation that the replay reached. */
+  readonly steps: ReadonlyMap<Activation, Step>;
+  /** True if the replay performed every action, so that a violation appears only at quiescence. */
+  readonly ended: boolean;
+}
+
 /** Performs the actions in order on fresh nodes of the original, until the observer stops the replay. */
-export function replayOriginal(original: Deployment, actions: readonly ReplayAction[], observer: ReplayObserver): void {
-  withoutHostCalls(() => {
+export function replayOriginal(
+  original: Deployment,
+  actions: readonly ReplayAction[],
+  observer: ReplayObserver,
+): Replayed {
+  return withoutHostCalls(() => {
     const internal = original.instances.filter(({ role }) => original.roles.get(role)?.external !== true);
     const cluster = new SimulatedCluster<Activation>(original, internal, {
       waitsForSync: false,
@@ -122,7 +134,9 @@ export function replayOriginal(original: Deployment, actions: readonly ReplayAct
     const starts = new StartHandlers();
     for (const instance of internal) starts.begin(instance, cluster.startHandlers(instance));
     observer.watch?.begin((instance) => cluster.inspect(instance));
-    for (const action of actions) if (!perform(action, cluster, starts, original, observer)) return;
+    const steps = new Map<Activation, Step>();
+    const ended = actions.every((action) => perform(action, cluster, starts, original, observer, steps));
+    if (!ended) return { actions, steps, ended };
     observer.onEnd({
       starts,
       timersOf: (node) => cluster.pendingTimers(instanceOf(original, node)),
@@ -131,6 +145,7 @@ export function replayOriginal(original: Deployment, actions: readonly ReplayAct
         return { now: cluster.durableFields(instance), initially: initially.get(instance) ?? new Map() };
       },
     });
+    return { actions, steps, ended };
   });
 }
 
@@ -140,6 +155,7 @@ function perform(
   starts: StartHandlers,
   original: Deployment,
   observer: ReplayObserver,
+  steps: Map<Activation, Step>,
 ): boolean {
   const { watch } = observer;
   switch (action.kind) {
@@ -152,6 +168,7 @@ function perform(
       const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputsOf(activation));
       const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
       const step = { ...whole, accesses };
+      steps.set(activation, step);
       const continues =
         action.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
       if (continues) watch?.after(action, changesOf(whole.accesses).length > 0 ? instance : undefined);

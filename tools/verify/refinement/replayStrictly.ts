@@ -3,21 +3,14 @@ import type { Deployment, ExternalEvent, SnapshotInvariant } from "../../../runt
 import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
 import { compareActivation, type Difference } from "./compareActivation.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
-import type { DistinctStates } from "./distinctStates.ts";
 import { DurableHistory } from "../durability/durableHistory.ts";
-import { withObserver, type VerifierObserver } from "./verifierObserver.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
 import { UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import {
-  ReplayedHistory,
-  replayOriginal,
-  type ReplayAction,
-  type NodeWatch,
-  type ReplayObserver,
-} from "./replayOriginal.ts";
+import { ReplayedHistory, replayOriginal, type ReplayAction, type ReplayObserver } from "./replayOriginal.ts";
 import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
+import type { Evidence } from "./evidence.ts";
 
 export interface StrictReplay {
   readonly problem: Problem | undefined;
@@ -32,8 +25,7 @@ export function replayStrictly(
   original: Deployment,
   actions: readonly ReplayAction[],
   invariants: readonly SnapshotInvariant[],
-  observer?: VerifierObserver,
-  states?: DistinctStates,
+  attempts: Evidence[],
 ): StrictReplay {
   const sealed = new SealedMessages(run.deployment);
   const unspecified = new UnspecifiedOrders(sealed);
@@ -42,16 +34,15 @@ export function replayStrictly(
   const watch = new InvariantWatch(run, original, invariants, history.events);
   const handled: Activation[] = [];
   let problem: Problem | undefined;
-  observer?.onReplay(actions);
+  let difference: Difference | undefined;
   const replay: ReplayObserver = {
     rewritten: run.deployment,
-    watch: states === undefined ? watch : both(watch, states.watch(original)),
+    watch,
     payloadOf: (message) => sealed.payloadOf(message),
     onActivation(activation, step) {
       unspecified.add(activation, step);
-      const difference = compareActivation(run.deployment, activation, step, sealed, unspecified);
+      difference = compareActivation(run.deployment, activation, step, sealed, unspecified);
       history.add(activation);
-      if (difference !== undefined) observer?.onDifference(difference);
       if (difference !== undefined) problem = explainDifference(run, activation, difference, handled);
       else problem = explainDurability(run, activation, durable.add(activation, step), handled);
       handled.push(activation);
@@ -71,22 +62,9 @@ export function replayStrictly(
       problem = compareAtQuiescence(run, original, final);
     },
   };
-  replayOriginal(original, actions, withObserver(replay, observer));
-  observer?.onReplayed(problem);
+  const replayed = replayOriginal(original, actions, replay);
+  attempts.push({ kind: "replay", ...replayed, problem, difference });
   return { problem, events: history.events, violated: watch.violated };
-}
-
-function both(first: NodeWatch, second: NodeWatch): NodeWatch {
-  return {
-    begin(inspect) {
-      first.begin(inspect);
-      second.begin(inspect);
-    },
-    after(action, changed) {
-      first.after(action, changed);
-      second.after(action, changed);
-    },
-  };
 }
 
 function explainDurability(

@@ -12,15 +12,14 @@ import type { ActivationGraph } from "./order/activationGraph.ts";
 import { blameProtocol, findViolatedInvariant } from "./historyInvariants.ts";
 import { findDuplicateDelivery } from "./duplicateDelivery.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
-import type { DistinctStates } from "./distinctStates.ts";
 import { explainShortestCycle } from "./explainCycle.ts";
 import { findWitness } from "./findWitness.ts";
 import { actionsInOrder, impliedOrder } from "./order/impliedOrder.ts";
-import type { VerifierObserver } from "./verifierObserver.ts";
 import { findViolatedAssumption } from "./assumptions.ts";
 import { replayStrictly, type StrictReplay } from "./replayStrictly.ts";
 import type { Problem } from "../verdict.ts";
 import { findLeakedLostWrite, visibleRun } from "./visibleRun.ts";
+import type { Evidence } from "./evidence.ts";
 
 export interface RunVerdict {
   readonly problem: Problem | undefined;
@@ -33,14 +32,13 @@ export interface RunVerdict {
 /**
  * Verifies one run that is quiescent, using nothing from the static analysis, or that the ownership check has ended.
  *
- * @param states Counts the global states of the replay.
+ * @param attempts Receives every cycle and replay. The one that decides the verdict is known only at the end.
  */
 export function verifyRun(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly (Invariant | SnapshotInvariant)[],
-  observer?: VerifierObserver,
-  states?: DistinctStates,
+  attempts: Evidence[],
 ): RunVerdict {
   if (run.violation !== undefined) {
     // A broken `@Determines` would explain the violation.
@@ -51,7 +49,7 @@ export function verifyRun(
     invariants.filter((one) => "holds" in one),
     run.external.map(({ event }) => event),
   );
-  const verdict = checkRefinement(run, original, invariants, observer, states);
+  const verdict = checkRefinement(run, original, invariants, attempts);
   const { problem } = verdict;
   if (problem === undefined) return { ...verdict, problem: blameProtocol(violated) };
   if (problem.kind === "invariant" || violated === undefined) return verdict;
@@ -68,8 +66,7 @@ function checkRefinement(
   run: SimulatedRun,
   original: Deployment,
   invariants: readonly (Invariant | SnapshotInvariant)[],
-  observer: VerifierObserver | undefined,
-  states: DistinctStates | undefined,
+  attempts: Evidence[],
 ): RunVerdict {
   const snapshotInvariants = invariants.filter((one) => "always" in one);
   const early =
@@ -77,13 +74,13 @@ function checkRefinement(
   if (early !== undefined) return { problem: early, conflictingActivations: 0, neededWitness: false };
   const visible = visibleRun(run);
   const { graph, conflictingActivations } = impliedOrder(visible);
-  const strict = verifyStrictly(visible, graph, original, snapshotInvariants, observer, states);
+  const strict = verifyStrictly(visible, graph, original, snapshotInvariants, attempts);
   if (strict.problem === undefined) {
     const historyInvariants = invariants.filter((one) => "holds" in one);
     const problem = blameProtocol(findViolatedInvariant(historyInvariants, strict.events) ?? strict.violated);
     return { problem, conflictingActivations, neededWitness: false };
   }
-  const search = findWitness(visible, original, snapshotInvariants, observer);
+  const search = findWitness(visible, original, snapshotInvariants, attempts);
   if (search.kind === "found")
     return { problem: blameProtocol(search.violated), conflictingActivations, neededWitness: true };
   const problem = search.kind === "none" ? chooseProblem(strict.problem, search) : strict.problem;
@@ -95,12 +92,11 @@ function verifyStrictly(
   graph: ActivationGraph,
   original: Deployment,
   invariants: readonly SnapshotInvariant[],
-  observer: VerifierObserver | undefined,
-  states: DistinctStates | undefined,
+  attempts: Evidence[],
 ): StrictReplay {
-  const problem = explainShortestCycle(run, graph, observer);
+  const problem = explainShortestCycle(run, graph, attempts);
   if (problem !== undefined) return { problem, events: [], violated: undefined };
-  return replayStrictly(run, original, actionsInOrder(run, graph, "first fragment"), invariants, observer, states);
+  return replayStrictly(run, original, actionsInOrder(run, graph, "first fragment"), invariants, attempts);
 }
 
 /**

@@ -5,7 +5,6 @@ import { count } from "../../../plugin/diagnostics/index.ts";
 import { drawRun } from "../../verify/counterexample/diagram/drawRun.ts";
 import { rewrittenPanel } from "../../verify/counterexample/diagram/rewrittenPanel.ts";
 import { NOTHING_UNMATCHED } from "../../verify/counterexample/diagram/unmatched.ts";
-import { EvidenceCollector } from "../../verify/counterexample/evidence.ts";
 import { RunReplayer, type RunSetup } from "../../verify/counterexample/recordedRun.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Recording } from "./recording.ts";
@@ -24,8 +23,8 @@ const MAX_STEPS = 3000;
 
 export function recordRun({ system, rewritten, setup, choices }: RecordRunOptions): Recording {
   const reruns = new RunReplayer({ system, rewritten });
-  const [observer, states] = [new EvidenceCollector(), new StateRecorder()];
-  const { run, problem } = reruns.verify(setup, choices, { observer, maxSteps: MAX_STEPS, watch: states.watch });
+  const states = new StateRecorder();
+  const { run, problem, evidence } = reruns.verify(setup, choices, { maxSteps: MAX_STEPS, watch: states.watch });
   if (run === undefined)
     throw new UsageError(`Cannot record a run: ${problem?.summary ?? "the simulation ended early"}`);
   const title = [
@@ -43,7 +42,6 @@ export function recordRun({ system, rewritten, setup, choices }: RecordRunOption
     const panel = rewrittenPanel({ run, numbers, ...nothing });
     return { title, roles, problem: null, run: panel, original: null, changes };
   }
-  const evidence = observer.evidenceOf(problem);
   const { diagram } = drawRun({ title, run, original: reruns.original(setup), problem, evidence });
   const { rewritten: panel, original } = diagram;
   return { title, roles, problem, run: panel, original, changes };

@@ -1,7 +1,7 @@
 /** Compares the containment check with a brute-force enumeration of bounded runs. */
 import fc from "fast-check";
 import { checkContainment } from "../../../../tools/verify/exhaustive/checkContainment.ts";
-import { Specification } from "../../../../tools/verify/exhaustive/specification.ts";
+import { PossibleStates } from "../../../../tools/verify/exhaustive/possibleStates.ts";
 import { graphSystem, type LabelledGraph } from "./labelledGraph.ts";
 
 const STEPS = 7;
@@ -19,7 +19,7 @@ it("finds a shortest counterexample exactly when one exists", () => {
     fc.property(graphs, graphs, (rewritten, original) => {
       const { verdict, counterexample } = checkContainment({
         rewritten: graphSystem(rewritten),
-        original: new Specification(graphSystem(original)),
+        original: new PossibleStates(graphSystem(original)),
       });
       const shortest = shortestProblem(rewritten, original, isStop);
       if (verdict !== "counterexample") {
@@ -41,7 +41,7 @@ it("reports a real run of the rewritten system, and the events that the original
     fc.property(graphs, graphs, (rewritten, original) => {
       const { counterexample } = checkContainment({
         rewritten: graphSystem(rewritten),
-        original: new Specification(graphSystem(original)),
+        original: new PossibleStates(graphSystem(original)),
       });
       if (counterexample === undefined) return;
       const { kind, steps, history, instead } = counterexample;
@@ -68,10 +68,11 @@ it("accepts a system against itself and against one with more transitions", () =
       const smaller = { edges, quiescent: [0, 1, 2, 3, 4] };
       const larger = { ...more, quiescent: [0, 1, 2, 3, 4] };
       expect(
-        checkContainment({ rewritten: graphSystem(more), original: new Specification(graphSystem(more)) }).verdict,
+        checkContainment({ rewritten: graphSystem(more), original: new PossibleStates(graphSystem(more)) }).verdict,
       ).not.toBe("counterexample");
       expect(
-        checkContainment({ rewritten: graphSystem(smaller), original: new Specification(graphSystem(larger)) }).verdict,
+        checkContainment({ rewritten: graphSystem(smaller), original: new PossibleStates(graphSystem(larger)) })
+          .verdict,
       ).not.toBe("counterexample");
     }),
     { numRuns: 500 },

@@ -1,5 +1,5 @@
 import { checkContainment } from "../../../../tools/verify/exhaustive/checkContainment.ts";
-import { Specification } from "../../../../tools/verify/exhaustive/specification.ts";
+import { PossibleStates } from "../../../../tools/verify/exhaustive/possibleStates.ts";
 import type { Containment } from "../../../../tools/verify/exhaustive/containmentVerdict.ts";
 import { endingSystem, graphSystem, type LabelledGraph } from "./labelledGraph.ts";
 
@@ -154,9 +154,9 @@ it("does not treat a state that a limit cut off as an end", () => {
     ],
   });
   const cutOff = graphSystem({ edges: [[0, "ask", 1]] });
-  expect(checkContainment({ rewritten: cutOff, original: new Specification(answers) }).verdict).toBe("refines");
+  expect(checkContainment({ rewritten: cutOff, original: new PossibleStates(answers) }).verdict).toBe("refines");
   expect(
-    checkContainment({ rewritten: endingSystem({ edges: [[0, "ask", 1]] }), original: new Specification(cutOff) })
+    checkContainment({ rewritten: endingSystem({ edges: [[0, "ask", 1]] }), original: new PossibleStates(cutOff) })
       .counterexample?.kind,
   ).toBe("lost wake-up");
 });
@@ -187,7 +187,7 @@ describe("coverage", () => {
   ])("ends at a bound of %s", (bound, bounds) => {
     const containment = checkContainment({
       rewritten: endingSystem(counter),
-      original: new Specification(endingSystem(counter)),
+      original: new PossibleStates(endingSystem(counter)),
       bounds,
     });
     expect(containment).toMatchObject({ verdict: "bound reached", bound, coverage: { isComplete: false } });
@@ -224,11 +224,11 @@ describe("coverage", () => {
     const depths: number[] = [];
     const system = endingSystem(long);
     const onProgress = ({ coverage }: { coverage: { depth: number } }): number => depths.push(coverage.depth);
-    checkContainment({ rewritten: system, original: new Specification(system), onProgress });
+    checkContainment({ rewritten: system, original: new PossibleStates(system), onProgress });
     expect(depths).toHaveLength(2);
   });
 });
 
 function check(rewritten: LabelledGraph, original: LabelledGraph): Containment {
-  return checkContainment({ rewritten: endingSystem(rewritten), original: new Specification(endingSystem(original)) });
+  return checkContainment({ rewritten: endingSystem(rewritten), original: new PossibleStates(endingSystem(original)) });
 }

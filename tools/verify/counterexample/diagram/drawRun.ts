@@ -3,7 +3,7 @@ import type { Deployment } from "../../../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../../../simulator/index.ts";
 import type { Vertex } from "../../refinement/order/activationGraph.ts";
 import type { Problem } from "../../verdict.ts";
-import type { CycleEvidence, Evidence, ReplayEvidence } from "../evidence.ts";
+import type { CycleEvidence, Evidence, ReplayEvidence } from "../../refinement/evidence.ts";
 import type { Detail, Diagram, Mark, Panel } from "./diagram.ts";
 import { completedActions, originalPanel } from "./originalPanel.ts";
 import { rewrittenPanel } from "./rewrittenPanel.ts";

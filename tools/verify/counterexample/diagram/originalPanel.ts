@@ -3,21 +3,16 @@ import type { Deployment } from "../../../../runtime/index.ts";
 import type { Activation, Step } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
 import type { ReplayAction } from "../../refinement/replayOriginal.ts";
-import type { ReplayEvidence } from "../evidence.ts";
-import type { Detail, Mark, Panel } from "./diagram.ts";
+import type { ReplayEvidence } from "../../refinement/evidence.ts";
+import type { Detail, Panel } from "./diagram.ts";
 import { layOutRows, type PanelEvent } from "./rowLayout.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
-import type { Unmatched } from "./unmatched.ts";
-import { isNamedIn, formatAccess, formatCause, formatMessage, formatStep } from "./labels.ts";
+import { isNamedIn, formatAccess, formatCause, formatMessage } from "./labels.ts";
+import { crashEvent, externalEvent, type Annotations } from "./rewrittenPanel.ts";
 
-export interface OriginalPanelOptions {
+export interface OriginalPanelOptions extends Annotations {
   readonly original: Deployment;
   readonly replay: ReplayEvidence;
-  readonly numbers: ReadonlyMap<Activation, number>;
-  readonly marks: ReadonlyMap<Activation, Mark>;
-  /** Messages that only one system had sent at quiescence. */
-  readonly unmatched: Unmatched;
-  readonly difference: { readonly activation: Activation; readonly difference: Difference } | undefined;
 }
 
 export function originalPanel(options: OriginalPanelOptions): Panel {
@@ -47,23 +42,10 @@ function eventOf(action: ReplayAction, options: OriginalPanelOptions): PanelEven
     case "activation":
     case "parked":
       return activationEvent(action.activation, options);
-    case "external": {
-      const { event, message } = action.step;
-      return {
-        where: firstInstanceOf(original, event.node),
-        ...{ number: undefined, lost: false, name: message.handler, text: formatStep(action.step), mark: undefined },
-        ...{ details: [], full: [`${event.node.id} ${formatStep(action.step)}`] },
-        ...(event.kind === "sent" ? { sent: [message] } : { sent: [], message }),
-      };
-    }
-    case "restart": {
-      const where = firstInstanceOf(original, action.restart.node);
-      const text = `${where.id} crashed and restarted`;
-      return {
-        ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", sent: [], details: [] },
-        full: [`${text} with its durable state`],
-      };
-    }
+    case "external":
+      return externalEvent(action.step, original);
+    case "restart":
+      return crashEvent(firstInstanceOf(original, action.restart.node));
   }
 }
 

@@ -1,6 +1,6 @@
 /** The panel for the run of the rewritten system, in real-time order. */
-import type { DeployedInstance } from "../../../../runtime/index.ts";
-import type { Activation, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
+import type { DeployedInstance, Deployment } from "../../../../runtime/index.ts";
+import type { Activation, ExternalStep, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
 import type { Detail, Mark, Panel } from "./diagram.ts";
 import { layOutRows, type PanelEvent } from "./rowLayout.ts";
@@ -8,8 +8,12 @@ import { firstInstanceOf, Lifelines } from "./lifelines.ts";
 import type { Unmatched } from "./unmatched.ts";
 import { isNamedIn, formatLaterFragment, formatAccess, formatCause, formatMessage, formatStep } from "./labels.ts";
 
-export interface RewrittenPanelOptions {
+export interface RewrittenPanelOptions extends Annotations {
   readonly run: SimulatedRun;
+}
+
+/** The findings that both panels show. */
+export interface Annotations {
   readonly numbers: ReadonlyMap<Activation, number>;
   readonly marks: ReadonlyMap<Activation, Mark>;
   /** Messages that only one system had sent at quiescence. */
@@ -28,25 +32,15 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
   const timed: Timed[] = [
     ...run.restarts.map(({ node, at }): Timed => ({
       time: at,
-      panelEvent: crash(firstInstanceOf(run.deployment, node)),
+      panelEvent: crashEvent(firstInstanceOf(run.deployment, node)),
     })),
     ...run.external.flatMap((step): Timed[] => {
       const { message, at, event } = step;
-      const where = firstInstanceOf(run.deployment, event.node);
-      const sent = event.kind === "sent";
-      const panelEvent: PanelEvent = {
-        ...{
-          where,
-          number: undefined,
-          lost: false,
-          name: message.handler,
-          text: formatStep(step),
-          mark: undefined,
-        },
-        ...{ details: [], full: [`${event.node.id} ${formatStep(step)}`] },
-        ...(sent ? { sent: [message] } : { sent: [], message }),
-      };
-      return [{ time: at, panelEvent }, ...(sent ? lostMessageEvents([message], arrived, run, at) : [])];
+      const panelEvent = externalEvent(step, run.deployment);
+      return [
+        { time: at, panelEvent },
+        ...(event.kind === "sent" ? lostMessageEvents([message], arrived, run, at) : []),
+      ];
     }),
     ...run.activations.flatMap((activation) => eventsOf(activation, options, arrived)),
   ];
@@ -177,7 +171,17 @@ function parkedEvent(
   };
 }
 
-function crash(where: DeployedInstance): PanelEvent {
+export function externalEvent(step: ExternalStep, deployment: Deployment): PanelEvent {
+  const { event, message } = step;
+  return {
+    where: firstInstanceOf(deployment, event.node),
+    ...{ number: undefined, lost: false, name: message.handler, text: formatStep(step), mark: undefined },
+    ...{ details: [], full: [`${event.node.id} ${formatStep(step)}`] },
+    ...(event.kind === "sent" ? { sent: [message] } : { sent: [], message }),
+  };
+}
+
+export function crashEvent(where: DeployedInstance): PanelEvent {
   const text = `${where.id} crashed and restarted`;
   return {
     ...{ where, number: undefined, lost: false, name: "crash", text, mark: "fault", sent: [], details: [] },

@@ -1,3 +1,16 @@
+import type { Detail, Row } from "../diagram/diagram.ts";
+
+/** Returns a row's text, followed by the number of the sending activation if it has one. */
+export function textOf({ text, arrow, number }: Row, rows: readonly Row[], width: number): string {
+  const sender = arrow?.row === undefined ? undefined : rows[arrow.row]?.number;
+  const from = sender === undefined || sender === number ? "" : ` from (${String(sender)})`;
+  return `${fit(text, width - from.length)}${from}`;
+}
+
+export function linesOf({ text }: Detail, width: number): readonly string[] {
+  return fold(text, width - 2).map((line, i) => `${i === 0 ? "→" : " "} ${line}`);
+}
+
 /** Truncates text to `width` characters, ending in an ellipsis if necessary. */
 export function fit(text: string, width: number): string {
   const characters = Array.from(oneLine(text));

@@ -1,8 +1,8 @@
 /**
  * Renders a counterexample diagram as a standalone SVG without scripts or embedded fonts, in light and dark colours.
  */
-import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
-import { fit, fold } from "./fit.ts";
+import type { Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
+import { fit, fold, linesOf, textOf } from "./fit.ts";
 import { STYLE } from "./svgStyle.ts";
 
 /** The character width, in pixels, of the widest font in the style sheet. */
@@ -63,7 +63,10 @@ export function renderPanel(panel: Panel): RenderedPanel {
   const { heading, lifelines, rows, remarks } = panel;
   const columns = columnsOf(lifelines);
   const textAt = columns.end + TEXT_GAP;
-  const texts = rows.flatMap((row) => [fit(textOf(row, rows), MAX_TEXT), ...row.details.flatMap(linesOf)]);
+  const texts = rows.flatMap((row) => [
+    textOf(row, rows, MAX_TEXT),
+    ...row.details.flatMap((detail) => linesOf(detail, MAX_TEXT)),
+  ]);
   const remarkLines = remarks.flatMap(({ text, mark }) =>
     fold(text, REMARK_WIDTH).map((line, i) => ({ line, mark, first: i === 0 })),
   );
@@ -137,7 +140,7 @@ function renderLifeline({ node, instance, external }: Lifeline, x: number, width
 /** Tints the background of a marked row. */
 function renderBackground({ mark, details }: Row, top: number, width: number): string {
   if (mark === undefined) return "";
-  const height = ROW - 4 + details.flatMap(linesOf).length * LINE;
+  const height = ROW - 4 + details.flatMap((detail) => linesOf(detail, MAX_TEXT)).length * LINE;
   return `<rect class="tint ${mark}" x="-8" y="${px(top + 2)}" width="${px(width + 16)}" height="${px(height)}" rx="5"/>`;
 }
 
@@ -167,9 +170,9 @@ function renderRow(row: Row, rows: readonly Row[], at: readonly number[], top: n
   return [
     `<g class="row"><title>${escape(full.join("\n"))}</title>`,
     row.lost ? "" : renderDot(row, x, y),
-    label(fit(textOf(row, rows), MAX_TEXT), textAt, y + 4.5, `text ${mark ?? ""}`),
+    label(textOf(row, rows, MAX_TEXT), textAt, y + 4.5, `text ${mark ?? ""}`),
     ...details
-      .flatMap(linesOf)
+      .flatMap((detail) => linesOf(detail, MAX_TEXT))
       .map((line, i) => label(line, textAt, y + 4.5 + (i + 1) * LINE, `text ${mark ?? "detail"}`)),
     "</g>",
   ].join("");
@@ -187,19 +190,8 @@ function cross(x: number, y: number, kind: string): string {
   return `<path class="cross ${kind}" d="M${left} ${above}L${right} ${below}M${left} ${below}L${right} ${above}"/>`;
 }
 
-/** Returns a row's text, followed by the number of the sending activation if it has one. */
-function textOf({ text, arrow, number }: Row, rows: readonly Row[]): string {
-  const sender = arrow?.row === undefined ? undefined : rows[arrow.row]?.number;
-  const from = sender === undefined || sender === number ? "" : ` from (${String(sender)})`;
-  return `${fit(text, MAX_TEXT - from.length)}${from}`;
-}
-
-function linesOf({ text }: Detail): readonly string[] {
-  return fold(text, MAX_TEXT - 2).map((line, i) => `${i === 0 ? "→" : " "} ${line}`);
-}
-
 function heightOf({ details }: Row): number {
-  return ROW + details.flatMap(linesOf).length * LINE;
+  return ROW + details.flatMap((detail) => linesOf(detail, MAX_TEXT)).length * LINE;
 }
 
 function middleOf(top: number): number {

@@ -1,7 +1,8 @@
 /** Renders a diagram for the terminal. */
 import type { Colors as Colours } from "picocolors/types.js";
 import type { Detail, Diagram, Lifeline, Mark, Panel, Row } from "../diagram/diagram.ts";
-import { fit, fold } from "./fit.ts";
+import { fit, fold, linesOf, textOf } from "./fit.ts";
+import { stripVTControlCharacters } from "node:util";
 
 export interface TextOptions {
   /** Characters per line. The two panels appear side by side if both fit. */
@@ -18,12 +19,6 @@ const NUMBER_WIDTH = 5;
 /** A long run is truncated to its last rows, where the violation occurs. */
 const MAX_ROWS = 60;
 
-/** A line with its visible length, which excludes colour codes. */
-interface Line {
-  readonly text: string;
-  readonly length: number;
-}
-
 export function renderDiagramAsText({ rewritten, original }: Diagram, options: TextOptions): string {
   const { colours } = options;
   // Some terminals report a width of 0.
@@ -32,24 +27,28 @@ export function renderDiagramAsText({ rewritten, original }: Diagram, options: T
   const room = width - PANEL_GAP.length - minWidths.reduce((sum, one) => sum + one, 0);
   if (room < 0) {
     return [rewritten, original]
-      .map((panel) => renderPanel(panel, width, colours).map(({ text }) => text.trimEnd()))
+      .map((panel) => renderPanel(panel, width, colours).map((line) => line.trimEnd()))
       .map((lines) => lines.join("\n"))
       .join("\n\n");
   }
   const left = renderPanel(rewritten, (minWidths[0] ?? 0) + Math.floor(room / 2), colours);
   const right = renderPanel(original, (minWidths[1] ?? 0) + Math.ceil(room / 2), colours);
-  const leftWidth = Math.max(...left.map(({ length }) => length));
+  const leftWidth = Math.max(...left.map(visibleLength));
   return Array.from({ length: Math.max(left.length, right.length) }, (_, i) => {
-    const { text, length } = left[i] ?? { text: "", length: 0 };
-    return `${text}${" ".repeat(leftWidth - length)}${PANEL_GAP}${right[i]?.text ?? ""}`.trimEnd();
+    const line = left[i] ?? "";
+    return `${line}${" ".repeat(leftWidth - visibleLength(line))}${PANEL_GAP}${right[i] ?? ""}`.trimEnd();
   }).join("\n");
+}
+
+function visibleLength(line: string): number {
+  return Array.from(stripVTControlCharacters(line)).length;
 }
 
 function minWidth({ lifelines }: Panel): number {
   return lifelines.length === 0 ? MIN_TEXT_WIDTH : NUMBER_WIDTH + centresOf(lifelines).end + MIN_TEXT_WIDTH;
 }
 
-function renderPanel(panel: Panel, width: number, colours: Colours): readonly Line[] {
+function renderPanel(panel: Panel, width: number, colours: Colours): readonly string[] {
   const { heading, lifelines, rows, remarks } = panel;
   const centres = centresOf(lifelines);
   // With many lifelines, exceed the requested width rather than truncate the text beyond recognition.
@@ -57,12 +56,12 @@ function renderPanel(panel: Panel, width: number, colours: Colours): readonly Li
   const hidden = Math.max(rows.length - MAX_ROWS, 0);
   const before = `${String(hidden)} earlier rows omitted`;
   return [
-    painted(fit(heading, width), colours.bold),
-    plain(""),
+    colours.bold(fit(heading, width)),
+    "",
     ...(lifelines.length === 0 ? [] : headers(lifelines, centres, colours)),
-    ...(hidden === 0 ? [] : [painted(before, colours.dim)]),
+    ...(hidden === 0 ? [] : [colours.dim(before)]),
     ...rows.slice(hidden).flatMap((row) => renderRow(row, panel, centres, textWidth, colours)),
-    ...(rows.length === 0 ? [] : [plain("")]),
+    ...(rows.length === 0 ? [] : [""]),
     ...remarks.flatMap((remark) => renderRemark(remark, Math.min(width, MAX_TEXT_WIDTH), colours)),
   ];
 }
@@ -87,17 +86,11 @@ function labelWidth(label: string): number {
   return Math.min(Math.max(label.length, 4), LONGEST_LABEL);
 }
 
-function headers(lifelines: readonly Lifeline[], { widths }: Centres, colours: Colours): readonly Line[] {
+function headers(lifelines: readonly Lifeline[], { widths }: Centres, colours: Colours): readonly string[] {
   const line = (labelOf: (lifeline: Lifeline) => string): string =>
     " ".repeat(NUMBER_WIDTH) + lifelines.map((lifeline, i) => centred(labelOf(lifeline), widths[i] ?? 0)).join("");
   const hasInstances = lifelines.some(({ instance }) => instance !== undefined);
-  return [
-    painted(
-      line(({ node }) => node),
-      colours.bold,
-    ),
-    ...(hasInstances ? [plain(line(({ instance }) => instance ?? ""))] : []),
-  ];
+  return [colours.bold(line(({ node }) => node)), ...(hasInstances ? [line(({ instance }) => instance ?? "")] : [])];
 }
 
 function centred(label: string, width: number): string {
@@ -112,29 +105,16 @@ function renderRow(
   centres: Centres,
   width: number,
   colours: Colours,
-): readonly Line[] {
+): readonly string[] {
   const paint = paintOf(row.mark, colours);
   const number = row.number === undefined ? "" : `(${String(row.number)})`;
-  const sender = row.arrow?.row === undefined ? undefined : rows[row.arrow.row]?.number;
-  const from = sender === undefined || sender === row.number ? "" : ` from (${String(sender)})`;
-  const text = `${fit(row.text, width - from.length)}${from}`;
+  const text = textOf(row, rows, width);
   const drawn = drawRow(row, centres, lifelines.length);
   const blank = drawRow(undefined, centres, lifelines.length);
+  const details = row.details.flatMap((detail) => linesOf(detail, width).map(paintOf(detail.mark, colours)));
   return [
-    joined([
-      painted(number.padStart(NUMBER_WIDTH - 1), paint),
-      plain(" "),
-      painted(drawn, row.mark ? paint : asIs),
-      painted(text, paint),
-    ]),
-    ...row.details.flatMap((detail) =>
-      fold(detail.text, width - 2).map((line, i) =>
-        joined([
-          plain(" ".repeat(NUMBER_WIDTH) + blank),
-          painted(`${i === 0 ? "→" : " "} ${line}`, paintOf(detail.mark, colours)),
-        ]),
-      ),
-    ),
+    paint(`${number.padStart(NUMBER_WIDTH - 1)} ${drawn}${text}`),
+    ...details.map((line) => " ".repeat(NUMBER_WIDTH) + blank + line),
   ];
 }
 
@@ -163,15 +143,11 @@ function dotOf({ mark, number, name }: Row): string {
   return number === undefined ? "○" : "●";
 }
 
-function renderRemark({ text, mark }: Detail, width: number, colours: Colours): readonly Line[] {
-  return fold(text, width).map((line) => painted(line, paintOf(mark, colours)));
+function renderRemark({ text, mark }: Detail, width: number, colours: Colours): readonly string[] {
+  return fold(text, width).map(paintOf(mark, colours));
 }
 
 type Paint = (text: string) => string;
-
-function asIs(text: string): string {
-  return text;
-}
 
 function paintOf(mark: Mark | undefined, colours: Colours): Paint {
   switch (mark) {
@@ -181,21 +157,6 @@ function paintOf(mark: Mark | undefined, colours: Colours): Paint {
     case "fault":
       return colours.yellow;
     case undefined:
-      return asIs;
+      return (text) => text;
   }
-}
-
-function plain(text: string): Line {
-  return { text, length: Array.from(text).length };
-}
-
-function painted(text: string, paint: Paint): Line {
-  return { text: text === "" ? "" : paint(text), length: Array.from(text).length };
-}
-
-function joined(parts: readonly Line[]): Line {
-  return {
-    text: parts.map(({ text }) => text).join(""),
-    length: parts.reduce((sum, { length }) => sum + length, 0),
-  };
 }

@@ -9,12 +9,6 @@ export interface Hierarchy {
   readonly directory: string;
 }
 
-/** Counts the scheduler periods in which a process was runnable, and those in which it exhausted its quota. */
-export interface Throttling {
-  readonly periods: number;
-  readonly throttled: number;
-}
-
 const PREFIX = "riven-bench-";
 /** Shorter time slices are dominated by scheduling overhead. */
 const SHORTEST_RUN_MICROSECONDS = 4_000;
@@ -70,11 +64,6 @@ export class CpuGroups {
   lift(pids: ReadonlyMap<string, number>): void {
     const [file, none] = this.#hierarchy.version === 2 ? ["cpu.max", "max"] : ["cpu.cfs_quota_us", "-1"];
     for (const pid of pids.values()) writeFileSync(join(this.#groupOf(pid), file), none);
-  }
-
-  /** Returns cumulative throttling counters by process name. */
-  throttling(pids: ReadonlyMap<string, number>): ReadonlyMap<string, Throttling> {
-    return new Map([...pids].map(([name, pid]) => [name, readThrottling(join(this.#groupOf(pid), "cpu.stat"))]));
   }
 
   /** Removes all groups. The processes must have exited. */
@@ -142,16 +131,6 @@ function enableController(...directories: readonly string[]): void {
     const control = join(directory, "cgroup.subtree_control");
     if (!readFileSync(control, "utf8").split(/\s/).includes("cpu")) writeFileSync(control, "+cpu");
   }
-}
-
-function readThrottling(file: string): Throttling {
-  const figures = new Map(
-    readIfExists(file)
-      .split("\n")
-      .map((line) => line.split(" "))
-      .map(([key = "", value]) => [key, Number(value)]),
-  );
-  return { periods: figures.get("nr_periods") ?? 0, throttled: figures.get("nr_throttled") ?? 0 };
 }
 
 /** Removes the groups of benchmark processes that were killed before they could clean up. */

@@ -6,7 +6,7 @@
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
 import { RunningSystem } from "../cluster/supervisor/runningSystem.ts";
 import type { Contender } from "./contenders.ts";
-import type { CpuGroups, Throttling } from "./cpuGroups.ts";
+import type { CpuGroups } from "./cpuGroups.ts";
 import { measureCpu } from "./cpuTime.ts";
 import { measureMachine } from "./machineMeter.ts";
 import type { Profile, Purpose, Settings, Window } from "./result.ts";
@@ -222,16 +222,13 @@ export class MeasuredSystem {
 
   async #window(purpose: Purpose, load: ClientLoad, settleSeconds: number, seconds: number): Promise<Window> {
     const running = this.#running;
-    const groups = this.#limited ? this.#options.groups : undefined;
     running.load(load);
     await running.elapse(settleSeconds);
-    const pids = this.#protocolPids();
-    const before = groups?.throttling(pids);
     const machine = measureMachine();
     const cpu = measureCpu(running.pids);
     running.beginWindow();
     await running.elapse(seconds);
-    const reading = { machine: machine(), cpu: cpu(), throttling: groups && since(before, groups.throttling(pids)) };
+    const reading = { machine: machine(), cpu: cpu(), limited: this.#limited };
     this.#last = describeWindow({ purpose, load, ...reading, run: await running.endWindow() });
     this.#options.onWindow(this.#last);
     return this.#last;
@@ -241,17 +238,6 @@ export class MeasuredSystem {
     const protocol = new Set(this.#running.processes);
     return new Map([...this.#running.pids].filter(([name]) => protocol.has(name)));
   }
-}
-
-type Throttlings = ReadonlyMap<string, Throttling>;
-
-function since(before: Throttlings | undefined, now: Throttlings): Throttlings {
-  return new Map(
-    [...now].map(([name, { periods, throttled }]) => {
-      const earlier = before?.get(name) ?? { periods: 0, throttled: 0 };
-      return [name, { periods: periods - earlier.periods, throttled: throttled - earlier.throttled }];
-    }),
-  );
 }
 
 /** Rounds down to a power of two, at least 1. */

@@ -131,6 +131,4 @@ export interface ProcessWindow {
   readonly share: number;
   readonly microsecondsPerCommand: number;
   readonly messagesPerWrite: number;
-  /** The fraction of scheduler periods in which the process exhausted its quota; 0 without a limit. */
-  readonly throttled: number;
 }

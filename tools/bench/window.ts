@@ -1,7 +1,6 @@
 /** Converts the readings of one measurement window into a result, and checks its validity. */
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
 import type { ProcessResult, RunResult } from "../cluster/runResult.ts";
-import type { Throttling } from "./cpuGroups.ts";
 import type { MachineUse } from "./machineMeter.ts";
 import type { ProcessWindow, Purpose, Window } from "./result.ts";
 
@@ -15,8 +14,8 @@ export interface WindowReading {
    * reports.
    */
   readonly cpu: ReadonlyMap<string, number>;
-  /** By process name; undefined without limits. */
-  readonly throttling: ReadonlyMap<string, Throttling> | undefined;
+  /** True if CPU limits applied. */
+  readonly limited: boolean;
 }
 
 /** Beyond these thresholds, a window measures the clients or the machine instead of the protocol. */
@@ -24,21 +23,19 @@ const BUSY_CLIENT = 0.9;
 const MIN_IDLE = 0.03;
 const MAX_STEAL = 0.05;
 
-export function describeWindow({ purpose, load, run, machine, cpu, throttling }: WindowReading): Window {
+export function describeWindow({ purpose, load, run, machine, cpu, limited }: WindowReading): Window {
   const shareOf = ({ name, cpuMicroseconds, seconds }: ProcessResult): number =>
     cpu.get(name) ?? cpuMicroseconds / 1e6 / seconds;
   const clients = run.processes.filter(({ kind }) => kind === "clients").map(shareOf);
   const processes = run.processes
     .filter(({ kind }) => kind === "protocol")
     .map((process): ProcessWindow => {
-      const { periods, throttled } = throttling?.get(process.name) ?? { periods: 0, throttled: 0 };
       const share = shareOf(process);
       return {
         name: process.name,
         share,
         microsecondsPerCommand: run.commandsPerSecond === 0 ? 0 : (share * 1e6) / run.commandsPerSecond,
         messagesPerWrite: process.messagesPerWrite,
-        throttled: periods === 0 ? 0 : throttled / periods,
       };
     });
   const [first, ...others] = processes;
@@ -47,7 +44,7 @@ export function describeWindow({ purpose, load, run, machine, cpu, throttling }:
   return {
     purpose,
     load,
-    limited: throttling !== undefined,
+    limited,
     seconds: run.seconds,
     commandsPerSecond: run.commandsPerSecond,
     latency: run.latency,
@@ -55,7 +52,7 @@ export function describeWindow({ purpose, load, run, machine, cpu, throttling }:
     clientShare,
     busiest: others.reduce((max, next) => (next.share > max.share ? next : max), first),
     ...(purpose !== "ramp" && { processes }),
-    discarded: findDiscardReason(run, machine, clientShare, throttling !== undefined),
+    discarded: findDiscardReason(run, machine, clientShare, limited),
   };
 }
 

@@ -1,15 +1,15 @@
 /** Caches passed verifications, so that an unchanged build does not repeat them. */
 import { createHash } from "node:crypto";
-import { mkdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import {
   compilerOptionsIn,
-  folderWith,
   hashFiles,
   readImportedFiles,
   readInputFiles,
-  replaceFiles,
+  readCached,
+  writeCached,
 } from "../../plugin/internal.ts";
 import type { VerificationJob, VerificationReport } from "../verify/worker/job.ts";
 
@@ -38,13 +38,13 @@ export function openCacheEntry(folder: string, job: VerificationJob): CacheEntry
   );
   const key = [version, process.versions.node, job, compilerOptionsIn(folder), outside.map(hashFiles)];
   const digestOf = ({ inputs }: VerificationReport): string =>
-    hash(JSON.stringify([key, inputs.map((file) => hash(readFileSync(file)))]));
+    hash(inputs.map((file) => hash(readFileSync(file))).join());
   const read = (): VerificationReport | undefined => {
     try {
-      const { digest, report } = JSON.parse(readFileSync(cacheFile(job), "utf8")) as Entry;
-      return digest === digestOf(report) ? report : undefined;
+      const entry = readCached(folder, "verification", key) as Entry | undefined;
+      return entry !== undefined && entry.digest === digestOf(entry.report) ? entry.report : undefined;
     } catch {
-      return undefined; // a missing or damaged entry costs one verification
+      return undefined; // a missing input or a damaged entry costs one verification
     }
   };
   const store = (report: VerificationReport): void => {
@@ -52,21 +52,12 @@ export function openCacheEntry(folder: string, job: VerificationJob): CacheEntry
       const entry: Entry = { digest: digestOf(report), report };
       // A file that was saved during the verification may not be the one that ran.
       if (report.inputs.some((file) => statSync(file).ctimeMs > opened)) return;
-      const path = cacheFile(job);
-      mkdirSync(dirname(path), { recursive: true });
-      replaceFiles("", [{ path, text: JSON.stringify(entry) }]);
+      writeCached(folder, "verification", key, entry);
     } catch {
-      // A read-only node_modules makes builds slower, not wrong.
+      // An input has been deleted meanwhile, so the next build verifies again.
     }
   };
   return { pass: read(), store };
-}
-
-/** @throws Error when the project has no `node_modules`. */
-function cacheFile({ rewrittenModule }: VerificationJob): string {
-  const project = folderWith("node_modules", dirname(rewrittenModule));
-  if (project === undefined) throw new Error("There is no node_modules.");
-  return join(project, "node_modules", ".cache", "riven", `${hash(rewrittenModule).slice(0, 16)}.json`);
 }
 
 function hash(content: string | Uint8Array): string {

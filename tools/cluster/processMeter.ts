@@ -35,6 +35,7 @@ export class ProcessMeter {
       this.#runtime === this.#current() ? this.#before : { ...this.#before, activations: 0, messages: 0, writes: 0 };
     const now = this.#totals();
     return {
+      ...Object.fromEntries(Object.entries(now).filter(([, count]) => count > 0)),
       name: this.#name,
       kind: this.#kind,
       seconds: (performance.now() - this.#begun) / 1000,
@@ -45,16 +46,6 @@ export class ProcessMeter {
       failures: now.failures,
       deadLetters: now.deadLetters,
       dropped: now.dropped,
-      ...(now.rejected > 0 && { rejected: now.rejected }),
-      ...(now.held > 0 && { held: now.held }),
-      ...(now.parked > 0 && { parked: now.parked }),
-      ...(now.parkedDropped > 0 && { parkedDropped: now.parkedDropped }),
-      ...(now.shed > 0 && { shed: now.shed }),
-      ...(now.rounds > 0 && { rounds: now.rounds }),
-      ...(now.stopped > 0 && { stopped: now.stopped }),
-      ...(now.stoppedDropped > 0 && { stoppedDropped: now.stoppedDropped }),
-      ...(now.fragments > 0 && { fragments: now.fragments }),
-      ...(now.fragmentsDropped > 0 && { fragmentsDropped: now.fragmentsDropped }),
     };
   }
 

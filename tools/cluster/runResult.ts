@@ -1,6 +1,6 @@
 /** The measurements of a run, as JSON-serializable data. */
 import { mergeMeasurements, type LatencySummary, type LoadMeasurement } from "./clients/loadMeter.ts";
-import { type Deployment, roleSchemaOf } from "../../runtime/index.ts";
+import { type Deployment, type HostCounters, roleSchemaOf } from "../../runtime/index.ts";
 
 export interface RunResult {
   readonly system: string;
@@ -35,7 +35,7 @@ export interface ComponentCount {
 }
 
 /** The measurements of one process. Optional counters are omitted when they are zero. */
-export interface ProcessMeasurement {
+export interface ProcessMeasurement extends Readonly<Partial<HostCounters>> {
   /** A name such as `Leader/leader#collector.2` or `clients.1`, or `everything` for an in-memory run. */
   readonly name: string;
   readonly kind: "protocol" | "clients" | "everything";
@@ -46,30 +46,10 @@ export interface ProcessMeasurement {
   readonly activations: number;
   readonly messages: number;
   readonly writes: number;
-  /** Failed activations. This counter and the following ones count from the start of the process. */
+  /** Failed activations. This counter, the following ones and the optional ones count from the start of the process. */
   readonly failures: number;
   readonly deadLetters: number;
   readonly dropped: number;
-  /** Messages whose payload or sender the handler does not accept. */
-  readonly rejected?: number;
-  /** Outgoing messages held until forwards within their node were applied. */
-  readonly held?: number;
-  /** Messages parked until another component created the entry that they need. */
-  readonly parked?: number;
-  /** Parked messages dropped on overflow. */
-  readonly parkedDropped?: number;
-  /** Messages dropped on arrival because too many forwards were unacknowledged. */
-  readonly shed?: number;
-  /** Barrier rounds that this process decided as a coordinator. */
-  readonly rounds?: number;
-  /** Messages queued while their partition was stopped at a barrier. */
-  readonly stopped?: number;
-  /** Messages dropped from that queue on overflow. */
-  readonly stoppedDropped?: number;
-  /** Message fragments received. */
-  readonly fragments?: number;
-  /** Fragments dropped before their message was complete. */
-  readonly fragmentsDropped?: number;
 }
 
 /** The measurements of one process, with derived ratios. */

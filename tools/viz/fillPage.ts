@@ -3,7 +3,7 @@ import type { Layouts } from "./layout/layout.ts";
 import type { Picture } from "./picture/picture.ts";
 
 export function fillPage(page: string, picture: Picture, layouts: Layouts): string {
-  // // Replacer functions prevent `replace` from interpreting `$&` in the data.
+  // Replacer functions prevent `replace` from interpreting `$&` in the data.
   return page
     .replace("<!--title-->", () => `${escapeText(picture.name)} · Riven`)
     .replace("<!--data-->", () => embeddable(JSON.stringify({ picture, layouts })));

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CpuGroups, findHierarchy, quotaOf } from "../../../tools/bench/cpuGroups.ts";
@@ -68,16 +68,17 @@ function open(): CpuGroups | undefined {
 it("throttles a process where cgroups are available", async () => {
   const groups = open();
   if (groups === undefined) return;
+  const root = join(findHierarchy()?.directory ?? "", `riven-bench-${String(process.pid)}`);
   const busy = spawn(process.execPath, ["-e", "for (;;);"]);
   try {
     const pids = new Map([["busy", busy.pid ?? 0]]);
     groups.limit(pids, 0.05);
-    while ((groups.throttling(pids).get("busy")?.throttled ?? 0) < 2)
+    while (!/^nr_throttled [1-9]/m.test(readFileSync(join(root, String(busy.pid), "cpu.stat"), "utf8")))
       await new Promise((resolve) => setImmediate(resolve));
   } finally {
     busy.kill("SIGKILL");
     await new Promise((resolve) => busy.once("exit", resolve));
     await groups.close();
   }
-  expect(existsSync(join(findHierarchy()?.directory ?? "", `riven-bench-${String(process.pid)}`))).toBe(false);
+  expect(existsSync(root)).toBe(false);
 });

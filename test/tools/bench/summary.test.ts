@@ -10,7 +10,6 @@ function windowFor(purpose: Purpose, commandsPerSecond: number, cost: number, di
     share: 0.1,
     microsecondsPerCommand: cost,
     messagesPerWrite: 8,
-    throttled: 1,
   };
   return {
     purpose,

@@ -1,5 +1,6 @@
 import { fork, type ChildProcess } from "node:child_process";
 import type { Server } from "node:net";
+import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Log } from "../../../runtime/index.ts";
@@ -158,14 +159,5 @@ function describeEnd(code: number | null, signal: NodeJS.Signals | null): string
 }
 
 function onLines(stream: Readable | null, onLine: (line: string) => void): void {
-  let rest = "";
-  stream?.setEncoding("utf8");
-  stream?.on("data", (text: string) => {
-    const lines = (rest + text).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) onLine(line);
-  });
-  stream?.on("end", () => {
-    if (rest !== "") onLine(rest);
-  });
+  if (stream !== null) createInterface({ input: stream, crlfDelay: Infinity }).on("line", onLine);
 }

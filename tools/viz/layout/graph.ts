@@ -20,7 +20,7 @@ export function bundleMessages({ cards, messages }: Scene): readonly Bundle[] {
     if (first === undefined) return [];
     const { from, to, kind } = first;
     const indexes = group.map(({ index }) => index);
-    // // Graphviz ranks the first end before the second, and the diagram should start with external roles.
+    // Graphviz ranks the first end before the second, and the diagram should start with external roles.
     const ends = isOutside(to) ? ([to, from] as const) : ([from, to] as const);
     return [{ ends, messages: indexes, internal: kind === "internal", size: measureLabel(group) }];
   });

@@ -40,7 +40,7 @@ function asWritten({ cards, roles }: Picture, messages: readonly SceneMessage[])
   const roleOf = (id: string): string => cards.find((card) => card.id === id)?.role ?? id;
   const routes = messages.map((message) => ({ ...message, from: roleOf(message.from), to: roleOf(message.to) }));
   return {
-    // // Several routes of the rewritten protocol may correspond to one original route.
+    // Several routes of the rewritten protocol may correspond to one original route.
     messages: routes.filter(
       (route, index) =>
         !routes.slice(0, index).some(({ from, receiver }) => from === route.from && receiver === route.receiver),

@@ -48,6 +48,6 @@ function remember(theme: Theme): void {
   try {
     localStorage.setItem(KEY, theme);
   } catch {
-    // // Without storage, the choice lasts until the page is closed.
+    // Without storage, the choice lasts until the page is closed.
   }
 }

@@ -6,7 +6,7 @@ import { markOf } from "../palette.ts";
 import { Prose } from "../prose.tsx";
 import { hrefOf } from "../selection.ts";
 import { Heading, Names } from "./elements.tsx";
-import { StepList } from "./steps.tsx";
+import { OtherRewrites } from "./steps.tsx";
 
 export function CardDetails({ picture, card }: { readonly picture: Picture; readonly card: Card }): JSX.Element {
   const { role, component, partitions, proofs, rows, provided, decoupledBy, id } = card;
@@ -73,12 +73,7 @@ export function CardDetails({ picture, card }: { readonly picture: Picture; read
           </details>
         ))}
       </section>
-      {steps.length > 0 && (
-        <section>
-          <h3>Other rewrites</h3>
-          <StepList steps={steps} />
-        </section>
-      )}
+      <OtherRewrites steps={steps} />
     </article>
   );
 }

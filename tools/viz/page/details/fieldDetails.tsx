@@ -4,7 +4,7 @@ import type { FieldPicture, Picture } from "../../picture/picture.ts";
 import { mentions } from "../diagram/related.ts";
 import { hrefOf } from "../selection.ts";
 import { Heading, Names } from "./elements.tsx";
-import { StepList } from "./steps.tsx";
+import { OtherRewrites } from "./steps.tsx";
 
 interface FieldDetailsProps {
   readonly picture: Picture;
@@ -51,12 +51,7 @@ export function FieldDetails({ picture, role, field }: FieldDetailsProps): JSX.E
           <Names names={lines.map((line) => ({ name: line }))} />
         </section>
       ))}
-      {steps.length > 0 && (
-        <section>
-          <h3>Other rewrites</h3>
-          <StepList steps={steps} />
-        </section>
-      )}
+      <OtherRewrites steps={steps} />
     </article>
   );
 }

@@ -5,7 +5,7 @@ import { CodeBlock } from "../code.tsx";
 import { markOf, type Mark } from "../palette.ts";
 import { hrefOf } from "../selection.ts";
 import { Heading, Names } from "./elements.tsx";
-import { StepList } from "./steps.tsx";
+import { OtherRewrites } from "./steps.tsx";
 
 interface HandlerDetailsProps {
   readonly picture: Picture;
@@ -55,12 +55,7 @@ export function HandlerDetails({ picture, role, handler }: HandlerDetailsProps):
       <AccessList title="Sends" lines={sends} />
       <AccessList title="Opaque code" lines={opaque} />
       <AccessList title="May throw" lines={mayThrow} />
-      {steps.length > 0 && (
-        <section>
-          <h3>Other rewrites</h3>
-          <StepList steps={steps} />
-        </section>
-      )}
+      <OtherRewrites steps={steps} />
     </article>
   );
 }

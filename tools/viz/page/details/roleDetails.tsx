@@ -3,7 +3,7 @@ import type { JSX } from "preact";
 import type { Picture, RolePicture } from "../../picture/picture.ts";
 import { hrefOf } from "../selection.ts";
 import { Heading, Names } from "./elements.tsx";
-import { StepList } from "./steps.tsx";
+import { OtherRewrites } from "./steps.tsx";
 
 export function RoleDetails({ picture, role }: { readonly picture: Picture; readonly role: RolePicture }): JSX.Element {
   const { name, external, place, fields, handlers } = role;
@@ -50,12 +50,7 @@ export function RoleDetails({ picture, role }: { readonly picture: Picture; read
           }))}
         />
       </section>
-      {steps.length > 0 && (
-        <section>
-          <h3>Other rewrites</h3>
-          <StepList steps={steps} />
-        </section>
-      )}
+      <OtherRewrites steps={steps} />
     </article>
   );
 }

@@ -73,3 +73,14 @@ function ReasonText({ code, message, place, label, scenario, help }: Reason): JS
     </div>
   );
 }
+
+/** Lists the rewrites of one element that the plan does not apply, if there are any. */
+export function OtherRewrites({ steps }: { readonly steps: readonly Step[] }): JSX.Element | null {
+  if (steps.length === 0) return null;
+  return (
+    <section>
+      <h3>Other rewrites</h3>
+      <StepList steps={steps} />
+    </section>
+  );
+}

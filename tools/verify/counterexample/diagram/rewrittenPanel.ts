@@ -12,7 +12,7 @@ export interface RewrittenPanelOptions extends Annotations {
   readonly run: SimulatedRun;
 }
 
-/** The findings that both panels show. */
+/** The numbers and highlights that both panels show. */
 export interface Annotations {
   readonly numbers: ReadonlyMap<Activation, number>;
   readonly marks: ReadonlyMap<Activation, Mark>;

@@ -6,7 +6,9 @@
  */
 import type { RewrittenSystem } from "riven/runtime";
 import { Client } from "../protocol.ts";
+import { ReplicaExecutor } from "./replica.executor.ts";
 
 export const constants: RewrittenSystem["constants"] = [
   { name: "NO_SESSION", file: "samples/paxos/protocol.ts", beside: Client },
+  { name: "NO_SESSION", file: "samples/paxos/rewritten/replica.executor.ts", beside: ReplicaExecutor },
 ];

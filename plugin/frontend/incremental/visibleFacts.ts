@@ -19,9 +19,9 @@ export class VisibleFacts<T> {
   }
 }
 
-/** Computes a fact about the types of a visible class member, or returns the cached one. */
-export function visible<T>(facts: VisibleFacts<T> | undefined, at: Node, make: () => T): T {
-  return facts === undefined ? make() : facts.get(pathOf(at.compilerNode), make);
+/** Computes a fact about the types of a visible class or member, or returns the cached one. */
+export function visible<T>(facts: VisibleFacts<T> | undefined, at: Node, make: () => T, question = ""): T {
+  return facts === undefined ? make() : facts.get(`${question} ${pathOf(at.compilerNode)}`, make);
 }
 
 /** Returns a key for a node that is stable until surrounding nodes are added or removed. */

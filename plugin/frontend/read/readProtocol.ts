@@ -18,21 +18,16 @@ import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { parameterNames } from "../types/parameterNames.ts";
 import { roleDeclarations, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
-import { createTypeDescriber } from "../types/describeType.ts";
-import { describePayload } from "../types/payloadType.ts";
 import { typeText } from "../types/typeText.ts";
-import { variantsOf } from "../types/unions.ts";
 import { analyseProject, rolesOf, type ProjectAnalysis, type ProjectOptions } from "./analyseRoles.ts";
-import { classesOf } from "./classesOf.ts";
 import { foreignDecorators } from "./foreignDecorators.ts";
 import { inheritanceBlockers } from "./inheritance.ts";
-import { columnsOf, columnsOfParameters } from "./readColumns.ts";
+import { readColumns } from "./readColumns.ts";
 import { durableFields, fieldDeclarations, type FieldDeclaration } from "./readFields.ts";
 import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts";
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
-import { validatedColumns } from "./validatedColumns.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
@@ -91,36 +86,15 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
 
   const methods = handlerMethods(declaration, root);
 
-  /**
-   * Reads the columns of the type that the runtime validates: that of the role's member. A type argument of a base class or a merged
-   * interface makes it differ from the parameter's type, and may make it wider.
-   */
-  function readColumns(message: string, payload: Node, variant: Handler["variant"]): readonly Column[] {
-    const [signature] = owner.getType().getProperty(message)?.getTypeAtLocation(owner).getCallSignatures() ?? [];
-    const type = signature?.getParameters()[0]?.getTypeAtLocation(owner);
-    if (type === undefined) return [];
-    const read = (): readonly Column[] => {
-      const checker = open.project.getProgram().compilerObject.getTypeChecker();
-      const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
-      const whole = describe(type.compilerType);
-      const own =
-        variant && variantsOf(message, whole, definitions()).find((one) => one.variant.value === variant.value);
-      return validatedColumns(columnsOf(type, payload, variant), own?.input ?? whole, definitions());
-    };
-    // The cache has one entry for each parameter, which several roles may inherit.
-    return variant === undefined && type === payload.getType() ? visible(cache?.columns, payload, read) : read();
+  function cachedColumns(method: MethodDeclaration, variant?: Handler["variant"]): readonly Column[] {
+    const read = (): readonly Column[] => readColumns(open, owner, method, variant);
+    // Roles that inherit one method may give it different type arguments, so the role is part of the key.
+    return visible(cache?.columns, owner, read, JSON.stringify([method.getName(), variant]));
   }
 
   /** Describes listed parameters like a pattern that destructures the payload. */
   function readParameters(method: MethodDeclaration, names: readonly string[]): Handler["payload"] {
-    const checker = open.project.getProgram().compilerObject.getTypeChecker();
-    const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
-    const schema = describePayload(owner, method.getName(), checker, describe) ?? { kind: "undefined" };
-    const columns = validatedColumns(
-      columnsOfParameters(owner, method.getName(), names, method),
-      schema,
-      definitions(),
-    );
+    const columns = cachedColumns(method);
     const types = columns
       .filter(({ path }) => path.length === 1)
       .map(({ path, optional, type }) => `${path.join()}${optional ? "?" : ""}: ${type}`);
@@ -155,10 +129,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
       nameSpan: span(method.getNameNode()),
       payload: names
         ? readParameters(method, names)
-        : payload && {
-            ...parameter(payload, root),
-            columns: readColumns(method.getName(), payload, variant),
-          },
+        : payload && { ...parameter(payload, root), columns: cachedColumns(method, variant) },
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
       ...assumptionsOf(method.getName(), methods),
       body: result && { ...analysis.body(owner, method, result), members: closeOverMembers(members, used) },

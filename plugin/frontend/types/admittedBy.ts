@@ -1,6 +1,7 @@
 /** Describes a type from below. A schema describes it from above, because it omits brands and other refinements. */
 import { ts } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
+import { membersOf } from "./typeKinds.ts";
 
 const { TypeFlags } = ts;
 
@@ -11,7 +12,6 @@ export function admittedBy(
   describe: (type: ts.Type) => Schema,
 ): readonly Schema[] {
   const boundOf = (type: ts.Type): ts.Type => checker.getBaseConstraintOfType(type) ?? type;
-  const membersOf = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
   const seen = new Set<ts.Type>();
 
   function isWhole(member: ts.Type, union: ts.Type): boolean {

@@ -6,7 +6,7 @@ import type { Literal } from "../syntax/literalOf.ts";
 import { isObjectLike } from "../syntax/plainData.ts";
 import { optionOf, rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import { isRef } from "../syntax/riven/rivenTypes.ts";
-import { isScalar } from "./shapes.ts";
+import { isScalar } from "./typeKinds.ts";
 
 /**
  * Returns the properties of the payload that a handler takes as its arguments, or undefined if it takes the whole payload. These are
@@ -39,7 +39,7 @@ function needsList(method: MethodDeclaration): boolean {
 export function isObjectType(type: Type): boolean {
   if (type.isAny() || type.isUnknown()) return true;
   if (type.isUnion()) return type.getUnionTypes().every(isObjectType);
-  if (type.isIntersection()) return !isScalar(type) && type.getIntersectionTypes().some(isObjectType);
+  if (type.isIntersection()) return !isScalar(type.compilerType) && type.getIntersectionTypes().some(isObjectType);
   if (type.isTypeParameter())
     return [type.getConstraint()].every((bound) => bound === undefined || isObjectType(bound));
   return (

@@ -11,8 +11,7 @@ export function describePayload(
   checker: ts.TypeChecker,
   describe: (type: ts.Type) => Schema,
 ): Schema | undefined {
-  const member = checker.getTypeAtLocation(role.compilerNode).getProperty(handler);
-  const parameters = (member && checker.getTypeOfSymbol(member).getCallSignatures()[0]?.parameters) ?? [];
+  const parameters = handlerParameters(role, handler, checker);
   const schemaOf = (parameter: ts.Symbol): Schema => describe(checker.getTypeOfSymbol(parameter));
   const names = parameterNames(role, handler);
   if (names === undefined) return parameters[0] && schemaOf(parameters[0]);
@@ -25,8 +24,17 @@ export function describePayload(
   return { kind: "object", properties };
 }
 
+export function handlerParameters(
+  role: ClassDeclaration,
+  handler: string,
+  checker: ts.TypeChecker,
+): readonly ts.Symbol[] {
+  const member = checker.getTypeAtLocation(role.compilerNode).getProperty(handler);
+  return (member && checker.getTypeOfSymbol(member).getCallSignatures()[0]?.parameters) ?? [];
+}
+
 /** Tests for a parameter that is optional or has a default, even if a required one follows it. */
-export function mayBeOmitted({ valueDeclaration: node }: ts.Symbol): boolean {
+function mayBeOmitted({ valueDeclaration: node }: ts.Symbol): boolean {
   return node !== undefined && ts.isParameter(node) && (node.questionToken ?? node.initializer) !== undefined;
 }
 

@@ -4,6 +4,10 @@ import { ts } from "ts-morph";
 const { StringLike, NumberLike, BigIntLike, BooleanLike, VoidLike, Null, Never } = ts.TypeFlags;
 export const SCALAR: ts.TypeFlags = StringLike | NumberLike | BigIntLike | BooleanLike | VoidLike | Null | Never;
 
+export function membersOf(type: ts.Type): readonly ts.Type[] {
+  return type.isUnion() ? type.types : [type];
+}
+
 /** Also accepts a branded primitive, and a type parameter that extends a primitive. */
 export function isScalar(given: ts.Type): boolean {
   const type = given.getConstraint() ?? given;

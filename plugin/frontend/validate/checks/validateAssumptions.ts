@@ -1,8 +1,7 @@
 import { SyntaxKind, type ClassDeclaration, type Node, type MethodDeclaration } from "ts-morph";
 import { nearestName } from "../../../diagnostics/nearestName.ts";
-import { columnsOf, columnsOfParameters } from "../../read/readColumns.ts";
+import { readColumns } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
-import { parameterNames } from "../../types/parameterNames.ts";
 import type { Check, Validator } from "../check.ts";
 import { isMessage } from "../roleCode.ts";
 import { readDependency } from "../../read/readDependency.ts";
@@ -24,7 +23,7 @@ function checkAssumption(
   method: MethodDeclaration,
   role: ClassDeclaration,
   handlers: readonly MethodDeclaration[],
-  { report }: Check,
+  { report, open }: Check,
 ): void {
   const dependency = readDependency(assumption, method.getName());
   if (dependency === undefined) return; // `validateDecorators` reports computed arguments.
@@ -62,12 +61,7 @@ function checkAssumption(
       });
       continue;
     }
-    const [payload] = handler.getParameters();
-    const listed = parameterNames(role, name);
-    const found = listed
-      ? columnsOfParameters(role, name, listed, handler)
-      : payload && columnsOf(payload.getType(), payload);
-    const columns = (found ?? []).map(({ path }) => path.join("."));
+    const columns = readColumns(open, role, handler).map(({ path }) => path.join("."));
     for (const column of [...from, to].filter((one) => one !== SENDER && !columns.includes(one))) {
       const message = `the payload of \`${name}\` has no column \`${column}\``;
       report("RVN120", message, placeOf(column), {

@@ -157,13 +157,6 @@ const entries = {
     label: "this collection compares objects by identity",
     help: "use a string, number, bigint or boolean as the key, such as the object's id.",
   },
-  RVN127: {
-    name: "order-observed",
-    severity: "hint",
-    group: "language",
-    label: "this observes the order in which messages arrived",
-    help: "sort the entries by a total order, or take the minimum, unless arrival order is intended.",
-  },
   RVN128: {
     name: "code-at-run-time",
     severity: "error",
@@ -171,14 +164,6 @@ const entries = {
     obscures: "everything",
     label: "this code is only known at run time",
     help: "write the code in the source, or import it statically.",
-  },
-  RVN129: {
-    name: "dynamic-member",
-    severity: "warning",
-    group: "language",
-    obscures: "dependents",
-    label: "this may access any member",
-    help: "name the member, or store the values in a `Map`.",
   },
   RVN130: {
     name: "role-not-exported",

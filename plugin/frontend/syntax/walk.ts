@@ -42,18 +42,6 @@ export function evaluatedIn(root: Node): readonly Node[] {
   return nodes;
 }
 
-/** Like {@link evaluatedIn}, but skips nested functions. */
-export function ownIn(root: Node): readonly Node[] {
-  const nodes: Node[] = [];
-  const visit = (node: Node): void => {
-    if (Node.isTypeNode(node) || Node.isDecorator(node) || Node.isFunctionLikeDeclaration(node)) return;
-    nodes.push(node);
-    node.forEachChild(visit);
-  };
-  visit(root);
-  return nodes;
-}
-
 /**
  * Visits a node and its descendants as raw compiler nodes, which is ten times faster than ts-morph's traversal.
  *
@@ -65,30 +53,4 @@ export function visitTree(root: ts.Node, visit: (node: ts.Node) => void, exclude
   ts.forEachChild(root, (child) => {
     visitTree(child, visit, excluded);
   });
-}
-
-/**
- * Lists the evaluated nodes that satisfy a predicate on raw compiler nodes, in source order. Wrapping costs more than any
- * predicate, so only the matches, their ancestors and the siblings of both become ts-morph nodes.
- */
-export function evaluatedWhere(root: Node, test: (node: ts.Node) => boolean): readonly Node[] {
-  const [matches, around] = [new Set<ts.Node>(), new Set<ts.Node>()];
-  const look = (node: ts.Node): boolean => {
-    let isAround = test(node);
-    if (isAround) matches.add(node);
-    ts.forEachChild(node, (child) => {
-      isAround = look(child) || isAround;
-    });
-    if (isAround) around.add(node);
-    return isAround;
-  };
-  look(root.compilerNode);
-  const found: Node[] = [];
-  const collect = (node: Node): void => {
-    if (!around.has(node.compilerNode) || isNotEvaluated(node)) return;
-    if (matches.has(node.compilerNode)) found.push(node);
-    node.forEachChild(collect);
-  };
-  collect(root);
-  return found;
 }

@@ -1,4 +1,4 @@
-import { ts, type Node, type PropertyDeclaration } from "ts-morph";
+import { Node, type ts, type PropertyDeclaration } from "ts-morph";
 import type { Analysed } from "../../core/declarations.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -6,7 +6,6 @@ import type { ProjectAnalysis } from "../read/analyseRoles.ts";
 import type { Report } from "../reporter.ts";
 import type { Ask } from "../syntax/ask.ts";
 import { isAssigned } from "../syntax/references.ts";
-import { evaluatedWhere } from "../syntax/walk.ts";
 import type { RoleCode } from "./roleCode.ts";
 
 /** The context that all validators share. */
@@ -31,14 +30,18 @@ export function handlersOf({ analysis }: Check, roles: readonly RoleCode[]): rea
 }
 
 /** Finds an assignment to `this.field` outside the constructors. */
-export function assignmentTo(field: PropertyDeclaration, { classes }: RoleCode): Node | undefined {
-  const isTarget = (node: ts.Node): boolean =>
-    ts.isPropertyAccessExpression(node) &&
-    node.expression.kind === ts.SyntaxKind.ThisKeyword &&
-    node.name.text === field.getName() &&
-    isAssigned(node) &&
-    !ts.findAncestor(node, ts.isConstructorDeclaration);
-  return classes.flatMap((owner) => evaluatedWhere(owner, isTarget))[0]?.getParent();
+export function assignmentTo(field: PropertyDeclaration, { classes }: RoleCode, { find }: Check): Node | undefined {
+  const isTarget = (node: Node): boolean =>
+    Node.isPropertyAccessExpression(node) &&
+    Node.isThisExpression(node.getExpression()) &&
+    isAssigned(node.compilerNode);
+  return find("assigns a property of `this`", isTarget)
+    .filter(Node.isPropertyAccessExpression)
+    .filter(
+      (target) => target.getName() === field.getName() && !target.getAncestors().some(Node.isConstructorDeclaration),
+    )
+    .find((target) => classes.some((owner) => target.getAncestors().includes(owner)))
+    ?.getParent();
 }
 
 /** One check, or a group of closely related ones. */

@@ -12,13 +12,11 @@ import { SearchedCode } from "./searchedCode.ts";
 import { validateLoading } from "./validateLoading.ts";
 import { validateAsync } from "./checks/validateAsync.ts";
 import { validateDecorators } from "./checks/validateDecorators.ts";
-import { validateDynamicAccess } from "./checks/validateDynamicAccess.ts";
 import { validateForget } from "./checks/validateForget.ts";
 import { validateHandlers } from "./checks/validateHandlers.ts";
 import { validateLattices } from "./checks/validateLattices.ts";
 import { validateMembers } from "./checks/validateMembers.ts";
 import { validateModuleState } from "./checks/validateModuleState.ts";
-import { validateOrder } from "./checks/validateOrder.ts";
 import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
 import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
 import { validateAssumptions } from "./checks/validateAssumptions.ts";
@@ -45,7 +43,6 @@ const validators: readonly Validator[] = [
   validateAsync,
   validateOutsideWorld,
   validateModuleState,
-  validateDynamicAccess,
   validateValues,
   validateInstances,
   validateLattices,
@@ -53,7 +50,6 @@ const validators: readonly Validator[] = [
   validateBindings,
   validatePeers,
   validatePayloadMutation,
-  validateOrder,
   validateThreshold,
 ];
 

@@ -74,7 +74,7 @@ test.each([
   ["a misspelt directive", "// riven-disable-nextline RVN185 -- why", "escape(m.id);"],
   ["an unknown directive", "// riven-trust-me", "escape(m.id);"],
   ["nothing to disable", "// riven-disable-next-line RVN185 -- why", "m.id;"],
-  ["one unused code of two", "// riven-disable-next-line RVN127, RVN185 -- why", "escape(m.id);"],
+  ["one unused code of two", "// riven-disable-next-line RVN132, RVN185 -- why", "escape(m.id);"],
   ["the code of a comment diagnostic", "// riven-disable-next-line RVN151 -- why", "m.id;"],
 ])("reports a comment with %s", (_, ...lines) => {
   const text = role(...lines);

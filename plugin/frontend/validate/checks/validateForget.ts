@@ -37,7 +37,7 @@ function checkField(field: PropertyDeclaration, decorator: Node, code: RoleCode,
     report("RVN120", message, decorator, UNSUPPORTED_FIELD);
     return;
   }
-  const change = assignmentTo(field, code);
+  const change = assignmentTo(field, code, check);
   if (change === undefined) return;
   report("RVN120", `\`${name}\` has \`@Forget\` but is assigned as a whole`, decorator, {
     ...UNSUPPORTED_FIELD,

@@ -36,7 +36,7 @@ function checkField(field: PropertyDeclaration, code: RoleCode, check: Check): v
       field.getNameNode(),
     );
   } else if (!field.isReadonly()) {
-    const change = assignmentTo(field, code);
+    const change = assignmentTo(field, code, check);
     const isAssigned = change !== undefined;
     const title = `Make \`${field.getName()}\` readonly`;
     report("RVN144", `\`${name}\` holds a \`${lattice}\`, so it must be \`readonly\``, field.getNameNode(), {

@@ -58,8 +58,6 @@ function checkNode(node: Node, check: Check): void {
   if (isWholeName(node)) checkName(node, check);
   if (Node.isCallExpression(node)) checkCall(node, check);
   if (Node.isNewExpression(node)) checkDate(node, check);
-  if (Node.isWithStatement(node))
-    check.report("RVN128", "a role cannot use a `with` statement", node.getFirstChildOrThrow());
 }
 
 /** Tests whether a node is a maximal name: `Date.now` in `Date.now()`, but not `Date`. */

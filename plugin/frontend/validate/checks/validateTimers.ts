@@ -1,9 +1,8 @@
-import { Node, ts, type CallExpression, type MethodDeclaration, type PropertyDeclaration } from "ts-morph";
+import { Node, type MethodDeclaration, type PropertyDeclaration } from "ts-morph";
 import { timerNames } from "../../read/readFields.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { rivenName } from "../../syntax/riven/rivenName.ts";
-import { evaluatedWhere } from "../../syntax/walk.ts";
-import type { Check, Validator } from "../check.ts";
+import { handlersOf, type Check, type Validator } from "../check.ts";
 import type { Entry, RoleCode } from "../roleCode.ts";
 
 const KEY_NOTE = "a timer passes its handler only the key with which it was set.";
@@ -19,7 +18,7 @@ export const validateTimers: Validator = (check) => {
     checkNames(timers, handlers, code, check);
     for (const { method, trigger } of handlers) {
       const [name] = trigger.arguments;
-      if (typeof name === "string") checkKey(method, name, timers, code, check);
+      if (typeof name === "string") checkKey(method, name, code, check);
     }
     for (const field of fields) checkDurable(field, check);
   }
@@ -91,13 +90,8 @@ function checkNames(
 }
 
 /** Checks that a timer's handler takes either nothing or the string key with which the timer was set. */
-function checkKey(
-  method: MethodDeclaration,
-  timer: string,
-  timers: readonly PropertyDeclaration[],
-  code: RoleCode,
-  { report }: Check,
-): void {
+function checkKey(method: MethodDeclaration, timer: string, code: RoleCode, check: Check): void {
+  const { report } = check;
   const [key, second] = method.getParameters();
   if (key === undefined || second !== undefined) return; // a second parameter is reported as RVN112
   const type = key.getType().getNonNullableType();
@@ -116,13 +110,15 @@ function checkKey(
     return;
   }
   if (key.hasQuestionToken() || key.hasInitializer() || key.getType().isNullable()) return;
-  for (const call of callsOf(timer, timers, code)) {
-    if (call.method !== "set" || call.node.getArguments().length > 1) continue;
+  const effects = handlersOf(check, [code]).flatMap((handler) => handler.effects);
+  for (const effect of effects) {
+    const setsTimer = effect.kind === "timer" && effect.operation === "set" && effect.timer === timer;
+    if (!setsTimer || effect.key !== undefined) continue;
     const related = [{ message: "the handler requires a key", at: key }];
     report(
       "RVN140",
       `the timer \`${timer}\` is set without a key, but \`${method.getName()}\` requires one`,
-      call.node,
+      effect.span,
       {
         label: "expected a string key",
         scenario: [KEY_NOTE],
@@ -131,27 +127,6 @@ function checkKey(
       },
     );
   }
-}
-
-function callsOf(
-  timer: string,
-  timers: readonly PropertyDeclaration[],
-  { classes }: RoleCode,
-): readonly { readonly node: CallExpression; readonly method: string }[] {
-  const names = new Set(timers.map((field) => field.getName()));
-  const namesTimer = (node: ts.Node): boolean => ts.isPropertyAccessExpression(node) && node.name.text === timer;
-  return classes
-    .flatMap((owner) => evaluatedWhere(owner, namesTimer))
-    .flatMap((one) => {
-      const all = Node.isPropertyAccessExpression(one) ? one.getExpression() : undefined;
-      const isOwn =
-        Node.isPropertyAccessExpression(all) && Node.isThisExpression(all.getExpression()) && names.has(all.getName());
-      const callee = one.getParent();
-      const node = callee?.getParent();
-      const isCalled =
-        Node.isPropertyAccessExpression(callee) && Node.isCallExpression(node) && node.getExpression() === callee;
-      return isOwn && isCalled ? [{ node, method: callee.getName() }] : [];
-    });
 }
 
 const NOT_DURABLE: ReadonlySet<string> = new Set(["peers", "peer", "self", "component", "journal", "timers"]);

@@ -54,13 +54,6 @@ it.each([
   ],
 ])("verifies the rewrite of %s", expectServiceVerified);
 
-it("does not hint at an order that only reaches a log", () => {
-  const first = "[...this.counts.keys()][0]";
-  const codesFor = (body: string): readonly string[] => diagnosticsOf({ body }, false).map(({ code }) => code);
-  expect(codesFor(`${COUNT} console.log(${first}); return 0;`)).toEqual([]);
-  expect(codesFor(`${COUNT} return ${first};`)).toEqual(["RVN127"]);
-});
-
 it.each([
   ["nothing else", "", "0", []],
   ["a handler", "", "SEEN.length", ["RVN315"]],

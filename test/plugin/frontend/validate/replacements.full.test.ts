@@ -41,6 +41,20 @@ it.each(["this.lists.get(m.k)![m.n] = 1;", "await this.lists.get(m.k);"])(
   },
 );
 
+it.each(['this[m.n > 0 ? "yes" : "no"] += 1;', "(this as any)[m.k] += 1;", "this[m.k as 'up']();"])(
+  "warns of the computed member in `%s`",
+  (use) => {
+    const fields = "private yes = 0; private no = 0; private up(): void { this.yes += 1; }";
+    expect(
+      diagnosticsOf({ fields, body: `${use} return this.yes - this.no;` }, false).map((d) => [
+        d.code,
+        d.scenario,
+        d.help,
+      ]),
+    ).toEqual(1);
+  },
+);
+
 it("says how to replace an AsyncLocalStorage", () => {
   const top = 'import { AsyncLocalStorage } from "node:async_hooks"; const context = new AsyncLocalStorage<string>();';
   const found = diagnosticsOf({ top, body: "return context.getStore();" });

@@ -142,7 +142,10 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   const execution = execute(world, [declaration], declarations);
   const [role] = execution.results;
   const constants = constantsUsed(world, world.loading, declarations.topLevel);
-  const alone = { ...misusesIn(world), constants, executed: [...world.executed] };
+  const exposed = sharedObjects(world).flatMap(({ exposure, callee }) =>
+    exposure !== undefined && callee?.kind === "closure" ? [callee.closure.code().span] : [],
+  );
+  const alone = { ...misusesIn(world), constants, exposed, executed: [...world.executed] };
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,

@@ -66,6 +66,8 @@ export interface Alone extends Misuses {
   readonly constants: readonly FrozenConstant[];
   /** All code that has run, including that of the modules. */
   readonly executed: readonly Span[];
+  /** The functions that unanalysed code can call. They have not run, but the objects that they mention have escaped. */
+  readonly exposed: readonly Span[];
 }
 
 export interface FieldDeclaration {

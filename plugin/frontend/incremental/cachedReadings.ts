@@ -1,7 +1,7 @@
 /** Caches TypeScript's errors, type queries and analysed roles between readings of a protocol. Most edits fall inside one handler. */
 import type { Node, ts } from "ts-morph";
 import type { Column } from "../../model/protocol.ts";
-import type { Ask, AskNames, Search } from "../syntax/ask.ts";
+import type { Ask, Search } from "../syntax/ask.ts";
 import { CachedErrors, type TypeError } from "./cachedErrors.ts";
 import { CachedRoles, type CachedRole, type RolePlace } from "./cachedRoles.ts";
 import { nodesAt, placesOf, type NodePlace } from "./nodePlaces.ts";
@@ -14,7 +14,6 @@ export class CachedReadings {
   readonly #roles = new CachedRoles();
   readonly #errors = new CachedErrors();
   readonly #answers = new PieceFacts<boolean>();
-  readonly #names = new PieceFacts<readonly string[]>();
   readonly #places = new PieceFacts<readonly NodePlace[]>();
   readonly columns = new VisibleFacts<readonly Column[]>();
   readonly typeTexts = new VisibleFacts<string>();
@@ -25,11 +24,11 @@ export class CachedReadings {
     const sources = new SeenSources(program);
     if (this.#sources !== undefined && sources.looksLike(this.#sources)) {
       const same = sources.sameSince(this.#sources);
-      for (const facts of [this.#answers, this.#names, this.#places]) facts.keep(same);
+      for (const facts of [this.#answers, this.#places]) facts.keep(same);
     } else {
       this.#roles.forget();
       this.#errors.forget();
-      for (const facts of [this.#answers, this.#names, this.#places]) facts.forget();
+      for (const facts of [this.#answers, this.#places]) facts.forget();
       for (const facts of [this.columns, this.typeTexts, this.filesReached]) facts.forget();
     }
     this.#sources = sources;
@@ -48,9 +47,8 @@ export class CachedReadings {
     return this.#sources === undefined ? undefined : this.#errors.in(file, program, this.#sources);
   }
 
-  readonly ask: Ask = (node, question, find) => this.#answers.get(this.#sources, node, question, find);
-
-  readonly askNames: AskNames = (node, question, find) => this.#names.get(this.#sources, node, question, find);
+  readonly ask: Ask = (node, question, find) =>
+    this.#answers.get(this.#sources, node, question, () => find() === undefined) ? undefined : find();
 
   readonly search: Search = (root, question, find) => {
     const found: (readonly Node[])[] = [];

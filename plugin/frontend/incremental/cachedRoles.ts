@@ -36,7 +36,7 @@ export class CachedRoles {
     this.#entries.clear();
   }
 
-  /** Returns the result for a role with updated spans, unless one of its own bodies or a function that it ran has changed. */
+  /** Returns the result for a role with updated spans, unless a body on which it depends has changed. */
   get(sources: SeenSources, place: RolePlace): CachedRole | undefined {
     const entry = this.#entries.get(nameOf(place));
     if (entry?.inputs !== inputsOf(sources, place)) return undefined;
@@ -48,8 +48,9 @@ export class CachedRoles {
       if (moved === undefined) lost.push(span);
       return moved ?? span;
     };
+    const { executed, exposed } = entry.result.alone;
     // The last character of a method lies inside its body, and has no place after an edit there.
-    for (const span of entry.result.alone.executed) move({ ...span, end: span.end - 1 });
+    for (const span of [...executed, ...exposed]) move({ ...span, end: span.end - 1 });
     const result = moveSpans(entry.result, move);
     return lost.length === 0 ? result : undefined;
   }

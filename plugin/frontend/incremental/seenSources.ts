@@ -32,16 +32,9 @@ export class SeenSources {
     const isImported = files.some(({ text }) => text.includes("riven.plan"));
     const counted = files.filter(({ fileName }) => isImported || !isNamed(posix.basename(fileName), PLAN_FILE));
     const facts = counted.map(factsOf);
-    const variables = union(facts.map((one) => one.variables));
-    const global = union(facts.filter(({ isGlobal }) => isGlobal).map((one) => one.variables));
-    const extended = union(facts.map((one) => one.extended));
-    const hiddenIn = ({ bodies, variables: own, imported, importsAll }: FileFacts): readonly Body[] => {
-      // A body that names a module object may modify it, which affects other handlers.
-      const isVariable = (word: string): boolean =>
-        own.has(word) || global.has(word) || (variables.has(word) && (importsAll || imported.has(word)));
-      return bodies.filter(({ owner, words }) => !extended.has(owner) && ![...words].some(isVariable));
-    };
-    this.#files = new Map(facts.map((one) => [one.fileName, { facts: one, hidden: hiddenIn(one) }]));
+    const extended = new Set(facts.flatMap((file) => [...file.extended]));
+    const hiddenIn = ({ bodies }: FileFacts): readonly Body[] => bodies.filter(({ owner }) => !extended.has(owner));
+    this.#files = new Map(facts.map((file) => [file.fileName, { facts: file, hidden: hiddenIn(file) }]));
     this.#visible = [...this.#files.values()].map(visibleText);
   }
 
@@ -135,10 +128,6 @@ function firstEndingAt(bodies: readonly Body[], place: number): number {
     else high = middle;
   }
   return low;
-}
-
-function union(sets: readonly ReadonlySet<string>[]): ReadonlySet<string> {
-  return new Set(sets.flatMap((set) => [...set]));
 }
 
 /** Applies to files whose bodies are all hidden, which is the common case. */

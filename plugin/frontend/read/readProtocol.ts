@@ -12,7 +12,6 @@ import type { AnalysedRole } from "../../core/declarations.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { visible } from "../incremental/visibleFacts.ts";
 import type { OpenProject } from "../project/project.ts";
-import { askNamesAnew } from "../syntax/ask.ts";
 import { lineageOf } from "../syntax/lineage.ts";
 import { rivenDecorators } from "../syntax/riven/decoratorOf.ts";
 import { parameterNames } from "../types/parameterNames.ts";
@@ -45,7 +44,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
   const { root, cache } = open;
   const owner = declaration.node;
   const span = (node: Node): Span => spanOf(node, root);
-  const members = readMembers(owner, cache?.askNames ?? askNamesAnew);
+  const members = readMembers(owner);
   const analysed = analysis.role(owner);
   const durable = durableFields(owner);
   const foreign = foreignDecorators(owner).map(span);

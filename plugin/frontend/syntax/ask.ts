@@ -1,12 +1,12 @@
 import type { Node } from "ts-morph";
 
 /**
- * Answers a query about the types in a piece of code. Type queries dominate the cost of checking a protocol, so an
- * editor session may reuse the answer from before an edit.
+ * Looks for something rare in the types of a declaration, such as a function in a payload. Type queries dominate the
+ * cost of checking a protocol, so an editor session remembers across edits that nothing was found.
  *
  * @param question A unique key for the query.
  */
-export type Ask = (node: Node, question: string, find: () => boolean) => boolean;
+export type Ask = <T>(node: Node, question: string, find: () => T | undefined) => T | undefined;
 
 export const askAnew: Ask = (_node, _question, find) => find();
 
@@ -18,8 +18,3 @@ export const askAnew: Ask = (_node, _question, find) => find();
 export type Search = (root: Node, question: string, find: () => readonly Node[]) => readonly Node[];
 
 export const searchAnew: Search = (_root, _question, find) => find();
-
-/** Like {@link Ask}, for the names that a piece of code uses. */
-export type AskNames = (node: Node, question: string, find: () => readonly string[]) => readonly string[];
-
-export const askNamesAnew: AskNames = (_node, _question, find) => find();

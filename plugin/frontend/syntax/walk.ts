@@ -2,15 +2,7 @@ import { Node, ts } from "ts-morph";
 import { isInvariant } from "./riven/isInvariant.ts";
 import { rivenName } from "./riven/rivenName.ts";
 
-/** Visits a node and its evaluated descendants. Skips types, decorators, invariants and what sinks wrap, which no handler runs. */
-function walk(root: Node, visit: (node: Node) => void): void {
-  if (isNotEvaluated(root)) return;
-  visit(root);
-  root.forEachChild((child) => {
-    walk(child, visit);
-  });
-}
-
+/** Tests for types, decorators, invariants and what sinks wrap, which no handler runs. */
 export function isNotEvaluated(node: Node): boolean {
   return (
     ts.isTypeNode(node.compilerNode) || ts.isDecorator(node.compilerNode) || isInvariant(node) || isBehindSink(node)
@@ -36,21 +28,19 @@ export function someNode(root: Node, test: (node: Node) => boolean): boolean {
 /** Lists a node and its evaluated descendants in source order, including nested functions. */
 export function evaluatedIn(root: Node): readonly Node[] {
   const nodes: Node[] = [];
-  walk(root, (node) => {
+  const visit = (node: Node): void => {
+    if (isNotEvaluated(node)) return;
     nodes.push(node);
-  });
+    node.forEachChild(visit);
+  };
+  visit(root);
   return nodes;
 }
 
-/**
- * Visits a node and its descendants as raw compiler nodes, which is ten times faster than ts-morph's traversal.
- *
- * @param excluded Subtrees to skip.
- */
-export function visitTree(root: ts.Node, visit: (node: ts.Node) => void, excluded?: ReadonlySet<ts.Node>): void {
-  if (excluded?.has(root) === true) return;
+/** Visits a node and its descendants as raw compiler nodes, which is ten times faster than ts-morph's traversal. */
+export function visitTree(root: ts.Node, visit: (node: ts.Node) => void): void {
   visit(root);
   ts.forEachChild(root, (child) => {
-    visitTree(child, visit, excluded);
+    visitTree(child, visit);
   });
 }

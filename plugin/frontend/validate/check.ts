@@ -17,7 +17,7 @@ export interface Check {
   /** Finds the evaluated nodes in the roles, and in the declarations that they use, that satisfy a predicate; see `SearchedCode.find`. */
   readonly find: (question: string, test: (node: Node) => boolean) => readonly Node[];
   readonly analysis: ProjectAnalysis;
-  /** Answers cached type queries about method bodies. */
+  /** Caches type queries about declarations. Those in a predicate of `find` are cached with it. */
   readonly ask: Ask;
   readonly report: Report;
   /** The reports so far. */

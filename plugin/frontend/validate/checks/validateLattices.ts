@@ -23,8 +23,7 @@ export const validateLattices: Validator = (check) => {
 
 function checkField(field: PropertyDeclaration, code: RoleCode, check: Check): void {
   const { ask, report, open } = check;
-  if (ask(field, "is no lattice", () => latticeOf(field.getType()) === undefined)) return;
-  const lattice = latticeOf(field.getType());
+  const lattice = ask(field, "is a lattice", () => latticeOf(field.getType()));
   if (lattice === undefined) return;
   const name = `${code.role.name}.${field.getName()}`;
   const initializer = field.getInitializer();
@@ -63,8 +62,7 @@ function checkParameter(parameter: ParameterDeclaration, { report }: Check): voi
   }
 }
 
-function checkCreation(creation: NewExpression, { ask, report }: Check): void {
-  if (!ask(creation, "is a lattice", () => latticeOf(creation.getType()) !== undefined)) return;
+function checkCreation(creation: NewExpression, { report }: Check): void {
   const lattice = latticeOf(creation.getType());
   if (lattice === undefined || isWhereItBelongs(creation)) return;
   report("RVN144", `this \`${lattice}\` is created outside a field initializer`, creation, { help: instead(lattice) });

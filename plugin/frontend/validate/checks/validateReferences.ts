@@ -65,7 +65,7 @@ export const validateBindings: Validator = (check) => {
 };
 
 function checkNode(node: Node, check: Check): void {
-  const isReference = (one: Node): boolean => check.ask(one, "is a Ref", () => isRef(one.getType()));
+  const isReference = (value: Node): boolean => isRef(value.getType());
   if (Node.isBinaryExpression(node) && EQUALITIES.has(node.getOperatorToken().getKind())) {
     if ([node.getLeft(), node.getRight()].every(isReference))
       report(node, pairFixes(node.getLeft(), node.getRight(), check), check);

@@ -60,9 +60,10 @@ function testedClasses({ find }: Check): readonly string[] {
 }
 
 /** The type of a `Ref` has every public member of its role, but only handlers are messages. */
-function checkMessage(access: PropertyAccessExpression, { ask, report }: Check): void {
-  const [receiver, name] = [access.getExpression(), access.getName()];
-  if (name === "id" || !ask(receiver, "is a Ref", () => isRef(receiver.getType()))) return;
+function checkMessage(access: PropertyAccessExpression, { report }: Check): void {
+  const receiver = access.getExpression();
+  const name = access.getName();
+  if (name === "id" || !isRef(receiver.getType())) return;
   for (const target of refTargets(receiver.getType().getNonNullableType()) ?? []) {
     const role = roleDeclaration(target);
     const member = lineageOf(target).classes.flatMap((node) => node.getInstanceMember(name) ?? []);
@@ -97,7 +98,7 @@ function checkPayloadTypes(
     const isListed = parameterNames(role.node, method.getName()) !== undefined;
     // RVN112 reports a sender in the place of the payload.
     const payloads = (isListed ? parametersOf(method) : method.getParameters().slice(0, 1)).filter(
-      (one) => !ask(one, "is a Ref", () => isRef(one.getType())),
+      (payload) => ask(payload, "is a Ref", () => (isRef(payload.getType()) ? payload : undefined)) === undefined,
     );
     return payloads.map((payload) => ({
       payload,
@@ -105,10 +106,9 @@ function checkPayloadTypes(
     }));
   });
   for (const { payload, subject } of values) {
-    const find = (): NotPlain | undefined => notPlain(payload.getType(), payload, checker, "message", tested);
-    const problem = ask(payload, `is plain data, without ${tested.join()}`, () => find() === undefined)
-      ? undefined
-      : find();
+    const problem = ask(payload, `is plain data, without ${tested.join()}`, () =>
+      notPlain(payload.getType(), payload, checker, "message", tested),
+    );
     if (problem === undefined) continue;
     const path = [subject, ...problem.path];
     reportNotPlain(problem, "RVN121", path, payload.getTypeNode() ?? payload, report);
@@ -117,11 +117,10 @@ function checkPayloadTypes(
 
 function checkReplyTypes({ entries }: RoleCode, { ask, report, checker }: Check): void {
   for (const { method } of entries.filter(({ trigger }) => trigger.name === "Ask")) {
-    const find = (): NotPlain | undefined => {
+    const problem = ask(method, "replies with plain data", () => {
       const result = method.getReturnType();
       return notPlain(result.getAwaitedType() ?? result, method, checker);
-    };
-    const problem = ask(method, "replies with plain data", () => find() === undefined) ? undefined : find();
+    });
     if (problem === undefined) continue;
     const path = [`the reply of \`${method.getName()}\``, ...problem.path];
     reportNotPlain(problem, "RVN121", path, method.getReturnTypeNode() ?? method.getNameNode(), report);
@@ -142,11 +141,12 @@ function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
   );
   const reported = new Set<ClassDeclaration>();
   for (const output of outputs) {
-    const find = (): readonly ClassDeclaration[] => {
+    const owners = ask(output, "carries an instance", () => {
       const type = Node.isMethodDeclaration(output) ? output.getReturnType() : output.getType();
-      return classesIn(type.getAwaitedType() ?? type, output, checker);
-    };
-    for (const owner of ask(output, "carries an instance", () => find().length > 0) ? find() : []) {
+      const found = classesIn(type.getAwaitedType() ?? type, output, checker);
+      return found.length > 0 ? found : undefined;
+    });
+    for (const owner of owners ?? []) {
       if (reported.has(owner) || roleDeclaration(owner) !== undefined || foreignDecorators(owner).every(onlyValidates))
         continue;
       reported.add(owner);
@@ -221,15 +221,12 @@ function checkField(
   { ask, report, open, checker, diagnostics }: Check,
 ): void {
   const use = Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined ? "durable" : "volatile";
-  if (ask(field, "is plain data", () => notPlain(field.getType(), field, checker, use) === undefined)) return;
+  const problem = ask(field, "is plain data", () => notPlain(field.getType(), field, checker, use));
+  if (problem === undefined) return;
   if (use === "volatile" && comesFromSink(field)) return;
-  const type = field.getType();
-
-  if (latticeOf(type) !== undefined) return; // see validateLattices
+  if (latticeOf(field.getType()) !== undefined) return; // see validateLattices
   // A socket or a file has one error, at the call that opens it.
   if (diagnostics.some(({ code, span }) => code === "RVN103" && contains(spanOf(field, open.root), span))) return;
-  const problem = notPlain(type, field, checker, use);
-  if (problem === undefined) return;
   const isRefField = problem.kind === "ref" && Node.isPropertyDeclaration(field);
   const fix = isRefField ? storeIdsFix(field, open.sources, open.root) : undefined;
   const path = [`${use === "durable" ? "the durable field " : ""}\`${role}.${field.getName()}\``, ...problem.path];
@@ -240,33 +237,25 @@ function checkField(
  * Checks the argument of a send, whose type may be more specific than the payload's, as with a spread or a class
  * instance.
  */
-function checkSend(call: CallExpression, { ask, report, checker }: Check): void {
+function checkSend(call: CallExpression, { report, checker }: Check): void {
   const callee = call.getExpression();
   const [argument] = call.getArguments();
   if (argument === undefined || !Node.isPropertyAccessExpression(callee)) return;
   const receiver = callee.getExpression();
-  if (!ask(receiver, "is a Ref", () => isRef(receiver.getType()))) return;
-  if (ask(argument, "is plain data", () => notPlain(argument.getType(), argument, checker) === undefined)) return;
+  if (!isRef(receiver.getType())) return;
   const problem = notPlain(argument.getType(), argument, checker);
   if (problem !== undefined)
     reportNotPlain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
 }
 
 /** Checks local collections for references as keys. Other objects keep their identity for as long as such a collection lives. */
-function checkCollection(node: Node, { ask, report, checker }: Check): void {
-  if (ask(node, "is no collection by references", () => keyedByReferences(node, checker) === undefined)) return;
-  const problem = keyedByReferences(node, checker);
-  const name = node.getType().getSymbol()?.getName() ?? "";
-  if (problem !== undefined) reportNotPlain(problem, "RVN125", [`this \`${name}\``], node, report);
-}
-
-function keyedByReferences(node: Node, checker: Check["checker"]): NotPlain | undefined {
-  if (node.getAncestors().some(Node.isPropertyDeclaration)) return undefined;
-  const type = node.getType();
-  const name = type.getSymbol()?.getName();
-  if (name !== "Map" && name !== "Set") return undefined;
-  const problem = notPlain(type, node, checker, "volatile");
-  return problem?.kind === "ref" && problem.path.length === 0 ? problem : undefined;
+function checkCollection(node: Node, { report, checker }: Check): void {
+  if (node.getAncestors().some(Node.isPropertyDeclaration)) return;
+  const name = node.getType().getSymbol()?.getName();
+  if (name !== "Map" && name !== "Set") return;
+  const problem = notPlain(node.getType(), node, checker, "volatile");
+  if (problem?.kind === "ref" && problem.path.length === 0)
+    reportNotPlain(problem, "RVN125", [`this \`${name}\``], node, report);
 }
 
 function reportNotPlain(

@@ -93,13 +93,26 @@ describe("CachedReadings", () => {
     expect(after[0]).not.toEqual(before[0]);
   });
 
-  it("analyses all roles again if an edit makes one of them change a module", () => {
-    const module = `const limits = { books: 1 };
+  describe("beside a module's object", () => {
+    const source = `const limits = { books: 1 };
 function limit(): number { return limits.books; }
 function raise(): void { limits.books += 1; }
-`;
-    const source = module + role("Shelf", "this.books.set(m.title, limit());") + role("Desk", "void m;");
-    const [before = [], after = []] = around(source, "void m;", "raise();");
-    expect(after[0]).not.toEqual(before[0]);
+${role("Shelf", "this.books.set(m.title, limit());")}${role("Desk", "void m;")}`;
+
+    it.each(["raise();", "limits.books += 1;"])("analyses all roles again if one of them gains `%s`", (statement) => {
+      const [before = [], after = []] = around(source, "void m;", statement);
+      expect(after[0]).not.toEqual(before[0]);
+    });
+
+    it("keeps a role if another begins to read the object", () => {
+      const [before = [], after = []] = around(source, "void m;", "void limits.books;");
+      expect(after[0]).toBe(before[0]);
+    });
+
+    it("analyses a role again if an edit lets unanalysed code reach the object", () => {
+      const registered = `${source} declare function register(value: unknown): void; register(Desk.prototype.limit);`;
+      const [before = [], after = []] = around(registered, "return 4;", "register(limits); return 4;");
+      expect(after[0]).not.toEqual(before[0]);
+    });
   });
 });

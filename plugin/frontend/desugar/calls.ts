@@ -77,7 +77,8 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
   }
   const binding = ts.isPropertyAccessExpression(target) ? b.bindings.ofPath(target) : undefined;
   const isOwnGlobal = binding?.kind === "library" && !isProvided(binding.name);
-  if ((isOwnGlobal || (binding?.kind === "slot" && !ignoresThis(b, binding.declaration))) && isAccess(target)) {
+  const mayUseNamespace = binding?.kind === "slot" && !ignoresThis(b, binding.declaration);
+  if ((isOwnGlobal || mayUseNamespace) && isAccess(target)) {
     const mentions = [node, target.expression].flatMap((part) => b.unit.mentions.free(part));
     return b.opaque(node, "a call that passes a module or namespace as `this`", [], mentions);
   }

@@ -2,8 +2,9 @@
 import { ts } from "ts-morph";
 import type { Slot, Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
-import { boundNames, isErased, isVar, isVarScope, literalKey, unwrap } from "./nodes.ts";
+import { isErased, isVar, isVarScope, literalKey, unwrap } from "./nodes.ts";
 import { assign } from "./patterns.ts";
+import { boundNames } from "../syntax/references.ts";
 
 /** Lists the block-scoped variables that a statement, or the head of a loop, declares. */
 export function lexicalSlots(b: Builder, node: ts.Node): readonly Slot[] {

@@ -4,10 +4,11 @@ import type { Reason } from "../../model/reason.ts";
 import type { Code, Slot, Temp } from "../../core/ir/ir.ts";
 import { Builder, RETURN, type Built, type Unit } from "./builder.ts";
 import { hoistVars, varSlots } from "./declarations.ts";
-import { boundNames, contains, hasModifier, isErased, thisContainer } from "./nodes.ts";
+import { contains, hasModifier, isErased, thisContainer } from "./nodes.ts";
 import { assign, withDefault } from "./patterns.ts";
 import { isSuper } from "./places.ts";
 import { statements } from "./statements.ts";
+import { boundNames } from "../syntax/references.ts";
 
 /** The parts of a function that its parameters and body do not determine. */
 export type Head = Pick<Code, "name" | "span" | "kind" | "self" | "target" | "mentions">;

@@ -1,6 +1,7 @@
 /** Questions that the syntax alone answers. */
 import { ts } from "ts-morph";
 import { PRIVATE_MEMBER, REPEATED_CLASS } from "../../core/ir/ir.ts";
+import { isAssignmentOperator, isIncrement } from "../syntax/references.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -30,13 +31,11 @@ export function isDynamicImport(node: ts.Node): node is ts.CallExpression {
 }
 
 export function isAssignment(node: ts.Node): node is ts.BinaryExpression {
-  if (!ts.isBinaryExpression(node)) return false;
-  return node.operatorToken.kind >= Kind.FirstAssignment && node.operatorToken.kind <= Kind.LastAssignment;
+  return ts.isBinaryExpression(node) && isAssignmentOperator(node.operatorToken.kind);
 }
 
 export function isUpdate(node: ts.Node): node is ts.PrefixUnaryExpression | ts.PostfixUnaryExpression {
-  if (!ts.isPrefixUnaryExpression(node) && !ts.isPostfixUnaryExpression(node)) return false;
-  return node.operator === Kind.PlusPlusToken || node.operator === Kind.MinusMinusToken;
+  return (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) && isIncrement(node);
 }
 
 /** Tests whether the value of an expression is discarded. */
@@ -92,12 +91,6 @@ function isVariable(name: ts.Identifier, parent: ts.Node): boolean {
   }
   if (ts.isLabeledStatement(parent) || ts.isBreakOrContinueStatement(parent)) return false;
   return !("name" in parent) || parent.name !== name;
-}
-
-/** Lists the variables that a name or pattern declares. */
-export function boundNames(name: ts.BindingName): readonly ts.Identifier[] {
-  if (ts.isIdentifier(name)) return [name];
-  return name.elements.flatMap((element) => (ts.isOmittedExpression(element) ? [] : boundNames(element.name)));
 }
 
 export function isVar(node: ts.Node): boolean {

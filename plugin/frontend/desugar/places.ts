@@ -47,11 +47,8 @@ export function readThis(b: Builder, node: ts.Node): Temp {
 export function place(b: Builder, target: ts.Expression): Place {
   const node = unwrap(target);
   const binding = b.bindings.ofPath(node);
-  if (
-    binding?.kind === "slot" &&
-    binding.slot.mutable &&
-    (ts.isIdentifier(node) || isInNamespace(binding.declaration))
-  ) {
+  const isMutable = binding?.kind === "slot" && binding.slot.mutable;
+  if (isMutable && (ts.isIdentifier(node) || isInNamespace(binding.declaration))) {
     const { slot } = binding;
     return { read: () => b.get(node, slot), write: (at, value) => b.emit(at, { op: "set", slot, value }) };
   }

@@ -11,9 +11,10 @@ import {
   lexicalSlots,
   varSlots,
 } from "./declarations.ts";
-import { boundNames, contains, isErased } from "./nodes.ts";
+import { contains, isErased } from "./nodes.ts";
 import { assign } from "./patterns.ts";
 import { terminates } from "./termination.ts";
+import { boundNames } from "../syntax/references.ts";
 
 const Kind = ts.SyntaxKind;
 

@@ -3,10 +3,11 @@ import { ts, type ClassDeclaration } from "ts-morph";
 import type { FrozenConstant, TopLevel } from "../../core/declarations.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import type { Desugared } from "../desugar/desugarProgram.ts";
-import { boundNames, hasModifier, isErased, unwrap } from "../desugar/nodes.ts";
+import { hasModifier, isErased, unwrap } from "../desugar/nodes.ts";
 import { packagedModules, packageEntries } from "../project/loads.ts";
 import type { OpenProject } from "../project/project.ts";
 import { lineageOf } from "../syntax/lineage.ts";
+import { boundNames } from "../syntax/references.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 
 interface Variable {

@@ -48,7 +48,8 @@ export class TypeQueries {
       };
       const found = text === undefined ? undefined : this.checker.resolveName(text, at, ts.SymbolFlags.Type, false);
       const isLocal = found?.declarations?.some(({ parent }) => ts.isBlock(parent)) === true;
-      return (isLocal && symbol !== undefined && symbol !== found) || node.forEachChild(hasHiddenName) === true;
+      const isHidden = isLocal && symbol !== undefined && symbol !== found;
+      return isHidden || node.forEachChild(hasHiddenName) === true;
     };
     const node = this.checker.typeToTypeNode(
       type,

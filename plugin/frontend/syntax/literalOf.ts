@@ -1,5 +1,4 @@
 import { Node, SyntaxKind, type Expression } from "ts-morph";
-import { numberOf } from "./numberOf.ts";
 
 /** A literal value in the source. */
 export type Literal = string | number | boolean | null | readonly Literal[] | { readonly [name: string]: Literal };
@@ -13,7 +12,8 @@ export type LiteralResult =
 export function literalOf(expression: Expression): LiteralResult {
   const bare = withoutAssertions(expression);
   if (Node.isStringLiteral(bare) || Node.isNoSubstitutionTemplateLiteral(bare)) return literal(bare.getLiteralText());
-  if (Node.isNumericLiteral(bare)) return literal(numberOf(bare));
+  // ts-morph's `getLiteralValue` stops at the exponent, and reads `1e21` as 1.
+  if (Node.isNumericLiteral(bare)) return literal(Number(bare.compilerNode.text));
   if (Node.isTrueLiteral(bare)) return literal(true);
   if (Node.isFalseLiteral(bare)) return literal(false);
   if (Node.isNullLiteral(bare)) return literal(null);

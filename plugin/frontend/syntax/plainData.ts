@@ -126,7 +126,8 @@ function search(
   const element = elementOfListInterface(type, walk.checker);
   if (element !== undefined) return inside(element, "[]");
   const name = symbol === undefined ? "__type" : declaredName(symbol.compilerSymbol);
-  if (symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol) && !isRecordOfPackage(type, symbol)) {
+  const isOfLibrary = symbol !== undefined && isNamed(symbol) && isFromLibrary(symbol);
+  if (isOfLibrary && !isRecordOfPackage(type, symbol)) {
     if (CONTAINERS.has(name)) return container(type, name, inside, found);
     if (PLAIN_CLASSES.has(name)) return undefined;
     if (walk.use === "volatile" && (VOLATILE_CLASSES.test(name) || UNCHANGING_CLASSES.has(name))) return undefined;
@@ -169,7 +170,8 @@ function search(
     const base = isComputed ? "a computed class" : baseSymbol.getName();
     // The type of a base such as `PartialType(Dto)` is that of a record, and a message carries only its properties.
     const isRecord = walk.use === "message" && baseSymbol?.hasFlags(SymbolFlags.TypeLiteral) === true;
-    if (foreignBase !== undefined && !isRecord && !(walk.use === "volatile" && base.endsWith("Error")))
+    const isKeptError = walk.use === "volatile" && base.endsWith("Error");
+    if (foreignBase !== undefined && !isRecord && !isKeptError)
       return {
         ...found(`an instance of ${name}, a subclass of ${base}`),
         ...(CONTAINERS.has(base) && {
@@ -225,8 +227,9 @@ function ofProperty(property: MorphSymbol, at: Node, path: readonly string[], wa
   if (walk.use === "volatile" && comesFromSink(declaration)) return undefined;
   // A constructor may hand references to the objects that it creates.
   const type = property.getTypeAtLocation(at);
-  const isOfClass = declaration?.getFirstAncestor((node) => Node.isClassDeclaration(node) || Node.isTypeNode(node));
-  if (walk.use === "volatile" && Node.isClassDeclaration(isOfClass) && (isRef(type) || isPeers(type))) return undefined;
+  const owner = declaration?.getFirstAncestor((node) => Node.isClassDeclaration(node) || Node.isTypeNode(node));
+  const isOfHelper = walk.use === "volatile" && Node.isClassDeclaration(owner);
+  if (isOfHelper && (isRef(type) || isPeers(type))) return undefined;
   if (name.startsWith("#") && walk.use === "message")
     return { what: "a `#` member", kind: "other", path: here, declaration };
   if (name.startsWith("__@")) return { what: "a property that is named by a symbol", kind: "other", path, declaration };
@@ -277,7 +280,7 @@ function container(
 }
 
 /** Tests whether two equal values of this type may be different keys. */
-export function hasIdentity(type: Type): boolean {
+function hasIdentity(type: Type): boolean {
   if (type.isUnion()) return type.getUnionTypes().some(hasIdentity);
   if (type.isIntersection()) return type.getIntersectionTypes().every(hasIdentity);
   return isObjectLike(type);

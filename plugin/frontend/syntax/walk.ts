@@ -1,6 +1,6 @@
 import { Node, ts } from "ts-morph";
 import { isInvariant } from "./riven/isInvariant.ts";
-import { rivenName } from "./riven/rivenName.ts";
+import { rivenCall } from "./riven/rivenName.ts";
 
 /** Tests for types, decorators, invariants and what sinks wrap, which no handler runs. */
 export function isNotEvaluated(node: Node): boolean {
@@ -16,8 +16,7 @@ function isBehindSink(node: Node): boolean {
     return false;
   // Handlers cannot call either function, and resolving the callee of each of their calls would be slow.
   if (ts.findAncestor(parent, ts.isMethodDeclaration) !== undefined) return false;
-  const call = node.getParent();
-  return Node.isCallExpression(call) && ["sink", "inert"].includes(rivenName(call.getExpression()) ?? "");
+  return ["sink", "inert"].includes(rivenCall(node.getParent()) ?? "");
 }
 
 /** Tests whether a node or any evaluated descendant satisfies a predicate. */

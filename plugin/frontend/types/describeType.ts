@@ -288,15 +288,14 @@ export function createTypeDescriber(
       .getProperties()
       .filter((property) => !isBehaviour(property))
       .map((property) =>
-        isArrowMember(property)
-          ? named(property.name, unionOf([]), false)
-          : named(
-              property.name,
-              describe(checker.getTypeOfSymbol(property)),
-              (property.flags & ts.SymbolFlags.Optional) !== 0,
-            ),
+        isArrowMember(property) ? named(property.name, unionOf([]), false) : describeProperty(property),
       );
     return { kind: "object", class: declaredName(type.symbol), properties };
+  }
+
+  function describeProperty(property: ts.Symbol): NamedSchema {
+    const isOptional = (property.flags & ts.SymbolFlags.Optional) !== 0;
+    return named(property.name, describe(checker.getTypeOfSymbol(property)), isOptional);
   }
 
   function tupleOf(type: ts.TupleTypeReference): Schema {
@@ -319,13 +318,7 @@ export function createTypeDescriber(
       .getProperties()
       // A property whose key is a symbol is a brand: no message can carry it.
       .filter(({ escapedName }) => !(escapedName as string).startsWith("__@"))
-      .map((property) =>
-        named(
-          property.name,
-          describe(checker.getTypeOfSymbol(property)),
-          (property.flags & ts.SymbolFlags.Optional) !== 0,
-        ),
-      );
+      .map(describeProperty);
     const signatures = checker.getIndexInfosOfType(type);
     const closed = { kind: "object", properties } as const;
     const isOpen = (reading === bound || hasGenericKeys(type)) && !isOpaqueRecord(closed);
@@ -368,12 +361,11 @@ function isAmbientModule(node: ts.Node): boolean {
 }
 
 function isOfPackage(type: ts.Type): boolean {
-  return (type.getSymbol()?.declarations ?? []).some(
-    (node) =>
-      (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) &&
-      node.getSourceFile().isDeclarationFile &&
-      (ts.isExternalModule(node.getSourceFile()) || ts.findAncestor(node, isAmbientModule) !== undefined),
-  );
+  const isInModule = (node: ts.Node): boolean =>
+    ts.isExternalModule(node.getSourceFile()) || ts.findAncestor(node, isAmbientModule) !== undefined;
+  return (type.getSymbol()?.declarations ?? [])
+    .filter((node) => ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node))
+    .some((node) => node.getSourceFile().isDeclarationFile && isInModule(node));
 }
 
 /** The descriptions of types as they are declared, as the constraints of type parameters, or for known type arguments. */

@@ -1,5 +1,5 @@
 /** Finds the discriminated union in the type of a payload, and narrows the type to each of its variants. */
-import type { Definitions, ObjectSchema, Schema } from "../../../decorators/schema.ts";
+import { alternativesOf, type Definitions, type ObjectSchema, type Schema } from "../../../decorators/schema.ts";
 import type { Variant } from "../../model/protocol.ts";
 
 export interface PayloadVariant {
@@ -18,13 +18,10 @@ const MAX_ENVELOPES = 3;
  * property of an envelope, and the outermost one counts.
  */
 export function variantsOf(message: string, payload: Schema, definitions: Definitions): readonly PayloadVariant[] {
-  const membersOf = (schema: Schema): readonly Schema[] => {
-    if (schema.kind === "reference") return membersOf(definitions[schema.name] ?? { kind: "unknown" });
-    return schema.kind === "union" ? schema.members.flatMap(membersOf) : [schema];
-  };
   const tagsOf = ({ properties }: ObjectSchema, name: string): readonly Tag[] => {
     const property = properties.find((one) => one.name === name);
-    const members = property === undefined || property.optional === true ? [] : membersOf(property.schema);
+    const members =
+      property === undefined || property.optional === true ? [] : alternativesOf(property.schema, definitions);
     return members.every(isTag) ? members : [];
   };
 
@@ -45,7 +42,7 @@ export function variantsOf(message: string, payload: Schema, definitions: Defini
 
   /** Looks for a union that is inside exactly `depth` envelopes. */
   function find(schema: Schema, depth: number): readonly Narrowed[] {
-    const members = membersOf(schema);
+    const members = alternativesOf(schema, definitions);
     if (!members.every((member) => member.kind === "object")) return [];
     const [first, other] = members;
     if (first === undefined || (depth === 0) !== (other !== undefined)) return [];

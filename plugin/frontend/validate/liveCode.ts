@@ -1,7 +1,7 @@
 /** Finds the code of roles that may run in a node. Existing classes often have further methods, which only an application calls. */
 import { Node, type MethodDeclaration } from "ts-morph";
 import { contains, overlap, type Span } from "../../model/span.ts";
-import { rivenName } from "../syntax/riven/rivenName.ts";
+import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import { isNotEvaluated } from "../syntax/walk.ts";
 import type { Check } from "./check.ts";
@@ -24,8 +24,7 @@ export function findLiveCode({ roles, analysis, open }: Check): (span: Span) => 
 
 /** Returns a test for the code that the functions in `pure` and `injective` may run, or whose constants they use. */
 export function findPureCode({ find, open }: Check): (span: Span) => boolean {
-  const isWrapper = (node: Node): boolean =>
-    Node.isCallExpression(node) && ["pure", "injective"].includes(rivenName(node.getExpression()) ?? "");
+  const isWrapper = (node: Node): boolean => ["pure", "injective"].includes(rivenCall(node) ?? "");
   return reachedFrom(find("declares a pure function", isWrapper), ["toString", "toJSON", "valueOf"], [], open.root);
 }
 

@@ -2,7 +2,7 @@
 import { Node, ts, type CallExpression, type NewExpression } from "ts-morph";
 import { overlap } from "../../model/span.ts";
 import { symbolOf } from "../syntax/declarationOf.ts";
-import { rivenName } from "../syntax/riven/rivenName.ts";
+import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 import type { Check } from "./check.ts";
 
@@ -32,7 +32,7 @@ function isFollowed(call: Node, { roles, analysis, open }: Check): boolean {
 /** Follows only constants, because code such as `Object.assign(this, options)` may replace any property. */
 function isWrapped(value: Node | undefined, seen: readonly Node[]): boolean {
   if (value === undefined || seen.includes(value)) return false;
-  if (Node.isCallExpression(value) && rivenName(value.getExpression()) === "sink") return true;
+  if (rivenCall(value) === "sink") return true;
   if (Node.isIdentifier(value)) {
     const variable = symbolOf(value)?.getValueDeclaration();
     const isConstant =

@@ -21,6 +21,16 @@ export function rivenName(expression: Expression): string | undefined {
   return nameBehind(expression.getNameNode().getSymbol());
 }
 
+/** Returns the name of the `riven` function that a node calls, such as `journal`. */
+export function rivenCall(node: Node | undefined): string | undefined {
+  return Node.isCallExpression(node) ? rivenName(node.getExpression()) : undefined;
+}
+
+/** Tests for a call that binds a field to a facility of the runtime, so that the field holds no state. */
+export function isBinding(node: Node | undefined): boolean {
+  return ["peers", "peer", "self", "component", "journal", "timers"].includes(rivenCall(node) ?? "");
+}
+
 /** Follows a chain of imports and re-exports until one of them names `riven`. */
 function nameBehind(symbol: MorphSymbol | undefined): string | undefined {
   const seen = new Set<MorphSymbol>();

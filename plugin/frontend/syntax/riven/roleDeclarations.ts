@@ -1,5 +1,5 @@
 import type { ClassDeclaration, SourceFile } from "ts-morph";
-import { decoratorOf, type RivenDecorator } from "./decoratorOf.ts";
+import { decoratorOf, optionOf, type RivenDecorator } from "./decoratorOf.ts";
 import type { Literal } from "../literalOf.ts";
 
 /** A class that is decorated with `Role` from `riven`. */
@@ -23,17 +23,13 @@ export function roleDeclarations(sources: readonly SourceFile[]): readonly RoleD
 export function roleDeclaration(node: ClassDeclaration): RoleDeclaration | undefined {
   const decorator = decoratorOf(node, "Role");
   if (decorator === undefined) return undefined;
-  const options = decorator.arguments[0];
+  const deadline = optionOf(decorator, "deadline");
   return {
     name: node.getName() ?? "default",
-    external: isRecord(options) && options["external"] === true,
-    asks: isRecord(options) ? [options["asks"] ?? []].flat() : [],
-    deadline: isRecord(options) && typeof options["deadline"] === "number" ? options["deadline"] : undefined,
+    external: optionOf(decorator, "external") === true,
+    asks: [optionOf(decorator, "asks") ?? []].flat(),
+    deadline: typeof deadline === "number" ? deadline : undefined,
     node,
     decorator,
   };
-}
-
-function isRecord(value: Literal | undefined): value is { readonly [name: string]: Literal } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -14,6 +14,7 @@ import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
 import { reachesOnlySinks } from "../sinkCalls.ts";
+import { membersOf } from "../../types/typeKinds.ts";
 
 /**
  * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172),
@@ -111,18 +112,17 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   if (!Node.isCallExpression(node)) return false;
   const declaration = checker.getResolvedSignature(node.compilerNode)?.declaration;
   if (declaration?.getSourceFile().isDeclarationFile !== true) return false;
-  const members = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
   const signatures = (at: ts.Node | undefined): readonly ts.Signature[] =>
-    at === undefined ? [] : members(checker.getTypeAtLocation(at)).flatMap((type) => type.getCallSignatures());
+    at === undefined ? [] : membersOf(checker.getTypeAtLocation(at)).flatMap((type) => type.getCallSignatures());
   const takesError = (callback: ts.Signature): boolean => {
     const [first] = callback.parameters;
     // A function that uses the callback's result calls it before it returns.
     const { Void, Any, Unknown } = ts.TypeFlags;
-    const isIgnored = members(callback.getReturnType()).some(({ flags }) => flags & (Void | Any | Unknown));
+    const isIgnored = membersOf(callback.getReturnType()).some(({ flags }) => flags & (Void | Any | Unknown));
     return (
       isIgnored &&
       first !== undefined &&
-      members(checker.getTypeOfSymbol(first)).some((type) => isErrorType(checker, type))
+      membersOf(checker.getTypeOfSymbol(first)).some((type) => isErrorType(checker, type))
     );
   };
   const args = node.compilerNode.arguments;

@@ -5,7 +5,6 @@ import {
   type ClassDeclaration,
   type ClassMemberTypes,
   type ModifierableNode,
-  type ParameterDeclaration,
   type PrivateIdentifier,
   type PropertyDeclaration,
 } from "ts-morph";
@@ -16,6 +15,7 @@ import { spanOf } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
 import { hasTrigger, type RoleCode } from "../roleCode.ts";
 import { isAssigned } from "../../syntax/references.ts";
+import { declaredFields, type FieldDeclaration } from "../../read/readFields.ts";
 
 /** Reports static state, `#` members and public fields (RVN106, RVN109, RVN111). */
 export const validateMembers: Validator = (check) => {
@@ -23,19 +23,15 @@ export const validateMembers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     for (const node of code.classes) {
       checkHashNames(node, `the role \`${code.role.name}\``, check);
-      for (const member of node.getMembers()) {
-        if (!Node.isPropertyDeclaration(member) || member.isStatic() || member.isReadonly() || isHashNamed(member))
-          continue;
-        if (member.getScope() === Scope.Public && !hasTrigger(member)) reportPublicField(member, node, code, check);
-      }
-      for (const parameter of node.getConstructors().flatMap((constructor) => constructor.getParameters())) {
-        if (parameter.hasScopeKeyword() && parameter.getScope() === Scope.Public && !parameter.isReadonly()) {
-          reportPublicField(parameter, node, code, check);
-        }
-      }
+      for (const field of declaredFields(node).filter(isPublicAndMutable)) reportPublicField(field, node, code, check);
     }
   }
 };
+
+function isPublicAndMutable(field: FieldDeclaration): boolean {
+  if (field.isReadonly() || field.getScope() !== Scope.Public) return false;
+  return Node.isParameterDeclaration(field) || !(isHashNamed(field) || hasTrigger(field));
+}
 
 /** Reports the static fields of roles, and of the classes that they use, that change after their class is defined. */
 function checkStatics({ roles, find, report, analysis }: Check): void {
@@ -65,12 +61,7 @@ function staticField(access: Node): PropertyDeclaration | undefined {
   return Node.isPropertyDeclaration(declaration) && declaration.isStatic() ? declaration : undefined;
 }
 
-function reportPublicField(
-  field: PropertyDeclaration | ParameterDeclaration,
-  node: ClassDeclaration,
-  code: RoleCode,
-  check: Check,
-): void {
+function reportPublicField(field: FieldDeclaration, node: ClassDeclaration, code: RoleCode, check: Check): void {
   const name = field.getName();
   // A helper's accesses are part of a handler, and need the field to be public.
   const isUse = (one: Node): boolean => Node.isPropertyAccessExpression(one) && one.getName() === name;

@@ -66,10 +66,8 @@ function isWholeName(node: Node): boolean {
   if (!Node.isIdentifier(node) && !Node.isPropertyAccessExpression(node) && !Node.isElementAccessExpression(node))
     return false;
   const parent = node.getParent();
-  const isInner =
-    (Node.isPropertyAccessExpression(parent) || Node.isElementAccessExpression(parent)) &&
-    parent.getExpression() === node &&
-    externalName(parent) !== undefined;
+  const isAccess = Node.isPropertyAccessExpression(parent) || Node.isElementAccessExpression(parent);
+  const isInner = isAccess && parent.getExpression() === node && externalName(parent) !== undefined;
   return !isInner;
 }
 
@@ -78,9 +76,10 @@ function checkName(node: Node, { report }: Check): void {
   if (name === undefined) return;
   const restriction = restrictionOn(name);
   const parent = node.getParent();
-  const formatsNumbers = name.path.join(".") === "Intl.NumberFormat" && Node.isNewExpression(parent);
+  const formatsEnglish =
+    name.path.join(".") === "Intl.NumberFormat" && Node.isNewExpression(parent) && namesEnglish(parent);
   const testsForFunction = name.path.join(".") === "Function" && isTestedClass(node);
-  if (restriction === undefined || testsForFunction || (formatsNumbers && namesEnglish(parent))) return;
+  if (restriction === undefined || testsForFunction || formatsEnglish) return;
   const { code, because, help } = restriction;
   report(code, `\`${printExternal(name)}\` ${because}`, node, help === undefined ? {} : { help });
 }

@@ -1,7 +1,7 @@
 import { Node, SyntaxKind, type ClassDeclaration, type Type } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { isSameSpan } from "../../../model/span.ts";
-import { rivenName } from "../../syntax/riven/rivenName.ts";
+import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
@@ -33,7 +33,7 @@ export const validatePeers: Validator = ({ find, roles, report }) => {
       related: [{ message, at: target.getNameNode() ?? target }],
     });
   };
-  for (const call of find("names a peer", (node) => ["peer", "peers"].includes(calledName(node) ?? ""))) {
+  for (const call of find("names a peer", (node) => ["peer", "peers"].includes(rivenCall(node) ?? ""))) {
     const [thunk] = call.asKindOrThrow(SyntaxKind.CallExpression).getArguments();
     const named = thunk?.getType().getCallSignatures()[0]?.getReturnType().getSymbol();
     check(named?.getDeclarations().find(Node.isClassDeclaration), call);
@@ -48,19 +48,13 @@ export const validatePeers: Validator = ({ find, roles, report }) => {
   }
 };
 
-function calledName(node: Node): string | undefined {
-  return Node.isCallExpression(node) ? rivenName(node.getExpression()) : undefined;
-}
-
-const BINDINGS: ReadonlySet<string | undefined> = new Set(["self", "peer", "peers", "timers", "journal"]);
-
 /** Reports the calls of `self()` and its kin that a handler reaches (RVN189). The analysis gives up at each of them. */
 export const validateBindings: Validator = (check) => {
   const reached = handlersOf(check, check.roles).flatMap(({ opaque }) => opaque);
   if (reached.length === 0) return;
-  for (const call of check.find("calls a binding", (node) => BINDINGS.has(calledName(node)))) {
+  for (const call of check.find("calls a binding", isBinding)) {
     if (reached.some(({ span }) => isSameSpan(span, spanOf(call, check.open.root))))
-      check.report("RVN189", `a handler cannot call \`${String(calledName(call))}()\``, call);
+      check.report("RVN189", `a handler cannot call \`${String(rivenCall(call))}()\``, call);
   }
 };
 

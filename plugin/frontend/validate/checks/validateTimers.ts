@@ -1,7 +1,7 @@
 import { Node, type MethodDeclaration, type PropertyDeclaration } from "ts-morph";
 import { timerNames } from "../../read/readFields.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
-import { rivenName } from "../../syntax/riven/rivenName.ts";
+import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
 import { handlersOf, type Check, type Validator } from "../check.ts";
 import type { Entry, RoleCode } from "../roleCode.ts";
 
@@ -13,7 +13,7 @@ export const validateTimers: Validator = (check) => {
     const fields = code.classes.flatMap((node) =>
       node.getInstanceProperties().filter((field) => Node.isPropertyDeclaration(field)),
     );
-    const timers = fields.filter((field) => offeredBy(field) === "timers");
+    const timers = fields.filter((field) => rivenCall(field.getInitializer()) === "timers");
     const handlers = code.entries.filter(({ trigger }) => trigger.name === "After");
     checkNames(timers, handlers, code, check);
     for (const { method, trigger } of handlers) {
@@ -23,12 +23,6 @@ export const validateTimers: Validator = (check) => {
     for (const field of fields) checkDurable(field, check);
   }
 };
-
-/** Returns the name of the `riven` function that initializes a field, such as `journal`. */
-function offeredBy(field: PropertyDeclaration): string | undefined {
-  const initializer = field.getInitializer();
-  return Node.isCallExpression(initializer) ? rivenName(initializer.getExpression()) : undefined;
-}
 
 function checkNames(
   timers: readonly PropertyDeclaration[],
@@ -129,12 +123,10 @@ function checkKey(method: MethodDeclaration, timer: string, code: RoleCode, chec
   }
 }
 
-const NOT_DURABLE: ReadonlySet<string> = new Set(["peers", "peer", "self", "component", "journal", "timers"]);
-
 function checkDurable(field: PropertyDeclaration, { report }: Check): void {
   const durable = decoratorOf(field, "Durable");
-  const offered = offeredBy(field) ?? "";
-  if (durable === undefined || !NOT_DURABLE.has(offered)) return;
+  const offered = rivenCall(field.getInitializer()) ?? "";
+  if (durable === undefined || !isBinding(field.getInitializer())) return;
   const why =
     offered === "journal"
       ? "a journal is always durable."

@@ -17,7 +17,7 @@ import { foreignDecorators } from "../../read/foreignDecorators.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isAssigned } from "../../syntax/references.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import { rivenName } from "../../syntax/riven/rivenName.ts";
+import { isBinding } from "../../syntax/riven/rivenName.ts";
 import { isRef, latticeOf, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { parameterNames, parametersOf } from "../../types/parameterNames.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
@@ -28,7 +28,8 @@ import { isMessage, type RoleCode } from "../roleCode.ts";
 import { holdsCode } from "../../types/typeKinds.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
-import { decoratorOf, rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
+import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
+import { declaredFields } from "../../read/readFields.ts";
 
 /** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175), and the arguments of sinks (RVN193). */
 export const validateValues: Validator = (check) => {
@@ -56,7 +57,7 @@ function testedClasses({ find }: Check): readonly string[] {
   return find("tests a class", isTest)
     .filter(isTest)
     .flatMap((test) => test.getRight().getType().getSymbol()?.getDeclarations().filter(Node.isClassDeclaration) ?? [])
-    .flatMap((node) => lineageOf(node).classes.map((one) => one.getName() ?? ""));
+    .flatMap((node) => lineageOf(node).classes.map((owner) => owner.getName() ?? ""));
 }
 
 /** The type of a `Ref` has every public member of its role, but only handlers are messages. */
@@ -67,10 +68,9 @@ function checkMessage(access: PropertyAccessExpression, { report }: Check): void
   for (const target of refTargets(receiver.getType().getNonNullableType()) ?? []) {
     const role = roleDeclaration(target);
     const member = lineageOf(target).classes.flatMap((node) => node.getInstanceMember(name) ?? []);
-    const isHandler = member.some(
-      (one) => Node.isMethodDeclaration(one) && rivenDecorators(one).some(isMessageTrigger),
-    );
-    if (role === undefined || role.external || isHandler || member[0] === undefined) continue;
+    if (role === undefined || role.external || member[0] === undefined) continue;
+    const decorators = member.filter(Node.isMethodDeclaration).flatMap(rivenDecorators);
+    if (decorators.some((decorator) => isMessage(decorator.name))) continue;
     report(
       "RVN110",
       `\`${role.name}.${name}\` is not a message handler, so a \`Ref\` does not have it`,
@@ -80,10 +80,6 @@ function checkMessage(access: PropertyAccessExpression, { report }: Check): void
       },
     );
   }
-}
-
-function isMessageTrigger({ name }: RivenDecorator): boolean {
-  return name === "On" || name === "Ask";
 }
 
 function checkPayloadTypes(
@@ -163,11 +159,9 @@ function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
 }
 
 function checkFields({ role, classes }: RoleCode, check: Check): void {
-  for (const node of classes) {
-    for (const field of node.getProperties())
-      if (!field.isStatic() && !isBound(field)) checkField(field, role.name, check);
-    const parameters = node.getConstructors().flatMap((constructor) => constructor.getParameters());
-    for (const parameter of parameters) if (parameter.isParameterProperty()) checkField(parameter, role.name, check);
+  for (const field of classes.flatMap(declaredFields)) {
+    const holdsState = Node.isParameterDeclaration(field) || !isBound(field);
+    if (holdsState) checkField(field, role.name, check);
   }
 }
 
@@ -178,7 +172,7 @@ function checkPackageInstances(check: Check): void {
   const held = roles
     .flatMap(({ role }) => analysis.role(role.node)?.classes ?? [])
     .flatMap(({ name }) => analysis.classNamed(name) ?? []);
-  const owners = [...roles.flatMap(({ classes }) => classes), ...held.flatMap((one) => lineageOf(one).classes)];
+  const owners = [...roles.flatMap(({ classes }) => classes), ...held.flatMap((owner) => lineageOf(owner).classes)];
   for (const node of check.find("puts an instance of a package into a property", isKeptInstance)) {
     const owner = node.getFirstAncestor(Node.isClassDeclaration);
     if (owner === undefined || !owners.includes(owner)) continue;
@@ -205,14 +199,11 @@ function isKeptInstance(node: Node): boolean {
   );
 }
 
-const BINDINGS: ReadonlySet<string> = new Set(["peers", "peer", "self", "component", "journal", "timers"]);
-
 /** Tests whether a field is bound to a runtime facility instead of holding state. */
 function isBound(field: PropertyDeclaration): boolean {
   const written = field.getInitializer();
   const isOthers = Node.isPropertyAccessExpression(written) && written.getName() === "others";
-  const initializer = isOthers ? written.getExpression() : written;
-  return Node.isCallExpression(initializer) && BINDINGS.has(rivenName(initializer.getExpression()) ?? "");
+  return isBinding(isOthers ? written.getExpression() : written);
 }
 
 function checkField(
@@ -266,22 +257,12 @@ function reportNotPlain(
   report: Check["report"],
   fixes: readonly Fix[] = [],
 ): void {
-  const code =
-    problem.kind === "lattice"
-      ? "RVN144"
-      : problem.kind === "identity"
-        ? "RVN126"
-        : problem.kind === "ref" && otherwise === "RVN122"
-          ? "RVN125"
-          : otherwise;
+  const ofRef = otherwise === "RVN122" ? "RVN125" : otherwise;
+  const code = ({ lattice: "RVN144", identity: "RVN126", ref: ofRef, other: otherwise } as const)[problem.kind];
   const [root = "", ...steps] = path;
   const where = steps.length === 0 ? "" : ` at \`${steps.join(".").replaceAll(".[]", "[]")}\``;
-  const verb =
-    problem.kind !== "other" && problem.kind !== "lattice" && problem.what.includes(" as ")
-      ? "has"
-      : steps.length === 0
-        ? "is"
-        : "contains";
+  const isKey = (problem.kind === "ref" || problem.kind === "identity") && problem.what.includes(" as ");
+  const verb = isKey ? "has" : steps.length === 0 ? "is" : "contains";
   const related = problem.declaration === undefined ? [] : [{ message: "declared here", at: problem.declaration }];
   const [what = "", reason] = problem.what.split(", ");
   report(code, `${root} ${verb} ${what}${where}${reason === undefined ? "" : `, ${reason}`}`, place, {

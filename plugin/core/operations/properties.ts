@@ -123,7 +123,11 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
       : run.data(run.terms.opaque("an index that may be missing", [key.term]), primitive(NUMBER));
   if (kindOf(container) !== "record") return refuseName(run, container);
   return isRoot(run, container)
-    ? unanalysed(run, "a computed property of `this`: it may be any field", [container])
+    ? unanalysed(
+        run,
+        { what: "a computed property of `this`: it may be any field", fix: "name the member or use a `Map`" },
+        [container],
+      )
     : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
 }
 

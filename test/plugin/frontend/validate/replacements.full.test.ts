@@ -45,13 +45,8 @@ it.each(['this[m.n > 0 ? "yes" : "no"] += 1;', "(this as any)[m.k] += 1;", "this
   "warns of the computed member in `%s`",
   (use) => {
     const fields = "private yes = 0; private no = 0; private up(): void { this.yes += 1; }";
-    expect(
-      diagnosticsOf({ fields, body: `${use} return this.yes - this.no;` }, false).map((d) => [
-        d.code,
-        d.scenario,
-        d.help,
-      ]),
-    ).toEqual(1);
+    const found = diagnosticsOf({ fields, body: `${use} return this.yes - this.no;` }, false);
+    expect(found).toMatchObject([{ code: "RVN185", help: "name the member or use a `Map`." }]);
   },
 );
 

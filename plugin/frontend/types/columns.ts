@@ -1,6 +1,6 @@
 /**
  * Derives the columns of a message from the schema against which the runtime validates it. The checker's view of the
- * same type would claim too much: it gives `{ id: string } | Record<string, string>` an `id`, which a message may lack.
+ * same type would claim too much: for the checker, `{ id: string } | Record<string, string>` always has an `id`.
  */
 import { alternativesOf, type Definitions, type Schema } from "../../../decorators/schema.ts";
 import type { Column, Shape } from "../../model/protocol.ts";
@@ -24,13 +24,15 @@ export function columnsOf(payload: Schema, definitions: Definitions): readonly O
   const resolve = (schemas: readonly Schema[]): Values => [
     ...new Set(schemas.flatMap((schema) => alternativesOf(schema, definitions))),
   ];
-  const at = (owners: Values, name: string): Values => resolve(owners.flatMap((owner) => propertyOf(owner, name)));
+  // A server may add properties to a record, so one that is not declared may hold anything.
+  const at = (owners: Values, name: string): Values =>
+    resolve(owners.flatMap((owner) => propertyOf(owner, name) ?? UNKNOWN));
 
   function columnsIn(owners: Values, path: readonly string[]): readonly Omit<Column, "type">[] {
     if (path.length >= MAX_COLUMN_DEPTH || !owners.every((owner) => owner.kind === "object")) return [];
     const isPartial = owners.length > 1 || owners.some(({ index }) => index !== undefined);
-    const [names = [], ...others] = owners.map(namesOf);
-    const common = names.filter((name) => others.every((declared) => declared.includes(name)));
+    const names = [...new Set(owners.flatMap(namesOf))];
+    const common = names.filter((name) => owners.every((owner) => propertyOf(owner, name) !== undefined));
     return common.flatMap((name) => {
       const values = at(owners, name);
       const column: Omit<Column, "type"> = {
@@ -139,15 +141,16 @@ function namesOf(schema: Schema): readonly string[] {
   return schema.kind === "object" ? schema.properties.map(({ name }) => name) : [];
 }
 
-/** A server may add properties to a record, so one that is not declared may hold anything. */
-function propertyOf(schema: Schema, name: string): readonly Schema[] {
+/** Returns undefined unless the type declares the property, by its name or by an index signature. */
+function propertyOf(schema: Schema, name: string): readonly Schema[] | undefined {
   if (schema.kind === "tuple") {
     const position = namesOf(schema).indexOf(name);
-    const element = schema.elements[position] ?? UNKNOWN;
-    return position < schema.required ? [element] : [element, MISSING];
+    const element = schema.elements[position];
+    return element && (position < schema.required ? [element] : [element, MISSING]);
   }
-  const property = schema.kind === "object" ? schema.properties.find((other) => other.name === name) : undefined;
-  if (property === undefined) return [UNKNOWN];
+  if (schema.kind !== "object") return undefined;
+  const property = schema.properties.find((other) => other.name === name);
+  if (property === undefined) return schema.index?.key.kind === "string" ? [schema.index.value, MISSING] : undefined;
   return property.optional === true ? [property.schema, MISSING] : [property.schema];
 }
 

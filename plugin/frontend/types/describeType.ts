@@ -133,7 +133,7 @@ export function createTypeDescriber(
 
   /** Lists the values besides records of a type such as `Readonly<T>`, which leaves a primitive as it is and maps an array to an array. */
   function passedThrough(type: ts.Type, seen: readonly ts.Type[] = []): readonly Schema[] {
-    const source = mappedSource(type);
+    const source = mappedSource(type, checker);
     if (source === undefined) return [];
     const constraint = checker.getBaseConstraintOfType(source);
     // A constraint such as `T extends Json<T>` excludes no primitive.
@@ -161,7 +161,7 @@ export function createTypeDescriber(
       // A member with methods decides, because no message can have its type.
       const members = type.types
         .filter(({ flags }) => flags & ts.TypeFlags.Object)
-        .filter((one) => mappedSource(one) === undefined)
+        .filter((one) => mappedSource(one, checker) === undefined)
         .map(describe);
       return members.find(({ kind }) => kind !== "object" && kind !== "reference") ?? objectOf(type);
     }
@@ -321,7 +321,7 @@ export function createTypeDescriber(
       .map(describeProperty);
     const signatures = checker.getIndexInfosOfType(type);
     const closed = { kind: "object", properties } as const;
-    const isOpen = (reading === bound || hasGenericKeys(type)) && !isOpaqueRecord(closed);
+    const isOpen = (reading === bound || hasGenericKeys(type, checker)) && !isOpaqueRecord(closed);
     if (signatures.length === 0) return isOpen ? { ...closed, index: ANY_PROPERTY } : closed;
     const key = unionOf(signatures.map(({ keyType }) => describe(keyType)));
     const value = unionOf(signatures.map((signature) => describe(signature.type)));
@@ -381,28 +381,32 @@ function createReading(): Reading {
   return { names: new Map(), described: new Map(), enclosing: [] };
 }
 
-/**
- * Tests for a type such as `Partial<T>`, `Omit<T, "id">` or `Record<K, V>`, whose properties depend on a type parameter. The checker has
- * no public accessor for the keys of a mapped type, and sets `constraintType` when it lists the properties.
- */
-function hasGenericKeys(type: ts.Type): boolean {
-  if (type.isIntersection()) return type.types.some(hasGenericKeys);
+/** The checker has no public accessor for the keys of a mapped type, and sets `constraintType` only when it needs it. */
+function keysOf(mapped: ts.Type & { readonly constraintType?: ts.Type }, checker: ts.TypeChecker): ts.Type | undefined {
+  mapped.getProperties();
+  // With `T extends Item[]`, the properties of `Readonly<T>` are those of an array, so only printing needs its keys.
+  if (mapped.constraintType === undefined) checker.typeToString(mapped, undefined, ts.TypeFormatFlags.InTypeAlias);
+  return mapped.constraintType;
+}
+
+/** Tests for a type such as `Partial<T>`, `Omit<T, "id">` or `Record<K, V>`, whose keys depend on a type parameter. */
+function hasGenericKeys(type: ts.Type, checker: ts.TypeChecker): boolean {
+  if (type.isIntersection()) return type.types.some((member) => hasGenericKeys(member, checker));
   if (!(type.flags & ts.TypeFlags.Object && (type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped)) return false;
   const isGeneric = (keys: ts.Type): boolean =>
     keys.isUnionOrIntersection() ? keys.types.some(isGeneric) : (keys.flags & GENERIC) !== 0;
-  type.getProperties();
-  const { constraintType } = type as { readonly constraintType?: ts.Type };
-  return constraintType === undefined || isGeneric(constraintType);
+  const keys = keysOf(type, checker);
+  return keys === undefined || isGeneric(keys);
 }
 
 /** Returns the generic `T` of a type of the form `{ [P in keyof T]: … }`. A patch such as `Partial<T>` counts as a record. */
-function mappedSource(type: ts.Type): ts.Type | undefined {
-  if (!(type.flags & ts.TypeFlags.Object) || !hasGenericKeys(type)) return undefined;
+function mappedSource(type: ts.Type, checker: ts.TypeChecker): ts.Type | undefined {
+  if (!(type.flags & ts.TypeFlags.Object) || !hasGenericKeys(type, checker)) return undefined;
   const [declaration] = type.getSymbol()?.declarations ?? [];
   const isWhole =
     declaration && ts.isMappedTypeNode(declaration) && declaration.questionToken?.kind !== ts.SyntaxKind.QuestionToken;
   const written = isWhole === true ? declaration.typeParameter.constraint : undefined;
-  const { constraintType: keys } = type as { readonly constraintType?: ts.Type };
+  const keys = keysOf(type, checker);
   return written !== undefined && ts.isTypeOperatorNode(written) && keys?.isIndexType() === true
     ? keys.type
     : undefined;

@@ -381,7 +381,7 @@ function createReading(): Reading {
   return { names: new Map(), described: new Map(), enclosing: [] };
 }
 
-/** The checker has no public accessor for the keys of a mapped type, and sets `constraintType` only when it needs it. */
+/** The checker has no public accessor for the keys of a mapped type, and sets `constraintType` only on demand. */
 function keysOf(mapped: ts.Type & { readonly constraintType?: ts.Type }, checker: ts.TypeChecker): ts.Type | undefined {
   mapped.getProperties();
   // With `T extends Item[]`, the properties of `Readonly<T>` are those of an array, so only printing needs its keys.

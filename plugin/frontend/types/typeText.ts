@@ -1,6 +1,7 @@
 import { ts, type Node, type Type } from "ts-morph";
 
-const FORMAT = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
+const FORMAT: ts.TypeFormatFlags =
+  ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
 
 /** Prints a type as text that is valid at a node, never cut short. */
 export function typeText(type: Type, at: Node): string {

@@ -1,4 +1,4 @@
-import { Node, type ts, type PropertyDeclaration } from "ts-morph";
+import { Node, ts, type PropertyDeclaration } from "ts-morph";
 import type { Analysed } from "../../core/declarations.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -37,9 +37,8 @@ export function assignmentTo(field: PropertyDeclaration, { classes }: RoleCode, 
     isAssigned(node.compilerNode);
   return find("assigns a property of `this`", isTarget)
     .filter(Node.isPropertyAccessExpression)
-    .filter(
-      (target) => target.getName() === field.getName() && !target.getAncestors().some(Node.isConstructorDeclaration),
-    )
+    .filter((target) => target.getName() === field.getName())
+    .filter((target) => target.getFirstAncestorByKind(ts.SyntaxKind.Constructor) === undefined)
     .find((target) => classes.some((owner) => target.getAncestors().includes(owner)))
     ?.getParent();
 }

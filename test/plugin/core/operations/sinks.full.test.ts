@@ -3,7 +3,6 @@ import { removeScratchFolder } from "../../../support/fixtures.ts";
 import {
   codesOf,
   COUNT,
-  diagnosticsOf,
   expectTwins,
   expectServiceVerified,
   type Service,

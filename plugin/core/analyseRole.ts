@@ -232,7 +232,7 @@ function roundsOf(constructed: Constructed, hypotheses: Hypotheses, definitions:
     const handlers = lazy(() => {
       // A generated component keeps the branches that only other components take.
       if (role.state === undefined) distrustSkippedState([...runs.values()], suspects);
-      return new Map([...runs].map(([{ name, replies }, run]) => [name, resultsOf(run, replies)]));
+      return new Map([...runs].map(([{ name }, run]) => [name, resultsOf(run)]));
     });
     return { timers, handlers, fields: lazy(() => describeFields(constructed, hasOpaqueHandler({ handlers }))) };
   };

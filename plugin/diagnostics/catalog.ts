@@ -278,13 +278,6 @@ const entries = {
     label: "what this reads may be outdated after the wait",
     help: "claim the entry before the `await`, or repeat the test after it.",
   },
-  RVN173: {
-    name: "write-undone",
-    severity: "hint",
-    group: "language",
-    label: "this rolls the handler back",
-    help: "if the write must remain, return the failure as a result, or make the method `async` and let it `await null` before it fails.",
-  },
   RVN174: {
     name: "remote-error-class",
     severity: "warning",

@@ -51,7 +51,7 @@ export function describeTypeError(text: string): { readonly message: string; rea
 const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN101: ["another message could be handled in between and see a partial update."],
   RVN102: ["the same message in the same state could give a different result, so runs cannot be replayed."],
-  RVN103: ["a replay would repeat the I/O, and a rollback could not undo it."],
+  RVN103: ["a replay would repeat the I/O, and it could reveal state that a crash then loses."],
   RVN105: ["two nodes that handle the same messages could reach different states."],
   RVN106: ["nodes in one process would share the state, and nodes in different processes would not."],
   RVN108: ["nodes in one process would share the variable, and nodes in different processes would not."],
@@ -59,8 +59,8 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN110: ["the call would throw, because only handlers receive messages."],
   RVN111: ["a write from outside a handler would bypass the runtime and any rewrite."],
   RVN121: ["payloads are encoded and decoded on every transport, and only plain data is certain to survive that."],
-  RVN122: ["the runtime could not roll this value back when a handler throws, or restore it after a crash."],
-  RVN123: ["payloads are frozen, so this throws and the activation is rolled back."],
+  RVN122: ["the runtime could not observe changes to this value, or restore it after a crash."],
+  RVN123: ["payloads are frozen, so this throws."],
   RVN125: ["a `Ref` cannot be restored, and two `Ref`s to the same node would count as different keys."],
   RVN126: ["equal objects from two messages are different keys, so lookups miss and duplicates count twice."],
   RVN128: ["the analysis would miss the state that this code uses and the messages that it sends."],
@@ -68,7 +68,7 @@ const NOTES: Partial<Record<Code, readonly string[]>> = {
   RVN133: ["messages are addressed by role name."],
   RVN136: ["payloads are frozen, so the modification throws."],
   RVN138: ["the base class may have unknown state and handlers, so the role cannot be rewritten."],
-  RVN180: ["the runtime does not see a captured variable, so a failed activation would not be rolled back."],
+  RVN180: ["the runtime does not see a captured variable, so it could neither log nor verify a change to it."],
   RVN181: ["the log names the class of each instance, and a restarted node has not created one yet."],
   RVN182: ["every node, partition and restart gets its own copy of the constructor's arguments."],
   RVN184: [

@@ -166,7 +166,7 @@ export function causeOf(span: Span, cause: Span): Pick<OpaqueConstruct, "cause">
   return contains(span, cause) ? {} : { cause };
 }
 
-/** An expression that may throw, and so roll back its activation. */
+/** An expression that may throw. The exception ends its handler, and the earlier effects stand. */
 export interface ThrowSite {
   readonly why: string;
   /** How to avoid the exception, if computing the value in a `pure` function would not. */
@@ -178,6 +178,10 @@ export interface ThrowSite {
   readonly causes?: readonly Term[];
   /** If set, the expression throws only when this value is absent. */
   readonly unless?: Term;
+  /** The number of effects that come before it in program order. */
+  readonly after: number;
+  /** The effects that may have happened when it throws, also in an earlier iteration. They make the site *late*. */
+  readonly follows: readonly number[];
 }
 
 /**
@@ -441,7 +445,7 @@ export interface HandlerBody {
   readonly sequence?: {
     /** The constructs of `inexact` other than those, if the `async` code waits for no promise. */
     readonly inexact: readonly OpaqueConstruct[];
-    /** True if an `async` function runs, so that an exception may undo nothing. */
+    /** True if an `async` function runs, so that effects may follow the return of the handler. */
     readonly isAsync: boolean;
     /** The conditions that always hold. A guard that negates one belongs to the `catch` of a block that cannot throw. */
     readonly certain: readonly Term[];

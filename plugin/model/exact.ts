@@ -1,15 +1,20 @@
 /**
  * Separates exact code from summaries. An analysis that relies on guards, regions or the distinctness of cells takes
- * `Exact` code, which only {@link exactly} returns.
+ * `Exact` code, which only the functions of this file return.
  */
 import type { HandlerBody, OpaqueConstruct } from "./effect.ts";
 import type { Handler, Role } from "./protocol.ts";
 
 declare const EXACT: unique symbol;
 
+export const LATE_THROW = {
+  what: "an exception that may follow an effect",
+  fix: "evaluate whatever may throw before the handler's first write or send",
+};
+
 type Code = HandlerBody | Handler | Role;
 
-/** Code in which every effect happens if and only if its guard holds. */
+/** Code in which every effect happens if and only if its guard holds, unless an exception has ended the handler. */
 export type Exact<T extends Code> = T extends Role
   ? Omit<Role, "handlers"> & { readonly handlers: readonly Exact<Handler>[] }
   : T extends Handler
@@ -21,7 +26,8 @@ export type Inexact<T extends Code = Handler> = OpaqueConstruct &
   (T extends HandlerBody ? unknown : { readonly handler: string });
 
 /**
- * Returns a body, a handler or a role unchanged if all of it is exact, and otherwise the reason to refuse it.
+ * Returns a body, a handler or a role unchanged if all of it is exact, and otherwise the reason to refuse it. A late
+ * throw site is such a reason, so an activation has either all effects whose guards hold, or none.
  *
  * @example
  * const exact = exactly(role);
@@ -29,22 +35,45 @@ export type Inexact<T extends Code = Handler> = OpaqueConstruct &
  */
 export function exactly<T extends Code>(code: T): Exact<T> | Inexact<T>;
 export function exactly(code: Code): Code | OpaqueConstruct {
-  if ("effects" in code) return code.opaque[0] ?? code.inexact[0] ?? code;
+  return refuseFirst(code, (body) => findSummary(body) ?? findLateThrow(body));
+}
+
+/**
+ * Like {@link exactly}, but admits late throw sites. A guard is then necessary for its effect, but not sufficient: in
+ * `a(); mayThrow(); b()`, the effects have equal guards, and only `a` may happen. Each caller says why it can allow that.
+ */
+export function exactlyUntilThrow<T extends Code>(code: T): Exact<T> | Inexact<T>;
+export function exactlyUntilThrow(code: Code): Code | OpaqueConstruct {
+  return refuseFirst(code, findSummary);
+}
+
+function refuseFirst(code: Code, find: (body: HandlerBody) => OpaqueConstruct | undefined): Code | OpaqueConstruct {
+  if ("effects" in code) return find(code) ?? code;
   for (const { name, body } of "handlers" in code ? code.handlers : [code]) {
-    const exact = body === undefined ? undefined : exactly(body);
-    if (exact !== undefined && "why" in exact) return Object.assign({ handler: name }, exact);
+    const construct = body && find(body);
+    if (construct !== undefined) return Object.assign({ handler: name }, construct);
   }
   return code;
 }
 
+function findSummary({ opaque, inexact }: HandlerBody): OpaqueConstruct | undefined {
+  return opaque[0] ?? inexact[0];
+}
+
+/** Considers only the effects that the body still lists, so a metric such as `this.hits++` makes no site late. */
+function findLateThrow({ throws, effects }: HandlerBody): OpaqueConstruct | undefined {
+  const late = throws.find(({ follows }) => effects.some(({ id }) => follows.includes(id)));
+  return late && { why: LATE_THROW, span: late.span };
+}
+
 /**
- * Like {@link exactly}, but also admits a reply, `clearTimeout`, a `try` whose block cannot throw, and `async` code that waits for no promise. Such a handler runs in program order and
+ * Like {@link exactlyUntilThrow}, but also admits a reply, `clearTimeout`, a `try` whose block cannot throw, and `async` code that waits for no promise. Such a handler runs in program order and
  * ends within its activation, so its guards and terms are exact. It may also read, but not write, an aliased entry or a part of one. Other
  * handlers may then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`, and must not slice it.
  */
 export function sequentially(handler: Handler): Exact<Handler> | Inexact {
   const { body } = handler;
-  return exactly(
+  return exactlyUntilThrow(
     body?.sequence === undefined ? handler : { ...handler, body: { ...body, inexact: body.sequence.inexact } },
   );
 }

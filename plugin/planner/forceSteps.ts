@@ -62,7 +62,9 @@ export function forceSlices(
     fragment.effects.includes(effect.id) ? (inferEffectFootprint(effect).writes?.field ?? []) : [],
   );
   const proper = infer(fragment.effects, [...owned, ...changed]);
-  if (proper.refused.length === 0) return proper.slices.map((slice) => ({ handler: handler.name, slice }));
+  const unsafe = proper.refused.flatMap(({ blocker }) => (blocker.kind === "late-throw" ? [blocker.slice] : []));
+  if (unsafe.length === proper.refused.length)
+    return [...proper.slices, ...new Set(unsafe)].map((slice) => ({ handler: handler.name, slice }));
 
   const allFields = stateFields(inferFootprint(role, handler));
   const naive = infer(fragment.effects, allFields);

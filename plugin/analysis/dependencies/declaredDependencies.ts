@@ -9,7 +9,7 @@
  * depends on the component's state: through its guard, destination or payload, through an exception, or through a
  * one-shot timer that the state armed. As usual, the message-flow graph treats all external roles as one node.
  */
-import { exactly } from "../../model/exact.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { inferMessageFlow, type Hop } from "../footprints/inferMessageFlow.ts";
@@ -98,13 +98,14 @@ function dependingOn(role: Role, fields: readonly string[]): ReadonlySet<string>
 /** Returns the effects of a handler that depend on `fields`. */
 function effectsBy(role: Role, handler: Handler, fields: ReadonlySet<string>): readonly Effect[] {
   const touches = inferFootprint(role, handler).accesses.some(({ cell }) => fields.has(cell.field));
-  const isRolledBack = touches && (handler.body?.throws.length ?? 0) > 0;
+// The state may decide an exception, which skips effects whose guards do not mention it.
+  const mayBeSkipped = touches && (handler.body?.throws.length ?? 0) > 0;
   const isFired = touches && handler.trigger.kind === "after";
   // A summary does not say which of its reads an effect depends on.
-  const isUnclear = touches && "why" in exactly(handler);
+  const isUnclear = touches && "why" in exactlyUntilThrow(handler);
   return (handler.body?.effects ?? []).filter(
     (effect) =>
-      isRolledBack ||
+      mayBeSkipped ||
       isFired ||
       isUnclear ||
       inferEffectFootprint(effect).reads.some(({ cell }) => fields.has(cell.field)),

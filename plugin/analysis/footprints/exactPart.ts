@@ -1,10 +1,10 @@
-import { exactly, type Exact } from "../../model/exact.ts";
+import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { inferFootprint, stateFields } from "./inferFootprints.ts";
 
 export interface ExactPart {
-  /** The role without its inexact and opaque handlers. */
+  /** The role without its inexact and opaque handlers. It may have late throw sites; see uniqueKeys.ts and inferGates.ts. */
   readonly exact: Exact<Role>;
   /** Tests whether one of those handlers may access a field. The exact part has every access to any other field. */
   readonly unclear: (field: string) => boolean;
@@ -12,7 +12,7 @@ export interface ExactPart {
 
 /** A summary lists every access, and an object can only gain an alias in a handler that accesses its field. */
 export const exactPartOf = memoise((role: Role): ExactPart => {
-  const others = role.handlers.filter((handler) => "why" in exactly(handler));
+  const others = role.handlers.filter((handler) => "why" in exactlyUntilThrow(handler));
   const footprints = others.map((handler) => inferFootprint(role, handler));
   return {
     exact: { ...role, handlers: role.handlers.filter((handler) => !others.includes(handler)) } as Exact<Role>,

@@ -3,12 +3,12 @@
  *
  * The handler must consist of loops over whole collections whose iterations are independent. Every effect lies in
  * exactly one such loop, and an iteration accesses only state under the key of its own entry. Nothing passes between
- * iterations: no local variable, no early exit, and no exception, which would roll back all of them.
+ * iterations: no local variable, no early exit, and no exception, which would skip the later ones.
  */
 import { printReason, type Reason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
-import { exactly, type Exact } from "../../model/exact.ts";
+import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
 import type { Effect, Region } from "../../model/effect.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
@@ -30,7 +30,7 @@ export type RecoveryProblem =
   /** The handler leaves a callback behind, which is no effect of one iteration. */
   | { readonly kind: "continues" }
   | { readonly kind: "input"; readonly name: string }
-  /** An exception would roll back one partition instead of the whole node. */
+  /** An exception would end the handler on one partition only. */
   | { readonly kind: "throws"; readonly why: string }
   | { readonly kind: "not-partitioned"; readonly access: StateAccess }
   /** The access involves an entry other than that of the current iteration, or all entries at once. */
@@ -55,7 +55,8 @@ export function findRecoveryBlocker(
   handler: Handler,
   positions: KeyPositions,
 ): RecoveryBlocker | undefined {
-  const exact = exactly(handler);
+// `checkRecovery` refuses every throw site.
+  const exact = exactlyUntilThrow(handler);
   const span = handler.body?.continues;
   if (span !== undefined) return { kind: "recovery", handler: handler.name, span, reason: { kind: "continues" } };
   return "why" in exact

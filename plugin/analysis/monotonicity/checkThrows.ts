@@ -1,8 +1,10 @@
 /**
- * Finds throws that depend on state. An activation that throws is rolled back, so such a throw makes message order
- * observable.
+ * Finds the exceptions that make the order of messages observable: those that depend on state, and those that follow an
+ * effect. In `votes.add(x); mayThrow(); test()`, the threshold is never tested if the last vote throws. Any other
+ * exception only drops its message, in every order.
  */
 import type { Access, ThrowSite } from "../../model/effect.ts";
+import { exactly } from "../../model/exact.ts";
 import { contains } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import type { ComponentView } from "./component.ts";
@@ -13,22 +15,35 @@ import { guardsOf, impliedBy, type HandlerView } from "./views.ts";
 
 export function checkThrows(component: ComponentView, view: HandlerView): readonly OrderBlocker[] {
   const { body, name } = view.handler;
-  return (body?.throws ?? []).flatMap((site): readonly OrderBlocker[] => {
-    if (!dependsOnState(component, view, site, body?.reads ?? [])) return [];
-    const why = `${site.why}; and whether it does depends on what has been handled before`;
-    return [{ kind: "opaque", handler: name, span: site.span, why, other: undefined }];
-  });
+  if (body === undefined) return [];
+  const throws = body.throws.filter((site) => !isRuledOut(component, view, site, body.reads));
+  const place = { handler: name, other: undefined };
+  const onState = throws.filter((site) => dependsOnState(site, body.reads));
+  if (onState.length > 0) {
+    return onState.map(({ why, span }) => ({
+      kind: "opaque",
+      ...place,
+      span,
+      why: `${why}; and whether it does depends on what has been handled before`,
+    }));
+  }
+  const exact = exactly({ ...body, throws });
+  return "why" in exact ? [{ kind: "late-throw", ...place, span: exact.span }] : [];
 }
 
-function dependsOnState(
+function dependsOnState({ causes, guard = [] }: ThrowSite, reads: readonly Access[]): boolean {
+  return (causes?.some(readsState) ?? reads.length > 0) || guard.some(({ term }) => readsState(term));
+}
+
+/** Tests whether a site needs a value to be missing that its guard or an earlier write shows to be present. */
+function isRuledOut(
   component: ComponentView,
   view: HandlerView,
   site: ThrowSite,
   reads: readonly Access[],
 ): boolean {
   const guard = site.guard ?? [];
-  const isOnState = (site.causes?.some(readsState) ?? reads.length > 0) || guard.some(({ term }) => readsState(term));
-  if (!isOnState || site.unless === undefined) return isOnState;
+  if (site.unless === undefined) return false;
   const present = guard.flatMap((condition) => guardsOf(view.handler, condition, component.monotoneState.meaning));
   const observedAfter = (cell: Cell): number => {
     const here = reads.find((access) => contains(site.span, access.span) && isSamePlace(access.cell, cell));
@@ -44,7 +59,7 @@ function dependsOnState(
         effect.id < observedAfter(cell) &&
         impliedBy(guards, present),
     );
-  return !isNeverMissing(site.unless, isPresent);
+  return isNeverMissing(site.unless, isPresent);
 }
 
 /** Tests whether a value is a cell that is present, a new object, or a choice between such values. */

@@ -8,7 +8,7 @@
  * and fires once per key, in the activation that makes the guard true, so every handler that can make the guard true
  * must test it. Its operands are a function of the key, not of that activation.
  */
-import { exactly, type Exact } from "../../model/exact.ts";
+import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import { inferFootprint } from "../footprints/inferFootprints.ts";
 import { viewComponent } from "./component.ts";
@@ -36,7 +36,8 @@ import { normaliseDuplicateTests } from "./substitution/duplicateTests.ts";
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
   const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
   if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
-  const written = exactly(role);
+// `checkThrows` refuses the late throw sites, once it knows which of them can be reached.
+  const written = exactlyUntilThrow(role);
   if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
   const ambiguous = findAmbiguousPresence(written);
   if (ambiguous.length > 0) return { blockers: ambiguous, parks: {}, facts: [] };

@@ -69,6 +69,8 @@ export type OrderBlocker =
   | (StateDependent & { readonly kind: "order-observed"; readonly cell: Cell })
   /** A timer is set, is cancelled or fires. */
   | (Place & { readonly kind: "timer"; readonly other: undefined })
+  /** An exception may leave only some effects of a handler. */
+  | (Place & { readonly kind: "late-throw"; readonly other: undefined })
   /** A value differs between executions, as a random number does. */
   | (Place & { readonly kind: "random"; readonly other: undefined })
   | (Place & { readonly kind: "opaque"; readonly why: Reason; readonly other: undefined });

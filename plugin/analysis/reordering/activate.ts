@@ -76,7 +76,7 @@ function stepsOf(effects: readonly Effect[], depth: number): readonly Step[] {
 }
 
 /**
- * Runs an activation, which has no effect if it throws.
+ * Runs an activation, up to its first exception. A site inside a loop counts as throwing before that loop.
  *
  * @param shape The shape of the state, a record of all fields.
  */
@@ -87,7 +87,7 @@ export function activate(
   context: Pick<Scope, "world" | "message" | "meter">,
 ): Outcome {
   const { steps, reads, throws } = programOf(body);
-  const outputs: Output[] = [];
+  let outputs: Output[] = [];
   const frames: Frame[] = [];
   let state = before;
   let hasThrown = false as boolean; // set by the callbacks below
@@ -117,7 +117,7 @@ export function activate(
       cached(tested, term, () => Boolean(evaluate(term, scope))) !== negated;
     for (const step of all) {
       if ("effect" in step) {
-        if (step.effect.guard.every(holds)) perform(step.effect);
+        if (!hasThrown && step.effect.guard.every(holds)) perform(step.effect);
       } else if (step.variable !== undefined) iterate(step.variable, scope, () => run(step.body, step.iteration));
       else
         for (let round = 0; round < ROUNDS && meter.steps < meter.limit; round++) {
@@ -127,12 +127,17 @@ export function activate(
         }
       states.push({ last: step.last, state });
     }
-    if (iteration === undefined)
-      hasThrown ||= throws.some((site) => (site.guard ?? []).every(holds) && isThrown(site, scope));
+    const isReached = (site: ThrowSite): boolean => (site.guard ?? []).every(holds) && isThrown(site, scope);
+    const thrown = iteration === undefined ? throws.find(isReached) : undefined;
+    const kept = thrown && states.findLast(({ last }) => last < thrown.after);
+    if (kept !== undefined) {
+      state = kept.state;
+      outputs = outputs.filter(({ effect }) => effect.id <= kept.last);
+    }
     frames.pop();
   };
   run(steps, undefined);
-  return hasThrown ? { state: before, outputs: [] } : { state, outputs };
+  return { state, outputs };
 }
 
 function isThrown({ causes = [], unless, span }: ThrowSite, scope: Scope): boolean {

@@ -1,4 +1,4 @@
-/** The concrete values of a trial. They are immutable, so a state is a snapshot and a rollback is free. */
+/** The concrete values of a trial. They are immutable, so a state is a snapshot. */
 
 export type Scalar = string | number | boolean | null | undefined;
 

@@ -32,7 +32,7 @@ export interface ReplicationBlocker {
 
 export type ReplicationProblem =
   | ReplyProblem
-  /** An `async` handler may throw or set a timer, and the runtime can undo either only before the first `await`. */
+  /** An `async` handler uses a timer. A repeated round can drop only the timers from before the first `await`. */
   | { readonly kind: "async" }
   /** The handler accesses a single entry by key, although `write` requires it to run on all partitions. */
   | { readonly kind: "keyed"; readonly access: StateAccess; readonly write: StateAccess | undefined }
@@ -92,6 +92,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
     sealed: [],
     blockers: [...blockers, { handler: name, span, reason: { kind: "opaque", why } }],
   });
+  // No throw site may depend on the entries, so all partitions stop at the same statement, outside the loops over them.
   const exact = sequentially(handler);
   if ("why" in exact) return refuse(exact);
   const hidden = findHiddenWrite(handler, state);
@@ -164,8 +165,8 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   const answer = reply && checkReply(body, throws.length === 0 ? { ...reply, rejectionReads: [] } : reply, state);
   if (answer !== undefined && "reason" in answer) blockers.push(found(answer.span, answer.reason));
   else if (answer?.kind === "sealed") sends.push(["reply", answer]);
-  const [undone] = isAsync ? [...throws, ...body.effects.filter(({ kind }) => kind === "timer")] : [];
-  if (undone !== undefined) blockers.push(found(undone.span, { kind: "async" }));
+  const timer = body.effects.find(({ kind }) => kind === "timer");
+  if (isAsync && timer !== undefined) blockers.push(found(timer.span, { kind: "async" }));
   // The checks of a request overlap, so that one cause may fail several.
   return { sends: Object.fromEntries(sends), sealed, blockers: body.sequence ? blockers.slice(0, 1) : blockers };
 }

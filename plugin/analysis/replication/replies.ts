@@ -6,7 +6,7 @@ import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, subterms, termsWithin, type Term } from "../../model/term.ts";
+import { cellsRead, termsWithin, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 import { faultyComparator, findSeals, withCurrentOrder, type Seal } from "./seals.ts";
@@ -18,8 +18,6 @@ export type ReplyProblem =
   | { readonly kind: "reply-unclear"; readonly why: Reason }
   /** The asker would see the order in which the partitions' entries are merged. */
   | { readonly kind: "reply-order"; readonly sortBlocker: Seal["sortBlocker"] }
-  /** The handler has effects, which a reply that exceeds the size limit would have to undo on all partitions. */
-  | { readonly kind: "reply-size" }
   /** The text of an error may depend on partitioned state. */
   | { readonly kind: "rejection" };
 
@@ -34,18 +32,11 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
     (scans.find(({ cell }) => cellsRead(term).includes(cell)) ?? scans[0] ?? reply).span;
   // A reply is sent as the property `value` of its message.
   const columns = columnsOf(reply.value, ["value"]);
-  const [effect] = body.effects;
-  // No order would make such a list acceptable.
-  if ("reason" in columns)
-    return effect !== undefined && columns.reason.kind === "reply-order"
-      ? { reason: { kind: "reply-size" }, span: effect.span }
-      : columns;
+  if ("reason" in columns) return columns;
   // `body.reads` omits the reads that only reach a log.
   const revealed = reply.rejectionReads.find((read) => state.fields.has(read.cell.field) && body.reads.includes(read));
   if (revealed !== undefined) return { reason: { kind: "rejection" }, span: revealed.span };
   if (columns.length === 0) return { kind: "once" };
-  if (effect !== undefined && !isSmall(reply.value, state))
-    return { reason: { kind: "reply-size" }, span: effect.span };
   return { kind: "sealed", columns };
 
   function columnsOf(value: Term, at: readonly string[]): readonly SealedColumn[] | Blocked {
@@ -115,15 +106,5 @@ function isCount(term: Term, state: PartitionedState): boolean {
   return (
     (name === ".length" || name === TOTAL_SIZE) &&
     args.every((list) => (comprehensionOf(list)?.kind ?? "array") === "array" && entryItems(list, state) !== undefined)
-  );
-}
-
-function isSmall(term: Term, state: PartitionedState): boolean {
-  const parts = term.kind === "record" ? subterms(term) : alternativesOf(term, state);
-  if (parts !== undefined) return parts.every((one) => isSmall(one, state));
-  return (
-    term.kind === "literal" ||
-    (term.kind === "configuration" && (term.gives === "number" || term.gives === "boolean")) ||
-    isCount(term, state)
   );
 }

@@ -9,13 +9,15 @@
  * loop fills inherits the order, as does the place where the handler stores the column or a copy of it. The same condition then
  * applies to every handler of the role that reads that place.
  *
- * An iteration may throw, if that is decided as independently as its effects. The activation then throws if and only if some element
- * does, whichever comes first. The order decides only which exception ends it, and which iterations have run by then. Neither is
- * observable: the handler is exact, so no `catch` and no asker receives the exception, and the rollback discards every iteration.
+ * An iteration may throw, if that is decided as independently as its effects, and no effect of such a loop precedes it.
+ * The activation then throws if and only if some element does, and has the same effects whichever comes first. The order
+ * decides only which exception ends it, and the handler is exact, so no `catch` and no asker receives that. In
+ * `for (const x of list) { check(x); seen.add(x); }`, however, `seen` shows which elements came before the bad one.
+ * An exception outside these loops may follow any effect, because each loop has then run completely or not at all.
  */
 import type { Reason } from "../../model/reason.ts";
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
-import { exactly, sequentially, type Exact } from "../../model/exact.ts";
+import { exactlyUntilThrow, sequentially, type Exact } from "../../model/exact.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Access, Condition, Effect, HandlerBody, ThrowSite } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
@@ -74,7 +76,7 @@ export function findOrderDependence(
     // An opaque handler may observe any order.
     const [opaque] = inferFootprint(role, one).opaque;
     if (opaque !== undefined) return { handler: one.name, span: opaque.span, field };
-    const [exact, order] = [exactly(one), orderOf(role, one, source)];
+    const [exact, order] = [exactlyUntilThrow(one), orderOf(role, one, source)];
     // A request that reads only single entries shows the order of a field neither in its reply nor in an error.
     const isRequest = source.kind === "field" && "why" in exact && !("why" in sequentially(one));
     if (isRequest) {
@@ -140,6 +142,8 @@ function findOrderUse(
     findIntermediateRead(body, iterations, order)?.span ??
     iterations.find(({ effect }) => isOrdered(protocol, effect))?.effect.span;
   if (seen !== undefined) return seen;
+  const late = body.throws.find((site) => interruptsEffects(site, iterations, order));
+  if (late !== undefined) return late.span;
   for (const { effect } of iterations) {
     const { writes } = inferEffectFootprint(effect);
     if (writes !== undefined && writes.keys.length > 0)
@@ -196,6 +200,11 @@ function isForeign(cell: Cell, loop: Condition, { changed, joins }: Written, ord
 /** Tests whether a value depends on the order only through the current element of `loop`. */
 function isOfElement(term: Term, loop: Condition, order: Order): boolean {
   return order.isOfIteration(term) && !hasOtherElement(term, loop.term, order);
+}
+
+/** Tests whether an exception may leave the effects of only some elements. */
+function interruptsEffects({ guard = [], follows }: ThrowSite, iterations: readonly LoopEffect[], order: Order): boolean {
+  return loopsOver(guard, order).length > 0 && iterations.some(({ effect }) => follows.includes(effect.id));
 }
 
 /** Tests whether an expression that ends the activation in one order does so in all. */

@@ -8,7 +8,7 @@ import { contains, type Span } from "../../model/span.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import type { SliceBlocker, SliceContext } from "./slice.ts";
 import { carriedValues } from "./captures.ts";
-import { exactly } from "../../model/exact.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
 
 /** Tests whether serialization may duplicate an object that these values share. */
 export function mayLoseAliasing(uses: readonly LocalUse[], operands: readonly Operand[]): boolean {
@@ -103,7 +103,8 @@ function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
     operation !== "append" &&
     // Every change of a record names a property. A collection can also change as a whole.
     shapeAt(role, { field, keys })?.kind === "record" &&
-    !("why" in exactly(role)) &&
+// An exception only omits writes.
+    !("why" in exactlyUntilThrow(role)) &&
     role.handlers.every(
       ({ body }) =>
         body?.root.comparisons.length === 0 &&

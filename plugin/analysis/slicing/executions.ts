@@ -6,7 +6,7 @@ import type { Region } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
-import { exactly } from "../../model/exact.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
 
 interface Execution {
   readonly handler: string;
@@ -47,7 +47,8 @@ export function isReplaceable(role: Role, { position, span }: Region): boolean {
  * constructor.
  */
 export function areAllCallsKnown(role: Role, { helper, span }: Region): boolean {
-  const summaries = role.handlers.filter((handler) => "why" in exactly(handler)).map(({ name }) => name);
+// An exception only omits calls.
+  const summaries = role.handlers.filter((handler) => "why" in exactlyUntilThrow(handler)).map(({ name }) => name);
   const calls = executionsIn(role).get(keyOf(span)) ?? [];
   const sites = calls.flatMap(({ handler, region }) =>
     summaries.includes(handler) ? [] : (region.helper?.site ?? []),

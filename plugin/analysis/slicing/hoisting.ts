@@ -1,8 +1,8 @@
 /**
  * A forward first reads its captured variables, then evaluates its hoisted operands in source order, and only then copies
- * the objects in all of them. This check finds an operand whose effects make that order observable.
+ * the objects in all of them. These checks find an operand whose effects or exceptions make that order observable.
  */
-import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
+import type { Effect, LocalUse, Operand, Region, ThrowSite } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import type { SliceBlocker, SliceContext } from "./slice.ts";
 import { carriedValues } from "./captures.ts";
@@ -35,6 +35,34 @@ export function findReordering(
     return isOutOfOrder || changesCopy || (mutates && captured.some(({ isReassigned }) => isReassigned));
   });
   return operand === undefined ? undefined : { kind: "reordered", operand, region };
+}
+
+/**
+ * Finds a hoisted exception that would leave other effects than it does in the original. An operand that may throw is
+ * evaluated once per forward, so only program order matters: earlier iterations have sent their own forwards.
+ *
+ * @param hoisted In source order.
+ */
+export function findDisplacedThrow(
+  { moving }: SliceContext,
+  region: Region,
+  hoisted: readonly Operand[],
+): ThrowSite | undefined {
+  const effectsOf = (operands: readonly Operand[]): readonly number[] => operands.flatMap(({ effects = [] }) => effects);
+  const firstMoved = Math.min(...region.effects.filter((id) => moving.has(id)));
+  // In `send(deep); send(this.next++)`, the forward would count before it fails to encode the first value.
+  const actsEarly = effectsOf(hoisted).some((id) => id > firstMoved);
+  for (const [i, { throws: first, throwSites }] of hoisted.entries()) {
+    if (first === undefined) continue;
+    // In `count++; send(count, mayThrow())`, the original counts, but nothing would be forwarded.
+    const late = throwSites.find(({ after }) => after > firstMoved);
+    // An assignment to a pattern evaluates its right side first.
+    const isInSourceOrder =
+      effectsOf(hoisted.slice(0, i)).every((id) => id < first.after) &&
+      effectsOf(hoisted.slice(i + 1)).every((id) => id >= first.after);
+    if (late !== undefined || actsEarly || !isInSourceOrder) return late ?? first;
+  }
+  return undefined;
 }
 
 /** Replacing or counting in a field leaves every object as it was. */

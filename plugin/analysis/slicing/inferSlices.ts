@@ -6,6 +6,9 @@
  * effects, and whose reads of other state and throwing expressions can be hoisted, that is, evaluated upstream and
  * forwarded as values. The activation therefore still accesses the upstream state atomically, and no code that runs
  * later can throw. The exception is a handler that moves as a whole, which may throw anywhere.
+ *
+ * The code that stays may throw after an effect. If it does so before the slice, neither program runs the slice. If it
+ * does so afterwards, the original has run the slice, and the forward stands. For hoisted operands, see hoisting.ts.
  */
 import type { Exact } from "../../model/exact.ts";
 import type { Region } from "../../model/effect.ts";

@@ -1,6 +1,6 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
 import type { Reference } from "../../model/component.ts";
-import type { Access, Effect, HandlerBody, LocalUse, Operand, Region, WriteEffect } from "../../model/effect.ts";
+import type { Access, Effect, HandlerBody, LocalUse, Operand, Region, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
@@ -51,6 +51,8 @@ export type SliceBlocker =
   | { readonly kind: "changed-copy"; readonly span: Span; readonly region: Region }
   /** Hoisting the operand would apply its effects before another value is read or copied. */
   | { readonly kind: "reordered"; readonly operand: Operand; readonly region: Region }
+  /** Hoisting would change which effects have happened when the site throws. Only a forced plan uses `slice`. */
+  | { readonly kind: "late-throw"; readonly site: ThrowSite; readonly slice: Slice; readonly region: Region }
   /** The value of an operand or variable is not serializable. */
   | { readonly kind: "no-data"; readonly what: Operand | LocalUse; readonly region: Region }
   /** The statement may compare objects by identity, which serialization does not preserve. */

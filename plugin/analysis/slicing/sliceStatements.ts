@@ -5,7 +5,7 @@ import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
 import { nameOperands } from "./freshNames.ts";
-import { findReordering } from "./hoisting.ts";
+import { findDisplacedThrow, findReordering } from "./hoisting.ts";
 import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
 import { captureOf } from "./captures.ts";
@@ -135,7 +135,9 @@ export function sliceStatements(
     unaccountedBlocker(context, region, operands, mayThrow) ??
     nameBlocker(context, region, operands);
   if (blocker !== undefined) return { blocker };
-  return { slice: makeSlice(context, region, run.isBody && acting.size === 0, operands) };
+  const slice = makeSlice(context, region, run.isBody && acting.size === 0, operands);
+  const site = findDisplacedThrow(context, region, operands);
+  return site === undefined ? { slice } : { blocker: { kind: "late-throw", site, slice, region } };
 }
 
 /** Tests whether an effect is selected to move and writes no upstream state. */

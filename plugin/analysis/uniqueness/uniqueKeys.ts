@@ -9,7 +9,8 @@
  * - **A random id.** The key is one draw with at least the bits of a UUID. A collision is then far less likely than a fault of the
  *   hardware, and the original protocol does not survive one either.
  *
- * An activation that throws is rolled back together with its forwards, so it uses no key.
+ * No exception may separate the slice from a later write of its counter or mark: `pending.set(next, x); mayThrow(); next++`
+ * uses a key twice. Any other exception only leaves a key unused, because no single write lowers a counter or removes a mark.
  */
 import type { Effect, WriteEffect } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
@@ -144,8 +145,11 @@ function isSmallInteger(term: Term | undefined): term is Term & { readonly value
 }
 
 /** Tests whether a write happens exactly once whenever one of the effects does. */
-export function accompanies({ guard, iterations = [] }: Effect, effects: readonly EffectView[]): boolean {
-  return iterations.length === 0 && effects.every(({ effect }) => guard.every((one) => isAmong(one, effect.guard)));
+export function accompanies({ id, guard, iterations = [] }: Effect, effects: readonly EffectView[]): boolean {
+  const isImpliedBy = ({ effect }: EffectView): boolean => guard.every((condition) => isAmong(condition, effect.guard));
+  const maySkipAfter = ({ effect, handler: { handler } }: EffectView): boolean =>
+    handler.body?.throws.some(({ after, follows }) => follows.includes(effect.id) && after <= id) === true;
+  return iterations.length === 0 && effects.every(isImpliedBy) && !effects.some(maySkipAfter);
 }
 
 function fromMark(

@@ -45,10 +45,7 @@ export function callAsync(
  * even if nothing awaits the promise, as for an `@On` handler.
  */
 function resolveOmitted(run: Activation, result: Value): Value {
-  if (!run.control.reachable) return result;
-  // An `async` function adopts a rejected promise only after the handler's synchronous start, so nothing is rolled back.
-  run.rejections = run.rejections.filter((one) => !objectsOf(run, result).includes(one.promise));
-  checkResolution(run, result);
+  if (run.control.reachable) checkResolution(run, result);
   return result;
 }
 
@@ -94,15 +91,6 @@ export function callResolver(
   if (run.phase !== "handler" && objectsOf(run, value).some(({ kind }) => kind === "promise"))
     return unanalysed(run, `a promise that follows another one from the ${run.phase} on`, [resolver, value]);
   changeCell(run, resolver, [target]);
-  const { control, context, log, span } = run;
-  if (rejects)
-    run.rejections.push({
-      promise: target,
-      guard: control.guard,
-      stack: [...context.stack],
-      span,
-      after: log.events.length,
-    });
   if (rejects) settle(run, target, value, true);
   else resolveWith(run, target, () => value);
   return run.undefined;
@@ -126,9 +114,6 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
   run.inexact(REPLY, span, "reply");
-  run.rejections = run.rejections.filter(
-    (one) => run.control.reachable && objectsOf(run, result).includes(one.promise),
-  );
   const settled = run.control.reachable ? awaitValue(run, result) : run.never;
   const value = run.control.reachable ? encoded(run, settled) : run.undefined.term;
   const mark = run.mark();

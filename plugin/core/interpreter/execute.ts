@@ -476,11 +476,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       );
     case "throw": {
       const site = {
-        why: run.context.isModel
-          ? "this method throws for some arguments"
-          : run.log.events.some((event) => event.kind === "inexact" && hasKind(event.construct.why, "continuation"))
-            ? "this throws"
-            : "this throws, which undoes the whole activation",
+        why: run.context.isModel ? "this method throws for some arguments" : "this throws",
         span: run.span,
       };
       run.record({

@@ -106,16 +106,6 @@ export function fireTimers(
   const [only, other] = timers;
   if (name !== ALL_INITIAL_TIMERS && only !== undefined && other === undefined) {
     fire(only);
-    const thrown = run.log.events.find(({ kind }) => kind === "throw") ?? run.control.exits[0];
-    // The rules expect an exact handler to lose its writes when it throws.
-    if (thrown !== undefined)
-      run.inexact(
-        {
-          what: "an exception in the callback of a timer, which undoes nothing",
-          fix: "rule the exception out, as `table[key]?.until` does for an entry that may be missing",
-        },
-        thrown.span,
-      );
     if (!isOneCall(run.log.events)) run.inexact(CONTINUATION);
     return run.undefined;
   }

@@ -13,14 +13,13 @@ import {
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { printCell, termSignature } from "../../model/printTerm.ts";
-import type { Conjunct, Guard } from "../domain/guard.ts";
+import { holds, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "../memory/activation.ts";
 import type { Action, Event, Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { noteZones } from "./inertStatements.ts";
 import { findStaleCheck, mayHideStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
-import { findUndoneWrite, type UndoneWrite } from "./warnings/undoneWrites.ts";
 import { reachable } from "../domain/heap.ts";
 
 /** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */
@@ -28,16 +27,13 @@ export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
   /** Undefined if the handler could not be entered. */
   readonly trace: Trace | undefined;
   readonly staleCheck?: StaleCheck;
-  readonly undoneWrite?: UndoneWrite;
 }
 
-/** @param replies The activation is that of an `@Ask` handler. */
-export function resultsOf(run: Activation, replies = false): Analysed {
+export function resultsOf(run: Activation): Analysed {
   const { events } = run.log;
   if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
   noteZones(run);
   const staleCheck = findStaleCheck(run);
-  const undoneWrite = replies ? findUndoneWrite(run) : undefined;
   const conditions = new Map<Conjunct, readonly Condition[]>();
   const guardOf = ({ conjuncts }: Guard): readonly Condition[] =>
     conjuncts.flatMap((conjunct) => {
@@ -47,6 +43,7 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     });
   const reads = events.flatMap((event) => (event.kind === "read" && event.dropped !== true ? [event] : []));
   const accesses = new Map<Cell, Access>(reads.map(({ access }) => [access.cell, access]));
+  const performed = events.filter((event) => event.kind === "effect");
   const ordinals = new Map<string, number>();
   const effects: Effect[] = [];
   const traced = new Map<Event, readonly TraceEvent[]>();
@@ -76,9 +73,12 @@ export function resultsOf(run: Activation, replies = false): Analysed {
         event,
         [event.access, ...(copies.get(event.access) ?? [])].map((access) => ({ kind: "read", access, stack })),
       );
-    } else if (event.kind === "throw")
-      traced.set(event, [{ kind: "throw", site: { ...event.site, guard: guardOf(event.guard) }, stack }]);
-    else if (event.kind === "input") {
+    } else if (event.kind === "throw") {
+      const after = effects.length;
+      const follows = performed.filter((effect) => mayPrecede(run, effect, event.guard, after)).map(({ id }) => id);
+      const site = { ...event.site, guard: guardOf(event.guard), after, follows };
+      traced.set(event, [{ kind: "throw", site, stack }]);
+    } else if (event.kind === "input") {
       const cell = { field: `${event.input.name}()`, keys: [], aspect: "value" } as const;
       traced.set(event, [{ kind: "read", access: { cell, span: event.span, input: event.input }, stack }]);
     } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
@@ -102,7 +102,6 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
     ...(staleCheck && { staleCheck }),
     ...(run.isSummary && mayHideStaleCheck(run) && { mayHideWarning: true }),
-    ...(undoneWrite && { undoneWrite }),
     ...(untracked.length > 0 && { untracked }),
     ...(run.storedConstants.length > 0 && { storedConstants: run.storedConstants }),
     effects,
@@ -115,6 +114,18 @@ export function resultsOf(run: Activation, replies = false): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** Tests whether an effect may have happened at a point that has this guard, and comes after `after` effects. */
+function mayPrecede(run: Activation, effect: Extract<Event, { kind: "effect" }>, guard: Guard, after: number): boolean {
+  // The guards of a summary are unreliable.
+  if (run.isSummary) return true;
+  const { conjuncts } = effect.guard;
+  const loop = conjuncts.find(({ iteration }) => iteration !== undefined);
+  if (loop !== undefined && guard.conjuncts.some(({ iteration }) => iteration === loop.iteration)) return true;
+  const outsideLoops = loop === undefined ? conjuncts : conjuncts.slice(0, conjuncts.indexOf(loop));
+  // In `if (c) write(); else mayThrow()`, the write comes first in program order, but on another path.
+  return effect.id < after && outsideLoops.every((conjunct) => holds(run.terms, guard, conjunct) !== false);
 }
 
 function sequenceOf(

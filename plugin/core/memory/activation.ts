@@ -15,7 +15,7 @@ import type { Variant } from "../../model/protocol.ts";
 import type { CallContext, Control } from "./control.ts";
 import { EventLog, type LogMark } from "./eventLog.ts";
 import type { Precision } from "./precision.ts";
-import type { InitialTimer, Distributive, Action, Sequential, Event, Rejection } from "./events.ts";
+import type { InitialTimer, Distributive, Action, Sequential, Event } from "./events.ts";
 
 /** A write to an object of a message, which is frozen. */
 export interface FrozenWrite {
@@ -215,8 +215,6 @@ export class Activation {
   readonly published = new Set<HeapObject>();
   /** The byte arrays of which the activation has created a view. */
   readonly viewed = new Map<HeapObject, Span>();
-  /** The calls that reject a promise. After the reply, only those of the handler's result remain. Only a hint uses them. */
-  rejections: Rejection[] = [];
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */
   readonly uses = new Map<Span, Set<Span>>();
   /** The objects that a constructor has created. */

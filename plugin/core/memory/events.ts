@@ -25,15 +25,6 @@ export interface InitialTimer {
   readonly span: Span;
 }
 
-export interface Rejection {
-  readonly promise: HeapObject;
-  readonly guard: Guard;
-  readonly stack: readonly Span[];
-  readonly span: Span;
-  /** The number of earlier events. */
-  readonly after: number;
-}
-
 export type Distributive<T, K extends keyof T> = T extends unknown ? Omit<T, K> : never;
 
 /** An effect without the parts that are known only when the activation ends. */
@@ -63,7 +54,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
   | {
       readonly kind: "throw";
-      readonly site: Omit<ThrowSite, "guard">;
+      readonly site: Omit<ThrowSite, "guard" | "after" | "follows">;
       readonly guard: Guard;
       readonly explicit: boolean;
     }

@@ -406,9 +406,9 @@ function writeCell(run: Activation, path: readonly Term[], operation: WriteOpera
   }
   // The log stores the member as a whole, with any input of the constructor in it.
   if (isDurable(run, cell.field) && holdsDrawn(run, cell.field)) touch(run, [drawnFields(run)], true, run.span, DRAWN);
+  run.perform({ kind: "write", operation, cell, value });
   const failure = run.instance.failing?.get(memberOfField(cell.field));
   if (failure !== undefined) run.mayThrowAnyway(failure);
-  run.perform({ kind: "write", operation, cell, value });
 }
 
 /** Notes that an activation that writes a field may fail after its last statement. Each write then carries that exception. */

@@ -29,7 +29,7 @@
  * activation, a forward leaves C1 only when these are stable, and C2 sends later still. C2 has nothing to recover. It
  * rejects a forward from an earlier incarnation of the node, which is an omission.
  */
-import { exactly } from "../../model/exact.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { names } from "../../analysis/quote.ts";
@@ -78,7 +78,8 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
   if (handler?.body === undefined) return { refusals: [], slices: [] };
   const before = [...refuseOpaqueEffect(step, fragment, handler), ...refuseOrderedFragment(step, fragment, handler)];
   if (before.length > 0) return { refusals: before, slices: [] };
-  const exact = exactly(handler);
+// `inferSlices` accounts for late throw sites.
+  const exact = exactlyUntilThrow(handler);
   if ("why" in exact) return { refusals: [refuseInexactSlice(step, fragment, exact)], slices: [] };
   const { slices, refused } = inferSlices(step.protocol, step.role, exact, fragment.effects);
   return {

@@ -2,7 +2,7 @@ import { inferGates, type GateBlocker } from "../../analysis/uniqueness/inferGat
 import { names } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { exactly } from "../../model/exact.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
 import { printTerm } from "../../model/printTerm.ts";
 import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
 import type { Split } from "../split.ts";
@@ -50,6 +50,9 @@ import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
+ * Exceptions: the argument bounds what an activation of C2 accesses, and so holds for every prefix of it. A forward wakes
+ * the messages for the entries that it has created, even if it then throws.
+ *
  * Quiescence: each forward is applied exactly once, because a repeated one would reset an entry that C2 has changed since.
  * A message that is still parked waits for an entry that was never created, or that was deleted and cannot return. The
  * original handler has no effect without it.
@@ -67,7 +70,7 @@ export const handOver: DecouplingRule = {
     // Without unique keys, the other rules give the better reason.
     const silent = { kind: "refused", refusals: [] } as const;
     const prepared = prepareForwards(step);
-    if ("refusals" in prepared || "why" in exactly(prepared.split.receiver.role)) return silent;
+    if ("refusals" in prepared || "why" in exactlyUntilThrow(prepared.split.receiver.role)) return silent;
     const { split } = prepared;
     const unique = uniqueKeysOf(step, split);
     const [first, ...others] = unique.values();

@@ -10,9 +10,9 @@
  * - The cell is monotone: every write compares with the cell's current value, not with one that the activation has
  *   since replaced.
  * - Its values are totally ordered, so that "not above" is transitive. Numbers and strings together are not.
- * - An acknowledged forward has been applied: the fragment cannot throw, which would roll the write back.
+ * - An acknowledged forward has been applied: the fragment cannot throw, which could skip the write.
  */
-import { exactly, type Exact } from "../../model/exact.ts";
+import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
 import { mayBeIncomparable } from "../../analysis/monotonicity/mayBeIncomparable.ts";
 import { isOfType } from "../../analysis/monotonicity/terms/isOfType.ts";
 import { isOutdated } from "../../analysis/monotonicity/isOutdated.ts";
@@ -31,7 +31,8 @@ import type { Split, SplitSlice } from "../split.ts";
 /** Locates the forwarded value that must exceed all earlier ones, or returns undefined if every forward may matter. */
 export function boundOf(original: Role, { receiver }: Split, { name, slice }: SplitSlice): Forward["above"] {
   const body = findHandler(receiver.role, name)?.body;
-  const role = exactly(original);
+// Each write raises the cell by itself, so an exception between two of them does not lower it.
+  const role = exactlyUntilThrow(original);
   if ("why" in role || body === undefined || body.throws.length > 0) return undefined;
   const { effects } = body;
   const [first] = effects;

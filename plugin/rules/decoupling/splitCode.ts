@@ -1,5 +1,5 @@
 /** A split, or the refusals that apply to it under every rule. */
-import { exactly } from "../../model/exact.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
@@ -96,7 +96,8 @@ function sliceFragments(
   const found = fragments.flatMap((fragment) => {
     const handler = findHandler(role, fragment.handler);
     if (handler === undefined) return [];
-    const exact = exactly(handler);
+// `inferSlices` accounts for late throw sites.
+    const exact = exactlyUntilThrow(handler);
     if ("why" in exact)
       return [{ fragment, handler, slices: [], refusals: [refuseInexactSlice(step, fragment, exact)] }];
     const { slices, refused } = inferSlices(protocol, role, exact, fragment.effects, owned);

@@ -9,7 +9,7 @@
  *   unless that handler only reads or removes entries of K.
  * - The only input of a replicated handler is the time of day.
  * - A replicated handler has no journal append, no one-shot timer without a key, and no forward. It
- *   throws on all partitions or on none.
+ *   throws on all partitions at the same statement, or on none, so each runs the same prefix of it.
  * - Its writes to R depend only on R, the message and configuration.
  * - It accesses K only in loops over whole fields, where each iteration accesses its own entry and nothing that other
  *   iterations change. It may also clear a field of K, or list one in a message (sealing.ts).
@@ -22,8 +22,8 @@
  * - Periodic timers that write R or use K are replicated. Other periodic timers and start handlers run on the first
  *   partition, with its replica of R. A start handler cannot be replicated: it must precede all messages, but a
  *   partition could handle one before it learns of the round.
- * - An interval that the constructor starts is a periodic timer, if no handler touches it (core/interpreter/initialTimers.ts). Its
- *   callback keeps its writes when it throws, so it is exact only if it cannot throw. Other timers of the constructor fire on the
+ * - An interval that the constructor starts is a periodic timer, if no handler touches it (core/interpreter/initialTimers.ts).
+ *   Other timers of the constructor fire on the
  *   first partition, and cannot be replicated.
  * - Recovery handlers may read R, and access K only as under co-hashing.
  * - Either all state is durable or none is.
@@ -64,9 +64,9 @@
  *
  * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent of K, and otherwise
  * it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's rejection is the original's. The
- * coordinator does not log the reply address, so a repeated round does not answer, which is an omission. It still encodes its result, so it
- * rolls back on the same oversized reply as the partitions that ran it before the crash. An `async` handler that waits for no
- * promise ends within its activation. It neither throws nor sets a timer, so it does not matter where its synchronous start ends.
+ * coordinator does not log the reply address, so a repeated round does not answer, which is an omission.
+ * An `async` handler that waits for no promise ends within its activation. It sets no timer, so it does not matter where
+ * its synchronous start ends.
  *
  * The clock. P reads the clock once in a, and the model allows any value. Every fragment of a sees the same one, also when
  * the round is repeated after a crash, so it acts as a column of the message.

@@ -17,8 +17,8 @@
  *   and senders do not rotate fragments.
  *
  * The reply to a request is sealed as for an external receiver (analysis/replication/replies.ts). It may also hold counts of entries, which the
- * merge adds: each entry is on one partition, and sums of such integers are exact. The original rolls back if its reply is too large, which no
- * partition can tell. The handler therefore has no effects, so that a dropped reply is an omission, or returns only counts, literals, and numeric or boolean settings.
+ * merge adds: each entry is on one partition, and sums of such integers are exact. If the merged reply is too large, the original
+ * keeps its effects and rejects the request. The partitions keep theirs too, so dropping that reply is an omission.
  *
  * Mechanism. Each partition sends its fragment with the round number, the index of the message in the round, and the
  * number of partitions. The receiver's runtime buffers the fragments until all have arrived, and then delivers one

@@ -150,9 +150,7 @@ export class Instance {
   readonly #continues: boolean;
   readonly #recover: ((old: Loaded, fresh: Loaded) => void) | undefined;
   readonly #sends: Sent[] = [];
-  readonly #committed: Message[] = [];
   #recorder: Recorder | undefined;
-  #needsRollback = false;
   #interval: (() => void) | undefined;
 
   /** @param recover If given, the node restarts before every activation, and this function transfers its state. */
@@ -164,25 +162,13 @@ export class Instance {
     this.#start();
   }
 
-  /** Undoes an activation that has thrown, by replaying the others. Until then, the state shows what it did. */
-  settle(): void {
-    if (!this.#needsRollback) return;
-    this.#needsRollback = false;
-    this.#start();
-    for (const message of this.#committed) this.#activate(message);
-  }
-
   /** @throws Exhausted */
   deliver(message: Message, recorder?: Recorder): Step {
-    this.settle();
     this.#recorder = recorder;
     recorder?.attach(this.role);
     const step = this.#activate(message);
     recorder?.detach();
     this.#recorder = undefined;
-    // The callback of a timer keeps its writes when it throws.
-    if (step.thrown === undefined || message.handler === INTERVAL) this.#committed.push(message);
-    else this.#needsRollback = true;
     return step;
   }
 

@@ -60,14 +60,12 @@ function findDifference({ files, handlers }: KeyedProgram, routing: string, rand
   for (let i = 0; i < MESSAGES; i++) {
     const { name, a, b } = random.pick(handlers);
     const message = { a: a[random.below(a.length)], b: b[random.below(b.length)] };
-    // An activation that throws is rolled back, and one that does not end is excluded. Neither depends on the state.
-    const outcome = replyOf(new Server(), name, message);
-    if (outcome === undefined) continue;
+    // An activation that does not end is excluded. That does not depend on the state.
+    if (replyOf(new Server(), name, message) === undefined) continue;
     const key = routes?.handlers[name]?.key;
     steps = 0;
     const partition = key === undefined ? 0 : partitionOfMessage(key, message, { id: "client" }, count);
     if (steps > MAX_STEPS) return `the sender of ${name}(${inspect(message)}) never finds its partition`;
-    if (outcome === "an exception") continue;
     const [expected, actual] = [whole, partitions[partition]].map((server) => replyOf(server, name, message));
     if (expected !== actual) return `${name}(${inspect(message)}) replies ${String(actual)}, not ${String(expected)}`;
   }

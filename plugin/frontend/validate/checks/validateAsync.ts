@@ -18,7 +18,7 @@ import { membersOf } from "../../types/typeKinds.ts";
 
 /**
  * Reports waits that the runtime cannot resume (RVN101), that have no reply (RVN171), or that outdate a test (RVN172),
- * rejections that undo a write (RVN173), and tests for the class of another role's error (RVN174).
+ * and tests for the class of another role's error (RVN174).
  */
 export const validateAsync: Validator = (check) => {
   checkEach(check, "waits for a send", (node, context) => {
@@ -46,12 +46,6 @@ export const validateAsync: Validator = (check) => {
         { message: "other messages are handled during this wait", at: wait },
         { message: "this write relies on the earlier test", at: write },
       ],
-    });
-  }
-  const undone = handlersOf(check, check.roles).flatMap(({ undoneWrite }) => undoneWrite ?? []);
-  for (const { field, write, thrown, isCertain } of new Map(undone.map((one) => [one.thrown, one])).values()) {
-    check.report("RVN173", `this failure ${isCertain ? "undoes" : "may undo"} the write to \`${field}\``, thrown, {
-      related: [{ message: "without Riven, this write would remain", at: write }],
     });
   }
   for (const { method } of check.roles.flatMap(({ entries }) => entries)) {

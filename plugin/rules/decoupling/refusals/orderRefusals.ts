@@ -5,6 +5,7 @@ import type { Divergence } from "../../../analysis/reordering/findDivergence.ts"
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { LATE_THROW } from "../../../model/exact.ts";
 import { printReason } from "../../../model/reason.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
@@ -69,6 +70,8 @@ function depthOf(blocker: OrderBlocker): number {
       return 2;
     case "edge-triggered":
       return 4;
+    case "late-throw":
+      return 6;
   }
 }
 
@@ -253,6 +256,14 @@ function reasonOf({ component }: DecouplingStep, split: Split, blocker: OrderBlo
         label: "this yields a new value each time",
         note: `the state of \`${component}\` must be a function of the set of its messages, but \`${name}\` adds a value of its own.`,
         help: "let the sender put the value in the message",
+      };
+    case "late-throw":
+      return {
+        code: "RVN206",
+        summary: "a handler may stop halfway",
+        label: "this may throw after an effect",
+        note: `the exception would keep the earlier effects and skip the later ones, such as the test of a threshold. Reordered forwards could then change the result in \`${component}\`.`,
+        help: LATE_THROW.fix,
       };
     case "opaque":
       return {

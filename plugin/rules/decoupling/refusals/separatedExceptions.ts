@@ -4,7 +4,7 @@ import { findHandler } from "../../../model/protocol.ts";
 import type { Split } from "../../split.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 
-/** Refuses a slice that may throw, unless it is its whole handler. An exception must roll back the entire activation. */
+/** Refuses a slice that may throw, unless it is its whole handler. An exception must skip the rest of the handler. */
 export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[] {
   return slices
     .filter(({ whole }) => !whole)
@@ -21,5 +21,5 @@ export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[]
 }
 
 export function describeLateThrow(handler: string, component: string): string {
-  return `an exception in \`${component}\` would come after the rest of \`${handler}\` has taken effect. The original node rolls back the whole activation.`;
+  return `an exception in \`${component}\` would come after the rest of \`${handler}\` has taken effect. The original node stops at the exception.`;
 }

@@ -188,6 +188,14 @@ function reasonOf(move: Move, field: MovedFragment["field"], blocker: SliceBlock
       };
     case "reads":
       return readsState(move, blocker.access.span, blocker.access);
+    case "late-throw":
+      return {
+        ...mayThrow(move, blocker.site.span, blocker.site.why),
+        label: "this may throw between the effects of the moved code",
+        notes: [
+          `${blocker.site.why}. The original node keeps the effects before the exception, but \`${handler}\` would evaluate this first, and forward nothing.`,
+        ],
+      };
     case "throws":
       return mayThrow(move, blocker.span, blocker.why);
   }
@@ -233,7 +241,7 @@ function mayThrow({ handler, component }: Move, span: Span, why: string): Reason
     span,
     label: "this may throw",
     notes: [`${why}, and ${describeLateThrow(handler, component)}`],
-    help: `compute the value in a local before the moved statement, so that \`${handler}\` fails as a whole.`,
+    help: `compute the value in a local before the moved statement, so that \`${handler}\` throws before it forwards.`,
   };
 }
 

@@ -88,7 +88,7 @@ function explainUncomputable(
         label: `${key} may throw or fail to terminate`,
         related: [...common.related, { message: "the function may fail here", span: reason.span }],
         scenario: [
-          `in the original, a failure of ${key} affects only \`${handler}\`. After partitioning, the sender evaluates it, so the failure would roll back the sender's own work.`,
+          `in the original, a failure of ${key} affects only \`${handler}\`. After partitioning, the sender evaluates it, so the failure would interrupt the sender's own work.`,
         ],
         help: "return a result for every argument, or wrap the function in `pure` to declare that it never fails.",
       };

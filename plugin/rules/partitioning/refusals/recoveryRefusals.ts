@@ -44,7 +44,7 @@ function describe(reason: RecoveryProblem): {
       return {
         label: labelThrow(reason.why),
         consequence:
-          "An exception would roll back one partition only, whereas the original node rolls back everything.",
+          "An exception would stop one partition only, whereas the original node skips all remaining entries.",
         help: "handle this case without throwing",
       };
     case "not-partitioned":

@@ -207,17 +207,6 @@ function explainReplication(
         help: blocker?.help ?? sortByKey("the list"),
       };
     }
-    case "reply-size":
-      return {
-        code: "RVN337",
-        summary: `\`${handler}\` has an effect that a failed reply could not undo`,
-        label: "each partition would commit this before the replies are merged",
-        scenario: [
-          everywhere,
-          "if the whole reply exceeded the size limit, the original node would roll back, but the partitions would not.",
-        ],
-        help: `make \`${handler}\` return only counts and constants, and list the entries in a request that changes nothing.`,
-      };
     case "rejection":
       return {
         code: "RVN337",
@@ -232,11 +221,11 @@ function explainReplication(
     case "async":
       return {
         code: "RVN337",
-        summary: `the partitions could not undo the \`async\` handler \`${handler}\` alike`,
-        label: "this may throw, or sets a timer",
+        summary: `the \`async\` handler \`${handler}\` uses a timer on every partition`,
+        label: "this may run after an `await`",
         scenario: [
           everywhere,
-          "only the code before the first `await` can be undone, and the partitions may reach that point at different statements.",
+          "a partition that repeats the handler after a crash would keep this timer, which the original node has lost.",
         ],
         help: `remove \`async\` and \`await\` from \`${handler}\` and the functions that it calls, since it waits for nothing.`,
       };
@@ -300,7 +289,7 @@ function explainReplication(
         label: labelThrow(reason.site.why),
         scenario: [
           everywhere,
-          "a partition that throws rolls back while the others commit. The original node applies all of the handler or none of it.",
+          "a partition that throws would skip the rest of the handler, while the others would run it.",
         ],
         help: `${reason.site.fix ?? "avoid the exception, or make it depend only on the message and on state without keys. If it cannot occur, compute the value in a `pure` function"}.`,
       };

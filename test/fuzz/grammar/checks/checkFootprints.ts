@@ -44,7 +44,6 @@ export function checkFootprints(
   const outcomes = new Map<string, string>();
   let hasRunOpaque = false;
   for (const { message, text } of run) {
-    instance.settle();
     const before = printFields();
     const recorder = new Recorder();
     const step = instance.deliver(message, recorder);
@@ -189,9 +188,8 @@ class Oracle {
   }
 
   check({ sends, thrown }: Step, accesses: readonly Recorded[]): Fault | undefined {
-    const { effects, reads, throws } = this.#body;
-    // An exception undoes the effects before it, so their guards may exclude it.
-    const occurrences = effects.flatMap((effect) => this.#occurrences(effect, this.#isExact && thrown === undefined));
+    const { effects, reads } = this.#body;
+    const occurrences = effects.flatMap((effect) => this.#occurrences(effect, this.#isExact));
     this.#count("activations checked");
     this.#count("accesses checked", accesses.length);
     this.#count(
@@ -230,15 +228,29 @@ class Oracle {
       );
       if (fault !== undefined) return fault;
     }
-    if (thrown !== undefined) {
-      this.#count("exceptions checked");
-      const mayThrow = throws.some(
-        ({ guard = [] }) => !this.#isExact || evaluateGuard(guard, this.#activation) !== false,
-      );
-      return mayThrow ? undefined : { kind: "missing exception", details: `no throw site explains ${thrown}` };
-    }
+    if (thrown !== undefined) return this.#checkException(thrown, occurrences, sends, accesses);
     const absent = occurrences.find((one) => one.happens === true && this.#isAbsent(one, sends, accesses));
     return absent && { kind: "effect that does not happen", details: printEffect(absent.effect) };
+  }
+
+  /** V8 may throw only at a listed site, and only after effects that this site lists as earlier ones. */
+  #checkException(thrown: string, occurrences: readonly Occurrence[], sends: readonly Sent[], accesses: readonly Recorded[]): Fault | undefined {
+    this.#count("exceptions checked");
+    const sites = this.#body.throws.filter(
+      ({ guard = [] }) => !this.#isExact || evaluateGuard(guard, this.#activation) !== false,
+    );
+    if (sites.length === 0) return { kind: "missing exception", details: `no throw site explains ${thrown}` };
+    if (!this.#isExact) return undefined;
+    const writes = accesses.filter((access) => !isRead(access));
+    if (writes.length + sends.length > 0) this.#count("late exceptions checked");
+    const isListed = sites.some(({ follows }) => {
+      const earlier = occurrences.filter(({ effect }) => follows.includes(effect.id));
+      return (
+        writes.every((write) => earlier.some((occurrence) => this.#explains(occurrence, write))) &&
+        sends.every((sent) => earlier.some((occurrence) => this.#describes(occurrence, sent)))
+      );
+    });
+    return isListed ? undefined : { kind: "missing exception", details: `no throw site follows the effects before ${thrown}` };
   }
 
   #occurrences(effect: Effect, hasGuard: boolean): readonly Occurrence[] {

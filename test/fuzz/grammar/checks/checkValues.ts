@@ -67,7 +67,6 @@ export function checkValues(
     const { opaque = [], inexact = [], effects = [] } = findHandler(role, message.handler)?.body ?? {};
     // Opaque code may store any value, and call any function with any arguments.
     if (opaque.length > 0) continue;
-    instance.settle();
     results = [];
     instance.deliver(message);
     const written = effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field.split(".", 1) : []));

@@ -21,8 +21,8 @@ export class Once<K extends LatticeKey = string> extends Lattice<Set<unknown>> {
   }
 
   /**
-   * Calls `act` unless an action has already run for `key`, and ignores its result. If `act` throws, the activation is
-   * rolled back and the key is unmarked again.
+   * Calls `act` unless an action has already run for `key`, and ignores its result. If `act` throws, the key
+   * stays marked.
    */
   do(key: K, act: () => void): void {
     if (this[CONTENT].has(key)) return;

@@ -28,7 +28,7 @@ const MAX_DEPTH = 100;
  * reaches a sink does not constrain a rewrite.
  *
  * Nothing flows back through the wrapper. It passes copies of data and no functions, it discards exceptions, and each
- * property and result is another sink, whatever its type says. Calls take effect at once, and a rollback does not undo them.
+ * property and result is another sink, whatever its type says. Calls take effect at once.
  * The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one,
  * so pass the method's result instead.
  *

@@ -88,7 +88,7 @@ export class ChannelSender {
     return stamped;
   }
 
-  /** Discards the forwards of a failed activation. */
+  /** Discards the forwards of an activation that is rolled back. */
   rollback(): void {
     for (const { stream } of this.#pending) stream.removeLast();
     this.#unacknowledged -= this.#pending.length;

@@ -66,7 +66,7 @@ export class SendingStream {
     this.#unacknowledged.push(forward);
   }
 
-  /** Removes the last forward, whose activation has failed. */
+  /** Removes the last forward, whose activation is rolled back. */
   removeLast(): void {
     this.#last--;
     this.#unacknowledged.pop();

@@ -33,3 +33,8 @@ export function printableError(error: unknown): unknown {
   for (const name of names) if (name in raw && isPrimitive(name)) Reflect.set(copy, name, Reflect.get(raw, name));
   return copy;
 }
+
+/** Tests for the error of an exhausted stack, to which V8 gives no code. It runs no getter of the author's. */
+export function isStackOverflow(error: unknown): boolean {
+  return isNativeError(error) && descriptorOf(error, "message")?.value === "Maximum call stack size exceeded";
+}

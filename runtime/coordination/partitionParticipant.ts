@@ -111,10 +111,12 @@ export class PartitionParticipant implements Participant {
     const { setClock, dropTimers } = this.#context;
     return function (this: object, ...args) {
       if (clock !== undefined) setClock(clock);
-      const result: unknown = method.apply(this, args);
-      // The round took effect before the crash, in which the original has lost its timers.
-      if (isRepeat) dropTimers();
-      return result;
+      try {
+        return method.apply(this, args);
+      } finally {
+        // The round took effect before the crash, in which the original has lost its timers.
+        if (isRepeat) dropTimers();
+      }
     };
   }
 

@@ -1,4 +1,9 @@
-/** Runs the activations of one instance. The writes, messages, timers and log record of each take effect together or not at all. */
+/**
+ * Runs the activations of one instance. The writes, messages, timers and log record of each take effect together.
+ *
+ * An *exception* ends its handler, and the activation commits what has happened so far. A *fault*, such as a value that
+ * the log cannot store, prevents the commit: the host undoes the activation if it can, and otherwise stops the instance.
+ */
 import { OutcomeUnknown, type Request } from "../continuations/asks.ts";
 import type { Continuations } from "../continuations/continuations.ts";
 import type { DrawTest } from "../continuations/drawnKeys.ts";
@@ -7,14 +12,14 @@ import type { Durability } from "../durability/durability.ts";
 import type { Emit } from "../durability/outputGate.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
-import { printableError } from "../continuations/thrownErrors.ts";
+import { isStackOverflow, printableError } from "../continuations/thrownErrors.ts";
 import { isPromise, type Method } from "../system/componentObject.ts";
 import { NodeReference } from "../system/references.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import { printInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
 import type { HostChannels } from "./hostChannels.ts";
-import type { ComponentHostOptions, HostCounters } from "./hostOptions.ts";
+import type { ActivationFailure, ComponentHostOptions, HostCounters } from "./hostOptions.ts";
 import type { HostOutbox } from "./hostOutbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
 import type { OwnershipCheck, Scope } from "./ownershipCheck.ts";
@@ -53,18 +58,14 @@ const STRAY_WRITE =
   "Only an activation may change durable state. A native timer or promise runs outside one, so " +
   "load every module that the role imports with the riven command, riven/jest, riven/unplugin, or node --import riven/register.";
 
-/** An error that a continuation has sent to an asker. */
-class Rejection {
-  constructor(
-    readonly handler: string,
-    readonly error: unknown,
-  ) {}
-}
+type Failure = Pick<ActivationFailure, "handler" | "error"> & { readonly isAnswered: boolean };
 
 export class Activations {
   readonly #parts: ActivationParts;
   /** The operations of a driver whose promises have settled, and that no activation has returned yet. */
   readonly #completed: string[] = [];
+  /** The failures of the running activation, which are reported once it has committed. */
+  readonly #failures: Failure[] = [];
   #hasCrashed = false;
 
   constructor(parts: ActivationParts) {
@@ -72,8 +73,7 @@ export class Activations {
   }
 
   /**
-   * Runs `method` and the reactions that follow it as one activation. If its synchronous start throws, none of its writes
-   * and messages take effect.
+   * Runs `method` and the reactions that follow it as one activation.
    *
    * @param argument An encoded payload if there is a sender, otherwise the method's argument.
    * @param request Present if the sender waits for a reply.
@@ -101,40 +101,39 @@ export class Activations {
     let hasEnded = false;
     continuations.enter(entry);
     try {
-      const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
-      if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);
       const { guard } = options;
       result =
         guard === undefined
-          ? method.call(membrane.view, payload, from)
-          : guard(method.bind(membrane.view, payload, from));
-      if (continuations.isUsed || request !== undefined || typeof result === "object")
-        result = this.#continue(result, request);
+          ? this.#start(entry, method, from, argument, request)
+          : guard(() => this.#start(entry, method, from, argument, request));
+      if (continuations.isUsed) this.#drain();
       hasEnded = true;
-      if (isServer && restoreBuiltIns()) throw new TypeError("The handler replaced a member of a built-in object.");
+      if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
       membrane.conclude();
       const violation = this.#parts.ownership?.violation;
       if (violation !== undefined) throw violation; // The handler caught it.
       outbox.close();
+      if (outbox.fault !== undefined) throw outbox.fault;
       durability?.prepare();
     } catch (error) {
       continuations.leave();
-      this.#abort(entry.name, error, hasEnded && continuations.hasResumed, request);
+      this.#abort(entry.name, error, !membrane.canUndo || (hasEnded && continuations.hasResumed), request);
       return undefined;
     }
     continuations.leave();
     const unhandled = continuations.isUsed ? continuations.commit() : undefined;
     membrane.commit();
     oneShots?.commit();
-    outbox.commit();
+    outbox.commit(this.#failures);
     counters.sent += messages.length;
     this.#parts.channels?.commit(activation);
     if (durability !== undefined) durability.commit(messages, activation);
     else if (messages.length > 0) this.#parts.emit(messages, activation);
-    if (unhandled === undefined) return result;
-    for (const error of unhandled) {
-      if (error instanceof Rejection) this.fail(error.handler, error.error, false, true);
-      else this.fail(entry.name, error, false);
+    if (unhandled === undefined && this.#failures.length === 0) return result;
+    for (const error of unhandled ?? []) this.#failures.push({ handler: entry.name, error, isAnswered: false });
+    for (const { handler, error, isAnswered } of this.#failures.splice(0)) {
+      // The outbox has reported an InputError.
+      if (!(error instanceof InputError)) this.fail(handler, error, false, isAnswered);
     }
     return result ?? this.#completed.shift();
   }
@@ -174,55 +173,89 @@ export class Activations {
   }
 
   /**
-   * Arranges the reply, and runs the reactions of an activation whose synchronous start has returned `result`.
+   * Runs a handler up to its first `await`, and arranges the reply.
    *
-   * @returns the result, unless it is a promise or a reply.
+   * @returns the handler's result, unless that is a promise or a reply.
    */
-  #continue(result: unknown, request: Request | undefined): unknown {
-    const { continuations, outbox, isServer, options } = this.#parts;
-    if (result instanceof HostedPromise) {
-      const { state, value, origin } = HostedPromise.inspect(result);
-      // An `async` function reports a throw before its first `await` in this way.
-      if (state === "rejected" && origin === continuations.origin) throw value;
-      if (request !== undefined) this.#replyLater(request, result);
-      else if (!isServer) result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
-    } else if (isPromise(result)) {
-      throw new TypeError(NATIVE_PROMISE);
-    } else if (request !== undefined) outbox.reply(request, { value: result });
-    if (continuations.isUsed) {
-      const { guard } = options;
-      if (guard === undefined) continuations.drain();
-      else guard(() => continuations.drain());
-      continuations.conclude();
+  #start(
+    entry: Entry,
+    method: Method,
+    from: NodeReference | undefined,
+    argument: Uint8Array | number | string | undefined,
+    request: Request | undefined,
+  ): unknown {
+    const { membrane, outbox, ownership, isServer } = this.#parts;
+    try {
+      const payload = argument instanceof Uint8Array ? entry.decode(argument) : argument;
+      if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);
+      const result: unknown = method.call(membrane.view, payload, from);
+      if (request === undefined && typeof result !== "object") return result;
+      if (result instanceof HostedPromise) {
+        if (request !== undefined) this.#replyLater(request, result);
+        else if (!isServer) result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
+        return undefined;
+      }
+      if (isPromise(result)) throw new TypeError(NATIVE_PROMISE);
+      if (request === undefined) return result;
+      outbox.reply(request, { value: result });
+    } catch (error) {
+      // Replicas and replays overflow at different depths. An input may cause that, so it never stops the instance.
+      if (membrane.canUndo && isStackOverflow(error)) throw error;
+      this.#reject(entry.name, error, request);
     }
-    return request !== undefined || result instanceof HostedPromise ? undefined : result;
+    return undefined;
+  }
+
+  /** Runs the reactions that the activation has queued. */
+  #drain(): void {
+    const { continuations, options } = this.#parts;
+    if (options.guard === undefined) continuations.drain();
+    else options.guard(() => continuations.drain());
+    continuations.conclude();
   }
 
   #replyLater(request: Request, result: HostedPromise): void {
-    const { continuations, outbox } = this.#parts;
-    const reject = (error: unknown): void => {
-      continuations.fail(request.address === undefined ? error : new Rejection(request.ask.message, error));
-      outbox.reply(request, { error });
-    };
+    const reject = (error: unknown): void => this.#reject(request.ask.message, error, request);
     result.then((value: unknown) => {
       try {
-        outbox.reply(request, { value });
+        this.#parts.outbox.reply(request, { value });
       } catch (error) {
         reject(error);
       }
     }, reject);
   }
 
+  /** Records the exception that has ended a handler, and sends it to the asker if there is one. */
+  #reject(handler: string, error: unknown, request: Request | undefined): void {
+    const { outbox } = this.#parts;
+    this.#failures.push({ handler, error, isAnswered: request?.address !== undefined });
+    if (request === undefined) return;
+    try {
+      outbox.reply(request, { error });
+    } catch {
+      // A getter of the error has thrown.
+      outbox.reply(request, { error: printableError(error) });
+    }
+  }
+
+  /** A client can cause this with the key "constructor", so it is a fault only where that stops no instance. */
+  #refuseReplacedBuiltIn({ name }: Entry): void {
+    const { membrane, continuations } = this.#parts;
+    const error = new TypeError("The handler replaced a member of a built-in object.");
+    if (membrane.canUndo && !continuations.hasResumed) throw error;
+    this.#reject(name, error, undefined);
+  }
+
   /**
-   * Undoes an activation, and rejects its request.
+   * Undoes an activation after a fault, and rejects its request.
    *
-   * @param isFatal True if the activation has run continuations, which cannot be undone.
+   * @param isFatal True if the activation has used untracked state or has run continuations. Neither can be undone.
    */
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
     const { counters, membrane, durability, channels } = this.#parts;
     const violation = this.#parts.ownership?.violation;
     if (this.#parts.isServer) restoreBuiltIns();
-    this.#parts.outbox.close(); // A getter of the error must not send.
+    this.#failures.length = 0;
     const rejection =
       request && violation === undefined ? this.#parts.outbox.shareOfReply(request, { error }) : undefined;
     this.#undo();
@@ -237,8 +270,7 @@ export class Activations {
       if (durability === undefined) this.#parts.emit([rejection], activations);
       else durability.release([rejection], activations);
     }
-    // The outbox has reported an InputError.
-    if (!(error instanceof InputError)) this.fail(handler, error, true, request?.address !== undefined);
+    this.fail(handler, error, true, request?.address !== undefined);
   }
 
   #undo(): void {
@@ -252,8 +284,8 @@ export class Activations {
 
   #crash(handler: string, cause: unknown): void {
     const { counters, options } = this.#parts;
-    const subject = `${printInstance(options.instance)} has stopped: ${handler} ran continuations`;
-    const error = new Error(`${subject}, and can be neither committed nor rolled back. ${String(cause)}`, { cause });
+    const subject = `${printInstance(options.instance)} has stopped: ${handler}`;
+    const error = new Error(`${subject} can be neither committed nor rolled back. ${String(cause)}`, { cause });
     this.#hasCrashed = true;
     counters.failures++;
     if (options.onCrash === undefined) throw error;

@@ -54,7 +54,7 @@ import { messageOf } from "../routing/variants.ts";
 import { receiveReply } from "../continuations/asks.ts";
 import { Continuations } from "../continuations/continuations.ts";
 import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
-import { InitialTimers, type Interval } from "../continuations/initialTimers.ts";
+import { InitialTimers } from "../continuations/initialTimers.ts";
 import { Inputs, machineInputs } from "../continuations/inputs.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { freezeConstants } from "../constants/freezeConstants.ts";
@@ -293,7 +293,7 @@ export class ComponentHost {
         names.filter((name) => !isInitialTimer(name)),
         deployment.table,
       ),
-      ...names.filter(isInitialTimer).map((name) => [name, this.#methodOf(initial.intervals.get(name))] as const),
+      ...names.filter(isInitialTimer).map((name) => [name, () => void initial.intervals.get(name)?.callback()] as const),
       ...(this.coordination?.methods ?? []),
     ];
     const drawTests = drawTestsOf(routes, instance);
@@ -344,7 +344,6 @@ export class ComponentHost {
     const { ask } = handler;
     const request = ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return this.#activations.run(handler, handler.method, from, incoming.payload, request);
-    const { failures } = this.counters;
     const running = coordination?.begin(incoming, handler.method) ?? handler.method;
     const result = this.#activations.run(handler, running, from, incoming.payload, request);
     if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
@@ -353,7 +352,7 @@ export class ComponentHost {
       this.#fence();
       this.#applied(channels, incoming);
     }
-    if (failures === this.counters.failures) channels.wake(incoming);
+    channels.wake(incoming);
     return result;
   }
 
@@ -518,17 +517,6 @@ export class ComponentHost {
       timers: () => ({}),
     };
     withBinding(binding, () => this.#construct(create, initial));
-  }
-
-  /** Like any callback of a timer, that of an interval keeps its writes if it throws. */
-  #methodOf(interval: Interval | undefined): Method {
-    return () => {
-      try {
-        interval?.callback();
-      } catch (error) {
-        this.#continuations.fail(error);
-      }
-    };
   }
 
   /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */

@@ -1,5 +1,5 @@
 /**
- * The membrane sits between a handler and its node's state. It rolls back an activation that throws, and reports reads
+ * The membrane sits between a handler and its node's state. It rolls back an activation after a fault, and reports reads
  * and writes to an optional observer.
  *
  * Fields become accessors on the instance itself, so closures that captured `this` use them too. Handlers receive views
@@ -38,7 +38,7 @@ export interface MembraneOptions {
   readonly guard?: StateGuard | undefined;
   /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
   readonly continuations?:
-    Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "hasResumed" | "fail">> | undefined;
+    Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "fail">> | undefined;
   /**
    * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the guard or
    * `@Forget`.
@@ -105,11 +105,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const overlaps = durable && new OverlappingBytes(tracker, durable.state.names, durable.dependencies);
   if (options.continuations !== undefined && isTracked) options.continuations.held = held;
   const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
-  const onConditionError = (error: unknown): void => {
-    // An activation that has resumed a continuation cannot be rolled back.
-    if (options.continuations?.hasResumed !== true) throw error;
-    options.continuations.fail?.(error);
-  };
+  const onConditionError = (error: unknown): void => options.continuations?.fail?.(error);
   return {
     ...membrane,
     ...(index && {

@@ -265,7 +265,7 @@ export class HostChannels {
     ];
   }
 
-  /** Unparks the messages whose entries the successful activation of `message` created. */
+  /** Unparks the messages whose entries the activation of `message` created, even if it then threw. */
   wake(message: Incoming): void {
     // Only an entry that arrives exactly once may be deleted afterwards.
     const isHandedOver = message.stamp?.channel === "ordered";
@@ -273,7 +273,7 @@ export class HostChannels {
     const wakes = this.#options.role.handlers.get(message.handler)?.wakes;
     if (wakes === undefined) return;
     for (const { field, key } of wakes) {
-      // A test in the forwarded code may protect the key. The activation has succeeded, so it did not use a key that throws.
+      // A test in the forwarded code may protect the key. No entry was created under a key that throws.
       const found = tryKeyOf(key, message);
       if (found === undefined || !hasEntry(this.#options.peek(field), found.key)) continue;
       if (isHandedOver) this.#parking.recordArrival(field, found.key);

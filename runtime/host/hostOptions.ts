@@ -14,10 +14,7 @@ export interface ActivationFailure {
   readonly instance: DeployedInstance;
   readonly handler: string;
   readonly error: unknown;
-  /**
-   * True if the synchronous start of a handler threw, so that its changes were undone and its messages discarded. An error
-   * in a reaction or a callback undoes nothing.
-   */
+  /** True for a fault, after which the activation's changes and messages were discarded. An exception undoes nothing. */
   readonly isRolledBack: boolean;
   /** The error was sent to the asker, as the reply to a request. */
   readonly isAnswered?: true;

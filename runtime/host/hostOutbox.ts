@@ -27,6 +27,8 @@ interface SendingHost {
 export class HostOutbox implements Outbox {
   /** The sender of the current message, which forwards inherit. */
   sender: DeployedNode;
+  /** Set if the running activation has lost a forward, and so must not commit. It outlasts any `catch` in the handler. */
+  fault: RangeError | undefined;
 
   readonly #host: SendingHost;
   readonly #options: ComponentHostOptions;
@@ -39,7 +41,7 @@ export class HostOutbox implements Outbox {
   #messages: Outgoing[] | undefined;
   #deadLetters: DeadLetter[] = [];
   /** Describes the first message that the running activation could not encode. A `catch` in the handler would hide that. */
-  #unencoded: string | undefined;
+  #unencoded: { readonly error: PayloadError; readonly text: string } | undefined;
 
   constructor(
     host: SendingHost,
@@ -76,17 +78,19 @@ export class HostOutbox implements Outbox {
     this.#messages = undefined;
   }
 
-  /** Reports the messages that an activation has not sent, once it has committed. */
-  commit(): void {
+  /** Reports the messages that an activation has not sent, once it has committed. The host reports its `failures`. */
+  commit(failures: readonly { readonly error: unknown }[]): void {
     if (this.#deadLetters.length > 0) for (const letter of this.#deadLetters.splice(0)) this.reportDeadLetter(letter);
     if (this.#unencoded === undefined) return;
-    this.reportRejection(this.#unencoded);
+    const { error, text } = this.#unencoded;
+    if (!failures.some((failure) => failure.error === error)) this.reportRejection(text);
     this.#unencoded = undefined;
   }
 
   rollback(): void {
     this.#messages = undefined;
     this.#deadLetters = [];
+    this.fault = undefined;
     this.#unencoded = undefined;
   }
 
@@ -148,9 +152,9 @@ export class HostOutbox implements Outbox {
     }
     const unknownVariant = findVariantProblem(handler, payload);
     if (unknownVariant !== undefined) return this.#reject(target, handler.message, unknownVariant);
-    const reason = findSizeProblem(encoded);
+    const reason = findSizeProblem(encoded, external);
     if (reason !== undefined) {
-      if (internal) throw new RangeError(`${name} is not forwarded, because ${reason}.`); // a forward must not be lost
+      if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
       this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });
       return;
     }
@@ -174,7 +178,7 @@ export class HostOutbox implements Outbox {
       return encodePayload(payload, shapes.writing, internal);
     } catch (error) {
       if (error instanceof PayloadError && !this.#role.external)
-        this.#unencoded ??= `${printLogical(this.#instance)} could not send ${role}.${message}: ${error.message}`;
+        this.#unencoded ??= { error, text: `${printLogical(this.#instance)} could not send ${role}.${message}: ${error.message}` };
       throw error;
     }
   }

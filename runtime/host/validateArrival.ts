@@ -1,4 +1,5 @@
 import type { Deployment } from "../system/deployment.ts";
+import { findSizeProblem } from "../system/router.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
@@ -24,6 +25,8 @@ export function findArrivalProblem(
   // A timer may have the name of another role's message.
   if (handler === undefined) return roleSchemaOf(schema, instance.role) && "the role has no such message handler";
   // The transport admits forwards, which carry the original sender, only from the node's own components.
+  const excess = findSizeProblem(payload, !handler.internal);
+  if (excess !== undefined) return excess;
   const read = handler.input?.read(from.role, payload);
   if (read === undefined || read.problem !== undefined) return read?.problem;
   offerDecoded(payload, read.payload);

@@ -46,7 +46,7 @@ const METRICS: { readonly [name: string]: Metric } = {
   ),
   riven_running: single("1 while the process handles messages.", ({ isStarted }) => Number(isStarted)),
   riven_activations_total: perHandler("Activations.", "activations"),
-  riven_activation_failures_total: perHandler("Activations that threw and were rolled back.", "failures"),
+  riven_activation_failures_total: perHandler("Activations that threw or met a fault.", "failures"),
   riven_rejected_messages_total: single(
     "Messages with an invalid payload or sender.",
     ({ runtime }) => runtime.counters.rejected,

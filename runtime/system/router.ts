@@ -52,7 +52,8 @@ export function findVariantProblem({ variant }: DeployedHandler, payload: unknow
   return `payload.${variant.path.join(".")} names no variant`;
 }
 
-export function findSizeProblem({ length }: Uint8Array): string | undefined {
-  if (length <= MAX_PAYLOAD_BYTES) return undefined;
-  return `it has ${String(length)} bytes, and the limit is ${String(MAX_PAYLOAD_BYTES)}`;
+/** An oversized forward is a fault, so an external payload leaves room for the values that a forward adds to it. */
+export function findSizeProblem({ length }: Uint8Array, isExternal: boolean): string | undefined {
+  const limit = isExternal ? MAX_PAYLOAD_BYTES / 2 : MAX_PAYLOAD_BYTES;
+  return length <= limit ? undefined : `it has ${String(length)} bytes, and the limit is ${String(limit)}`;
 }

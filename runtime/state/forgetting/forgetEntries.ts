@@ -9,7 +9,7 @@ import { cellsOf, containerOf, type Cell, type EntryIndex } from "./entryIndex.t
 /**
  * Deletes the entries that the running activation wrote, at any depth, and that satisfy their field's condition.
  *
- * @param onError Receives what a condition throws. If it returns, the entry stays.
+ * @param onError Receives what a condition throws. The entry stays.
  */
 export function forgetEntries(
   conditions: ReadonlyMap<string, ForgetCondition>,

@@ -92,9 +92,9 @@ export interface Fragment {
 /** The first error that no code of a step handled. */
 export interface Failure {
   readonly error: unknown;
-  /** True unless a continuation threw. The step then has no writes, and no message but a rejection. */
+  /** True for a fault, and false for an exception. After a fault, the step has no writes, and no message but a rejection. */
   readonly isRolledBack: boolean;
-  /** The request that a continuation has rejected with the error. Another handler or a timer may have woken it. */
+  /** The request that was rejected with the error. Another handler or a timer may have woken it. */
   readonly request?: string;
 }
 

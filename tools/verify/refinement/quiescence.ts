@@ -62,8 +62,7 @@ function compareTimersAtQuiescence(
 export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
   const sent = step.sent.map((message) => printMessage({ ...message, to: message.destination }));
   const changed = step.accesses.filter(({ kind }) => kind !== "read").map(({ cell }) => `changes ${cell.name}`);
-  // A failed activation is rolled back, so a client can observe only the error reply to a request.
-  const effects = [...sent.map((message) => `sends ${message}`), ...(step.failure === undefined ? changed : [])];
+  const effects = [...sent.map((message) => `sends ${message}`), ...changed];
   const [first] = effects;
   if (first === undefined) return undefined;
   const description = describeActivation(run, activation);

@@ -256,7 +256,7 @@ export interface DurableOptions {
  * activation.
  *
  * The compiler analyses the condition as if it ended every handler that writes the field. If the condition throws, the
- * activation fails. After an `await` or in a timer's callback, the entry stays instead, and the failure is logged.
+ * entry stays, and the failure is logged.
  *
  * @param condition An arrow function of an entry's value (for a `Tally`, the set of a key's sources). It may use only
  *   the entry, constants and pure functions, and must not modify anything.

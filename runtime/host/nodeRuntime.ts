@@ -370,7 +370,7 @@ export function describeFailure(failure: ActivationFailure): string {
   const detail = error instanceof Error ? (error.stack ?? error.message) : text;
   const outcome = isRolledBack
     ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
-    : "threw, and its earlier effects stand";
+    : "failed, and its earlier effects stand";
   return `${subject} ${outcome}. ${detail}`;
 }
 

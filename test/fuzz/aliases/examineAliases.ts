@@ -1,6 +1,6 @@
 /**
  * Runs handlers that keep parts of the state in locals and promises, in a host and on plain objects. Both must see the same
- * contents and identities, a failed handler must leave no trace, and a restart must restore the durable field.
+ * contents and identities, a fault must leave no trace, and a restart must restore the durable field.
  */
 import { setImmediate } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
@@ -9,11 +9,12 @@ import { running } from "../../../runtime/continuations/continuations.ts";
 import { isAlive, merge, type Holder } from "../../../runtime/continuations/holders.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
 import { Stage, type Actor } from "../../runtime/continuations/stage.ts";
+import { fault, FAULT } from "../../support/fault.ts";
 import { Random } from "../generate/random.ts";
 import { createGate, OPERATIONS, printGraph, runSteps, type Step, type World } from "./operations.ts";
 
 /**
- * A message, a message whose handler throws after its synchronous start, the oldest or the newest timer, or a merge of the two
+ * A message, a message whose handler meets a fault after its synchronous start, the oldest or the newest timer, or a merge of the two
  * holders that have slept last. The runtime itself merges holders only in much longer histories.
  */
 interface Event {
@@ -141,7 +142,7 @@ async function runPlain(events: readonly Event[], mode: Mode): Promise<readonly 
 function runHosted(events: readonly Event[], mode: Mode): readonly string[] {
   const observer = { onRead: () => undefined, onWrite: () => undefined };
   const stage = new Stage({ isVolatile: mode !== "durable", ...(mode === "observed" && { observer }) });
-  const [log, planned] = [[] as string[], new Error("The handler fails as planned.")];
+  const log: string[] = [];
   const sleepers: Holder[] = [];
   const sleep = (): Promise<void> => {
     sleepers.push(running().origin);
@@ -163,11 +164,11 @@ function runHosted(events: readonly Event[], mode: Mode): readonly string[] {
     if (kind === "failure")
       stage.act((node) => {
         runSteps(steps, { ...worldOf(node), gates: [...gates], log: [] });
-        throw planned;
+        fault();
       });
     if (mode === "durable") log.push(`recovered ${recover(stage)}`);
   }
-  for (const error of [...stage.stops, ...stage.failures.map((one) => one.error)]) if (error !== planned) throw error;
+  for (const error of [...stage.stops, ...stage.failures.map((one) => one.error)]) if (error !== FAULT) throw error;
   return [...log, stage.read(({ entries, stored }) => printGraph([entries, stored]))];
 }
 

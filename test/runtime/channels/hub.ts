@@ -2,6 +2,7 @@
 import { component, On, peer, peers, Role, self, type Ref } from "../../../decorators/index.ts";
 import type { HandlerRoute, InternalChannel } from "../../../runtime/routing/routingTable.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
+import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
 
 export interface Put {
   readonly id: string;
@@ -72,6 +73,11 @@ class HubMain {
 
   put(m: Put, from: Ref<Writer>): void {
     this.shelf.store({ id: m.id, n: m.n });
+    try {
+      if (m.id === "huge") this.shelf.store({ id: "x".repeat(MAX_PAYLOAD_BYTES), n: m.n });
+    } catch {
+      // A handler cannot hide a fault.
+    }
     from.done({ id: m.id });
     if (m.n < 0) throw new Error("negative");
   }

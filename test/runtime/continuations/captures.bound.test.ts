@@ -1,3 +1,4 @@
+import { fault } from "../../support/fault.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
 type Start = (node: Actor, entry: Entry) => unknown;
@@ -86,7 +87,7 @@ it("refreshes and clears a timer that holds nothing, also under rollback", () =>
   stage.act(({ timer }) => void timer?.refresh());
   stage.act(({ timer }) => {
     clearTimeout(timer);
-    throw new Error("The handler fails.");
+    fault();
   });
   stage.ring();
   stage.act(({ timer }) => clearTimeout(timer?.refresh()));

@@ -7,7 +7,8 @@ import { Inputs } from "../../../runtime/continuations/inputs.ts";
 import { describeFailure } from "../../../runtime/host/nodeRuntime.ts";
 import { partitionOf, type RoleRoutes } from "../../../runtime/index.ts";
 import { SimulatedInputs } from "../../../tools/simulator/host/simulatedInputs.ts";
-import { Stage, type Actor, type Entry } from "./stage.ts";
+import { fault } from "../../support/fault.ts";
+import { Stage, type Action, type Actor, type Entry } from "./stage.ts";
 
 const NATIVE = Promise.resolve();
 
@@ -62,7 +63,7 @@ describe("a write outside an activation, as the native timer of an unbound modul
 
   it("lets a later removal from the same volatile collection be rolled back", () => {
     const stage = afterWriting((node) => node.entries.set("b", { n: 2 }).set("c", { n: 3 }).delete("b"));
-    stage.act((node) => node.entries.delete("c") && fail());
+    stage.act((node) => node.entries.delete("c") && fault());
     expect(stage.read((node) => [...node.entries.keys()])).toEqual(["c"]);
   });
 
@@ -83,20 +84,29 @@ describe("an activation", () => {
     expect([stage.said, stage.host.counters.activations]).toEqual([["microtask", 1], 1]);
   });
 
-  it("is rolled back when its synchronous start throws, with its timers, requests and reactions", () => {
+  const begin: Action = (node, say) => {
+    node.count = 1;
+    setTimeout(() => say("timer"));
+    void node.audience.fetch({ what: "x" });
+    void Promise.resolve().then(() => say("reaction"));
+  };
+
+  it("keeps its writes, timers, requests and reactions when its synchronous start throws", () => {
     const stage = new Stage();
-    stage.act(async (node, say) => {
-      node.count = 1;
-      setTimeout(() => say("timer"));
-      void node.audience.fetch({ what: "x" });
-      void Promise.resolve().then(() => say("reaction"));
-      await fail();
-    });
+    stage.act((node, say) => [begin(node, say), fail()]);
+    stage.ring();
+    expect([stage.said, stage.payloadsOf("fetch"), rolledBack(stage)]).toEqual([["reaction", "timer"], [{ what: "x" }], [false]]);
+    expect(stage.read((node) => node.count)).toBe(1);
+  });
+
+  it("is rolled back after a fault, with its timers, requests and reactions", () => {
+    const stage = new Stage();
+    stage.act((node, say) => [begin(node, say), fault()]);
     expect([stage.sent, stage.clock.pending, rolledBack(stage)]).toEqual([[], [], [true]]);
     expect(stage.read((node) => node.count)).toBe(0);
   });
 
-  it("unsettles the promises and restores the timers that its failed start touched", () => {
+  it("unsettles the promises and restores the timers that it touched before a fault", () => {
     const stage = new Stage();
     stage.act(async (node, say) => {
       node.timer = setTimeout(() => say("timer"), 5);
@@ -106,7 +116,7 @@ describe("an activation", () => {
       void node.promise?.then(() => say("undone reaction"));
       node.waiting.get("a")?.resolve("first");
       clearTimeout(node.timer);
-      fail();
+      fault();
     });
     stage.act((node) => node.waiting.get("a")?.resolve("second"));
     stage.act((node) => void node.timer?.refresh());
@@ -302,7 +312,7 @@ describe("requests", () => {
       { name: "Error", message: "no" },
       expect.objectContaining({ name: "PayloadError" }) as unknown,
     ];
-    expect(stage.payloadsOf("answer@reply")).toEqual([{ error }, { error }, { error: unsendable }, { value: 2 }]);
+    expect(stage.payloadsOf("answer@reply")).toEqual([{ error }, { error }, { error: unsendable }, { value: 3 }]);
   });
 
   it("are logged as rejected, without a stack, when a continuation says no", () => {
@@ -366,7 +376,7 @@ describe.each([true, false])("a timer that is refreshed after it has fired (vola
       entryOf(node).n++;
       node.timer?.refresh();
       entryOf(node).list = [1];
-      fail();
+      fault();
     });
     expect(stage.read(entryOf)).toEqual({ n: 0, list: [] });
   });
@@ -396,7 +406,7 @@ describe.each([true, false])("a timer that is refreshed after it has fired (vola
     stage.ring();
     stage.act((node) => void (entryOf(node).tags = new Set()));
     const before = Object.keys(entry);
-    stage.act((node) => Reflect.deleteProperty(entryOf(node), "k1") && fail());
+    stage.act((node) => Reflect.deleteProperty(entryOf(node), "k1") && fault());
     expect([Object.keys(entry), rolledBack(stage)]).toEqual([before, [true]]);
   });
 });
@@ -455,7 +465,7 @@ describe("state that a local holds across a suspension", () => {
           stage.act((node) => {
             if (who === "local") return node.waiting.get("a")?.resolve(false);
             edit?.(node[field].get("a") as Entry);
-            if (who === "failing handler") fail();
+            if (who === "failing handler") fault();
           });
         }
         stage.act((node) => node.waiting.get("a")?.resolve(true));

@@ -3,6 +3,7 @@ import { GrowMap, GrowSet } from "../../../decorators/index.ts";
 import { FEW_HELD } from "../../../runtime/continuations/heldState.ts";
 import { FEW_SHARED } from "../../../runtime/continuations/holders.ts";
 import { MAX_GROWTHS } from "../../../runtime/continuations/sharedValues.ts";
+import { fault } from "../../support/fault.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
 const sleep = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 1));
@@ -33,7 +34,7 @@ describe.each([true, false])("in a component that is volatile: %s", (isVolatile)
     });
     stage.act(({ stored }) => {
       stored.get("a")?.tags?.add("c");
-      throw new Error("The set is full.");
+      fault();
     });
     while (stage.clock.pending.length > 0) stage.ring();
     expect(stage.said).toEqual(["a", "b"]);

@@ -1,5 +1,6 @@
 /** A timer that is refreshed after it has fired knows an entry without a view, and other continuations may know its view. */
 import fc from "fast-check";
+import { fault } from "../../support/fault.ts";
 import { Stage, type Actor, type Entry } from "./stage.ts";
 
 const step = fc.oneof(
@@ -44,7 +45,7 @@ it.each([true, false])("keeps the identity and the changes of an entry (volatile
         const entry = find(node);
         if (one.kind === "wait") return wait(node, entry);
         if (one.kind === "sleep") return void setTimeout(() => change(node, entry));
-        if (one.kind === "fail") throw new Error(String(entry.list?.push(entry.n++)));
+        if (one.kind === "fail") { entry.list?.push(entry.n++); fault(); }
         change(node, entry);
         return one.kind === "wake" ? waiting.shift()?.() : undefined;
       });

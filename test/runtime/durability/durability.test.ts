@@ -177,13 +177,13 @@ describe("an activation", () => {
     ]);
   });
 
-  it("logs nothing and sets no timers when its handler throws", () => {
+  it("logs, sends and arms what its handler did before it threw", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: -1 });
     vault.storage.release();
-    expect([vault.storage.durable.length, vault.sent, vault.timers]).toEqual([1, [], []]);
+    expect([vault.storage.durable.length, vault.timers.length]).toEqual([2, 1]);
     deliver(vault, "readTotal", {});
-    expect(vault.sent).toEqual(['2 saver-1 notified {"text":"0"}']);
+    expect(vault.sent).toEqual(['1 saver-1 saved {"id":"a","balance":-1}', '2 saver-1 notified {"text":"-1"}']);
   });
 
   it("fails when a value cannot be stored", () => {

@@ -65,17 +65,18 @@ describe("an activation", () => {
     ]);
   });
 
-  it("that throws changes nothing, sends nothing, and is reported", () => {
+  it("that throws keeps its earlier writes and sends, and is reported", () => {
     const bank = host(asWritten, "Bank/bank#main.0");
     bank.host.deliver(message("deposit", { id: "d1", amount: 5 }));
     bank.host.deliver(message("deposit", { id: "d2", amount: -9 }));
-    bank.host.deliver(message("deposit", { id: "d3", amount: 1 }));
+    bank.host.deliver(message("deposit", { id: "d3", amount: 10 }));
     expect(shown(bank).map((line) => line.slice(line.indexOf("{")))).toEqual([
       '{"id":"d1","balance":5}',
+      '{"id":"d2","balance":-4}',
       '{"id":"d3","balance":6}',
     ]);
     expect(bank.failures).toMatchObject([{ handler: "deposit", error: { message: "customer-1 is overdrawn" } }]);
-    expect(bank.host.counters).toMatchObject({ activations: 3, failures: 1, sent: 2, deadLetters: 0 });
+    expect(bank.host.counters).toMatchObject({ activations: 3, failures: 1, sent: 3, deadLetters: 0 });
   });
 
   it("captures a payload at the send statement", () => {

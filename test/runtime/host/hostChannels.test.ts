@@ -109,14 +109,24 @@ describe("an ordered channel", () => {
     expect([main.channels.unacknowledged, shelf.channels.stashed]).toEqual([0, 0]);
   });
 
-  it("leaves no gap after a failed activation, and continues after a failed forward", () => {
+  it("sends nothing and leaves no gap after an oversized forward, although the handler catches its error", () => {
+    const { main, shelf } = createHub("ordered");
+    main.ask("put", { id: "huge", n: 1 });
+    expect(main.take()).toEqual({ forwards: [], answers: [] });
+    main.ask("put", { id: "c", n: 1 });
+    for (const forward of main.take().forwards) shelf.receive(forward);
+    shelf.ask("tell", null);
+    expect(shelf.take().answers).toEqual(['found {"id":"c","n":0}']);
+  });
+
+  it("keeps the forwards of a handler that throws, and continues after a forward that throws", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
     main.ask("put", { id: "a", n: -1 });
     main.ask("put", { id: "evil", n: 1 });
     main.ask("put", { id: "c", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
     shelf.ask("tell", null);
-    expect(shelf.take().answers).toEqual(['found {"id":"c","n":0}']);
+    expect(shelf.take().answers).toEqual(['found {"id":"a evil c","n":0}']);
     acknowledge();
     expect([main.log, shelf.log, main.channels.unacknowledged]).toEqual([["Error: negative"], ["Error: evil"], 0]);
   });
@@ -173,12 +183,12 @@ describe("a message that needs an entry", () => {
     expect(shelf.take().answers).toEqual(['found {"id":"a","n":7}']);
   });
 
-  it("stays parked when the forward fails", () => {
+  it("wakes when the forward creates the entry and then throws", () => {
     const { main, shelf } = createHub("repeatable");
     shelf.ask("fetch", { id: "evil" });
     main.ask("put", { id: "evil", n: 1 });
     for (const forward of main.take().forwards) shelf.receive(forward);
-    expect([shelf.take().answers, shelf.channels.parked.length]).toEqual([[], 1]);
+    expect([shelf.take().answers, shelf.channels.parked.length]).toEqual([['found {"id":"evil","n":1}'], 0]);
   });
 
   it("stays parked when the forward does not create the entry", () => {

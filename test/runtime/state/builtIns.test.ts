@@ -3,6 +3,7 @@
  *
  * @jest-environment node
  */
+import { fault } from "../../support/fault.ts";
 import { Stage, type Probe } from "../host/probe.ts";
 
 type Tree = { [key: string]: Tree };
@@ -41,7 +42,7 @@ describe.each<readonly [string, (node: Probe) => object]>([
       const target = (node: Probe): Tree => path.reduce((tree, key) => (tree[key] ??= {}), rootOf(node) as Tree);
       for (const name of ["polluted", ...Object.getOwnPropertyNames(object)]) {
         stage.ask((node) => void (target(node)[name] = {}));
-        expect(stage.answers).toEqual([]);
+        expect(stage.answers.filter((answer) => answer !== "before")).toHaveLength(0);
         stage.ask((node) => Reflect.deleteProperty(target(node), name));
       }
     }
@@ -78,7 +79,7 @@ describe.each([0, 20])("__proto__ in a durable record with %i other entries", (o
     const stage = start();
     stage.ask((node) => {
       node.record["__proto__"] = { x: 1 };
-      throw new Error("failed");
+      fault();
     });
     expect(stage.ask(entries)).toEqual([]);
     expect(stage.failures).toHaveLength(1);

@@ -12,6 +12,7 @@ import { pino } from "pino";
 import { sink } from "../../../decorators/index.ts";
 import { decodeMessage } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { fault } from "../../support/fault.ts";
 import { Stage, type Actor } from "../continuations/stage.ts";
 
 class Account {
@@ -273,7 +274,6 @@ function outcomeOf(run: () => unknown): string {
 
 const NAMES_A_FIX = /\. (Freeze a copy|Change a copy|Copy the collection|Assign the property|Store it in a field)/;
 const REFUSED = "refused";
-const FAILURE = new Error("The handler fails.");
 
 interface Setting {
   readonly values: Record<string, () => unknown>;
@@ -316,7 +316,7 @@ it.each<[string, Setting]>([
         stage.failures.length = 0;
         stage.act((node) => {
           outcome = outcomeOf(() => idiom(node[field].get(key)?.extra as never, make));
-          if (fails || outcome === REFUSED) throw FAILURE;
+          if (fails || outcome === REFUSED) fault();
         });
         return stage.failures.some(({ error }) => NAMES_A_FIX.test(String(error))) ? REFUSED : outcome;
       };

@@ -192,25 +192,31 @@ describe("a receiver cannot observe the merge order", () => {
   });
 
   it("when it stores each row by slot and later tests whether any is high", () => {
-    const members = `private readonly slots: number[] = []; ${asked("client.told({ value: this.slots.some((value) => value > 1) ? 1 : 0 });")}`;
-    expect(orderSeen("for (const row of m.rows) this.slots[row.slot] = row.value;", members, SLOTS)).toBeUndefined();
+    const members = `private readonly slots = new Map<number, number>(); ${asked("client.told({ value: [...this.slots.values()].some((value) => value > 1) ? 1 : 0 });")}`;
+    expect(orderSeen("for (const row of m.rows) this.slots.set(row.slot, row.value);", members, SLOTS)).toBeUndefined();
   });
 });
 
 describe("a receiver whose loop may throw", () => {
   const MEMBERS = `private readonly slots: number[] = []; ${TOP} ${KNOWN}`;
   const STORE = "this.slots[row.slot] = row.value;";
+  const TELL = "client.told({ value: row.value });";
   const loop = (body: string): string => `for (const row of m.rows) { ${body} }`;
 
   it.each([
-    ["its element", loop(`${STORE} "-".repeat(row.value);`)],
-    ["its own entry", loop(`"-".repeat(this.slots[row.slot] ?? 0); ${STORE}`)],
-    ["state that the loop leaves alone", loop(`${STORE} "-".repeat(this.top - row.value);`)],
+    ["its element", loop(`"-".repeat(row.value);`)],
+    ["its own entry", loop(`"-".repeat(this.slots[row.slot] ?? 0);`)],
+    ["state that the loop leaves alone", loop(`"-".repeat(this.top - row.value);`)],
+    ["its element, after an effect outside the loop", `this.top = 1; ${loop(`"-".repeat(row.value);`)}`],
+    ["outside the loop", `${loop(TELL)} "-".repeat(m.other);`],
   ])("cannot observe the merge order if the cause is %s", (_what, body) => {
     expect(orderSeen(body, MEMBERS + asked("this.top = m.key.length;"), SLOTS)).toBeUndefined();
   });
 
   it.each([
+    ["its element, after an effect", loop(`${TELL} "-".repeat(row.value);`)],
+    ["its element, after an effect of an earlier iteration", loop(`"-".repeat(row.value); ${TELL}`)],
+    ["a slot that is no index", loop(STORE)],
     ["the entry of another element", loop(`${STORE} "-".repeat(this.slots[row.value] ?? 0);`)],
     ["the length that earlier iterations have left", loop(`${STORE} "-".repeat(row.value - this.slots.length);`)],
     ["a running maximum", loop(`"-".repeat(row.value - this.top); this.top = Math.max(this.top, row.value);`)],
@@ -487,16 +493,16 @@ describe("a receiver observes the merge order", () => {
   });
 
   it("when it finds the first matching row for each slot", () => {
-    const first = "const first = this.slots.find((of) => of?.size > 1);";
-    const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of?.size });`)}`;
-    const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";
+    const first = "const first = [...this.slots.values()].find((of) => of?.size > 1);";
+    const members = `private readonly slots = new Map<number, Set<number>>(); ${asked(`${first} for (const of of this.slots.values()) client.told({ value: first?.size ?? of?.size });`)}`;
+    const keep = "for (const row of m.rows) this.slots.set(row.slot, new Set([row.value]));";
     expect(orderSeen(keep, members, SLOTS)).toBeDefined();
   });
 
   it("but not when it ignores the first matching row for each slot", () => {
-    const first = "const first = this.slots.find((of) => of?.size > 1);";
-    const members = `private readonly slots: Set<number>[] = []; ${asked(`${first} for (const of of this.slots) client.told({ value: first?.size ?? of?.size });`)}`;
-    const keep = "for (const row of m.rows) this.slots[row.slot] = new Set([row.value]);";
+    const first = "const first = [...this.slots.values()].find((of) => of?.size > 1);";
+    const members = `private readonly slots = new Map<number, Set<number>>(); ${asked(`${first} for (const of of this.slots.values()) client.told({ value: first?.size ?? of?.size });`)}`;
+    const keep = "for (const row of m.rows) this.slots.set(row.slot, new Set([row.value]));";
     expect(orderSeen(keep, members.replace("first?.size ?? ", ""), SLOTS)).toBeUndefined();
   });
 

@@ -151,15 +151,12 @@ describe("projectComponent", () => {
       effects: ["increment epoch 1 unless >(BigInt(m.id), 3n)"],
       reads: ["epoch"],
       throws: ["BigInt(m.id)", "BigInt(m.n)"],
-      root: "block(2){ branch(BigInt(m.id) > 3n){ statement() } statement(String(this.epoch), m.id + String(BigInt(m.n))) statement(2) }",
+      root: "block(2){ branch(BigInt(m.id) > 3n){ statement() } statement(String(this.epoch)) statement(m.id + String(BigInt(m.n))) statement(2) }",
     });
+    // The timer is set even if the record cannot be built, so each has a forward of its own.
     expect(downstream).toMatchObject([
-      {
-        effects: [`timer String(${forwarded("epoch", 0)}) 10`, "append { id: +(m.id, String(BigInt(m.n))) }"],
-        reads: [],
-        throws: [],
-        root: "block(0, 1){ statement(0, String(this.epoch)) statement(1, m.id + String(BigInt(m.n))) }",
-      },
+      { effects: [`timer String(${forwarded("epoch", 0)}) 10`], reads: [], throws: [] },
+      { effects: ["append { id: +(m.id, String(BigInt(m.n))) }"], reads: [], throws: [] },
     ]);
   });
 

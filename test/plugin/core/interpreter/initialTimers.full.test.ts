@@ -42,6 +42,7 @@ describe("a partitioned role", () => {
   it.each([
     ["a sweep with a configurable period", "constructor(ms = 5000) { setInterval(() => this.sweep(), ms); }"],
     ["a sweep with a random period", "constructor() { setInterval(() => this.sweep(), 5000 + Math.random()); }"],
+["a sweep that then throws", 'constructor(bad = true) { setInterval(() => { this.sweep(); if (bad) throw new Error("no"); }, 5000); }'],
     ["a bound method", "private readonly timer = setInterval(this.sweep.bind(this), 5000);"],
     ["an async callback", "constructor() { setInterval(async () => { this.sweep(); }, 5000); }"],
     ["two sweeps", `constructor() { ${SWEEP}; setInterval(() => this.hits.clear(), 9000); }`],
@@ -89,11 +90,6 @@ describe("a partitioned role", () => {
       "RVN338",
     ],
     ["a sweep that fires once", "constructor() { setTimeout(() => this.sweep(), 5000); }", "RVN338"],
-    [
-      "a sweep that may throw",
-      'constructor(bad = false) { setInterval(() => { this.sweep(); if (bad) throw new Error("no"); }, 5000); }',
-      "RVN302",
-    ],
     [
       "a captured collection",
       "constructor() { const { hits } = this; setInterval(() => hits.clear(), 5000); }",

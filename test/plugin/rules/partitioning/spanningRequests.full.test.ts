@@ -310,12 +310,25 @@ it.each([
 });
 
 it.each([
-  [
-    "drains",
+["drains",
     `drain(): string[] { const ids = [...this.rooms.keys()].sort(); this.rooms.clear(); return ids; }`,
-    "RVN337",
-    "this.rooms.clear()",
-  ],
+],
+["throws after an await",
+    `async reset(m: { fail: boolean }): Promise<void> { this.rooms.clear(); await null; if (m.fail) throw new Error("late"); }`,
+],
+["returns a promise that fails",
+    `async reset(m: { fail: boolean }): Promise<void> { return this.empty(m.fail); }
+    private async empty(fail: boolean): Promise<void> { this.rooms.clear(); if (fail) throw new Error("late"); }`,
+],
+])("keeps the effects of a request that %s", async (name, member) => {
+  const fixture = service(name, `@Ask() ${member}`);
+  const checked = checkFixture(fixture);
+  expect(checked.errors).toEqual([]);
+  const { counterexample, brokenOutput } = await verifyGenerated(fixture, checked, 5000);
+  expect({ counterexample, brokenOutput }).toEqual({});
+});
+
+it.each([
   [
     "limits the size, and not the list beside it",
     `ids(): string[] { return [...this.rooms.keys()].sort(); } @Ask() drop(m: Room): void { if (this.rooms.size > 9) this.rooms.delete(m.id); }`,
@@ -338,19 +351,6 @@ it.each([
     "RVN337",
     "this.rooms.get(id)",
   ]),
-  [
-    "throws after an await",
-    `async reset(m: { fail: boolean }): Promise<void> { this.rooms.clear(); await null; if (m.fail) throw new Error("late"); }`,
-    "RVN337",
-    "throw",
-  ],
-  [
-    "returns a promise that fails",
-    `async reset(m: { fail: boolean }): Promise<void> { return this.empty(m.fail); }
-    private async empty(fail: boolean): Promise<void> { this.rooms.clear(); if (fail) throw new Error("late"); }`,
-    "RVN337",
-    "throw",
-  ],
   [
     "waits for a timer",
     "async reset(): Promise<void> { await new Promise((resolve) => setTimeout(resolve, 1)); this.rooms.clear(); }",

@@ -100,10 +100,10 @@ it("does not test the entries that refer to a helper, until the helper is an ent
   expect(activate((board) => (board.helper.n = 2))).toEqual([]);
 });
 
-it("keeps an entry whose condition throws in a continuation, and counts the failure", () => {
+it("keeps an entry whose condition throws, and counts the failure", () => {
   const failures: unknown[] = [];
   const membrane = createMembrane(new Board(), {
-    continuations: { hasResumed: true, fail: (error) => failures.push(error) },
+    continuations: { fail: (error) => failures.push(error) },
   });
   membrane.begin();
   (membrane.view as Board).jobs.set(1, {} as Item);

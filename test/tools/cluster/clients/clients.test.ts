@@ -62,7 +62,7 @@ describe("runInMemory", () => {
     expect(result.commands).toBe(0);
     expect(result.processes[0]?.failures).toBe(15);
     expect(lines[0]).toMatch(
-      /^Bank\/bank#clerk\.\d: confirm failed, was rolled back and sent nothing\. Error: no paper/,
+      /^Bank\/bank#clerk\.\d: confirm failed, and its earlier effects stand\. Error: no paper/,
     );
   });
 });

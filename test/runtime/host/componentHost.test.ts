@@ -3,7 +3,8 @@ import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
-import { ComponentHost, type ActivationFailure, type DeadLetter } from "../../../runtime/host/componentHost.ts";
+import { ComponentHost, type ActivationFailure, type ComponentHostOptions, type DeadLetter } from "../../../runtime/host/componentHost.ts";
+import { findArrivalProblem } from "../../../runtime/host/validateArrival.ts";
 import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
 import { printInstance } from "../../../runtime/wire/address.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
@@ -18,7 +19,7 @@ interface Stage {
   readonly lost: DeadLetter[];
 }
 
-function host(deployment: Deployment, name: string): Stage {
+function host(deployment: Deployment, name: string, options: Partial<ComponentHostOptions> = {}): Stage {
   const instance = deployment.instances.find((candidate) => printInstance(candidate) === name);
   if (instance === undefined) throw new Error(`No ${name} among ${deployment.instances.map(printInstance).join(", ")}`);
   const stage = {
@@ -32,6 +33,7 @@ function host(deployment: Deployment, name: string): Stage {
     emit: (messages) => stage.emitted.push(messages),
     onFailure: (failure) => stage.failures.push(failure),
     onDeadLetter: (letter) => stage.lost.push(letter),
+...options,
   });
   return { host: created, ...stage };
 }
@@ -149,6 +151,22 @@ describe("dead letters", () => {
     expect(main.failures.map(({ error }) => String(error))).toEqual([
       expect.stringMatching(/^RangeError: confirm is not forwarded, because it has 167\d+ bytes/),
     ]);
+  });
+
+  it("exclude oversized forwards, which stop an instance that cannot undo its writes", () => {
+    const onCrash = jest.fn();
+    const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0", { tracksAll: false, onCrash });
+    main.host.deliver(message("deposit", large));
+    main.host.deliver(message("deposit", { id: "d", amount: 1 }));
+    expect([main.emitted, main.lost, onCrash.mock.calls.length]).toEqual([[], [], 1]);
+  });
+
+  it("exclude external payloads above half of the limit, which are rejected on arrival", () => {
+    const { instance } = host(asWritten, "Bank/bank#main.0").host;
+    const problemOf = (length: number): string | undefined =>
+      findArrivalProblem(asWritten, instance, message("deposit", { id: "x".repeat(length), amount: 5 }));
+    expect(problemOf(MAX_PAYLOAD_BYTES / 2 - 100)).toBeUndefined();
+    expect(problemOf(MAX_PAYLOAD_BYTES / 2)).toMatch(/the limit is 8388096/);
   });
 
   it("include messages without a handler or from an unknown sender", () => {

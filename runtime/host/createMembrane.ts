@@ -37,8 +37,7 @@ export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
   readonly guard?: StateGuard | undefined;
   /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
-  readonly continuations?:
-    Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "fail">> | undefined;
+  readonly continuations?: Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "fail">> | undefined;
   /**
    * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the guard or
    * `@Forget`.

@@ -178,7 +178,10 @@ export class HostOutbox implements Outbox {
       return encodePayload(payload, shapes.writing, internal);
     } catch (error) {
       if (error instanceof PayloadError && !this.#role.external)
-        this.#unencoded ??= { error, text: `${printLogical(this.#instance)} could not send ${role}.${message}: ${error.message}` };
+        this.#unencoded ??= {
+          error,
+          text: `${printLogical(this.#instance)} could not send ${role}.${message}: ${error.message}`,
+        };
       throw error;
     }
   }

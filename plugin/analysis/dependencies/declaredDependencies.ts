@@ -98,7 +98,7 @@ function dependingOn(role: Role, fields: readonly string[]): ReadonlySet<string>
 /** Returns the effects of a handler that depend on `fields`. */
 function effectsBy(role: Role, handler: Handler, fields: ReadonlySet<string>): readonly Effect[] {
   const touches = inferFootprint(role, handler).accesses.some(({ cell }) => fields.has(cell.field));
-// The state may decide an exception, which skips effects whose guards do not mention it.
+  // The state may decide an exception, which skips effects whose guards do not mention it.
   const mayBeSkipped = touches && (handler.body?.throws.length ?? 0) > 0;
   const isFired = touches && handler.trigger.kind === "after";
   // A summary does not say which of its reads an effect depends on.

@@ -55,7 +55,7 @@ export function findRecoveryBlocker(
   handler: Handler,
   positions: KeyPositions,
 ): RecoveryBlocker | undefined {
-// `checkRecovery` refuses every throw site.
+  // `checkRecovery` refuses every throw site.
   const exact = exactlyUntilThrow(handler);
   const span = handler.body?.continues;
   if (span !== undefined) return { kind: "recovery", handler: handler.name, span, reason: { kind: "continues" } };

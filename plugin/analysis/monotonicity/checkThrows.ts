@@ -36,12 +36,7 @@ function dependsOnState({ causes, guard = [] }: ThrowSite, reads: readonly Acces
 }
 
 /** Tests whether a site needs a value to be missing that its guard or an earlier write shows to be present. */
-function isRuledOut(
-  component: ComponentView,
-  view: HandlerView,
-  site: ThrowSite,
-  reads: readonly Access[],
-): boolean {
+function isRuledOut(component: ComponentView, view: HandlerView, site: ThrowSite, reads: readonly Access[]): boolean {
   const guard = site.guard ?? [];
   if (site.unless === undefined) return false;
   const present = guard.flatMap((condition) => guardsOf(view.handler, condition, component.monotoneState.meaning));

@@ -36,7 +36,7 @@ import { normaliseDuplicateTests } from "./substitution/duplicateTests.ts";
 export function inferOrderSensitivity(role: Role, input: { readonly forwarded: readonly string[] }): OrderSensitivity {
   const unanalysable = role.handlers.flatMap((handler) => findUnanalysable(role, handler));
   if (unanalysable.length > 0) return { blockers: unanalysable, parks: {}, facts: [] };
-// `checkThrows` refuses the late throw sites, once it knows which of them can be reached.
+  // `checkThrows` refuses the late throw sites, once it knows which of them can be reached.
   const written = exactlyUntilThrow(role);
   if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
   const ambiguous = findAmbiguousPresence(written);

@@ -203,7 +203,11 @@ function isOfElement(term: Term, loop: Condition, order: Order): boolean {
 }
 
 /** Tests whether an exception may leave the effects of only some elements. */
-function interruptsEffects({ guard = [], follows }: ThrowSite, iterations: readonly LoopEffect[], order: Order): boolean {
+function interruptsEffects(
+  { guard = [], follows }: ThrowSite,
+  iterations: readonly LoopEffect[],
+  order: Order,
+): boolean {
   return loopsOver(guard, order).length > 0 && iterations.some(({ effect }) => follows.includes(effect.id));
 }
 

@@ -103,7 +103,7 @@ function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
     operation !== "append" &&
     // Every change of a record names a property. A collection can also change as a whole.
     shapeAt(role, { field, keys })?.kind === "record" &&
-// An exception only omits writes.
+    // An exception only omits writes.
     !("why" in exactlyUntilThrow(role)) &&
     role.handlers.every(
       ({ body }) =>

@@ -47,7 +47,7 @@ export function isReplaceable(role: Role, { position, span }: Region): boolean {
  * constructor.
  */
 export function areAllCallsKnown(role: Role, { helper, span }: Region): boolean {
-// An exception only omits calls.
+  // An exception only omits calls.
   const summaries = role.handlers.filter((handler) => "why" in exactlyUntilThrow(handler)).map(({ name }) => name);
   const calls = executionsIn(role).get(keyOf(span)) ?? [];
   const sites = calls.flatMap(({ handler, region }) =>

@@ -48,7 +48,8 @@ export function findDisplacedThrow(
   region: Region,
   hoisted: readonly Operand[],
 ): ThrowSite | undefined {
-  const effectsOf = (operands: readonly Operand[]): readonly number[] => operands.flatMap(({ effects = [] }) => effects);
+  const effectsOf = (operands: readonly Operand[]): readonly number[] =>
+    operands.flatMap(({ effects = [] }) => effects);
   const firstMoved = Math.min(...region.effects.filter((id) => moving.has(id)));
   // In `send(deep); send(this.next++)`, the forward would count before it fails to encode the first value.
   const actsEarly = effectsOf(hoisted).some((id) => id > firstMoved);

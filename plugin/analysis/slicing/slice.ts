@@ -1,6 +1,15 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
 import type { Reference } from "../../model/component.ts";
-import type { Access, Effect, HandlerBody, LocalUse, Operand, Region, ThrowSite, WriteEffect } from "../../model/effect.ts";
+import type {
+  Access,
+  Effect,
+  HandlerBody,
+  LocalUse,
+  Operand,
+  Region,
+  ThrowSite,
+  WriteEffect,
+} from "../../model/effect.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 

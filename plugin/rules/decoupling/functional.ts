@@ -78,7 +78,7 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
   if (handler?.body === undefined) return { refusals: [], slices: [] };
   const before = [...refuseOpaqueEffect(step, fragment, handler), ...refuseOrderedFragment(step, fragment, handler)];
   if (before.length > 0) return { refusals: before, slices: [] };
-// `inferSlices` accounts for late throw sites.
+  // `inferSlices` accounts for late throw sites.
   const exact = exactlyUntilThrow(handler);
   if ("why" in exact) return { refusals: [refuseInexactSlice(step, fragment, exact)], slices: [] };
   const { slices, refused } = inferSlices(step.protocol, step.role, exact, fragment.effects);

@@ -31,7 +31,7 @@ import type { Split, SplitSlice } from "../split.ts";
 /** Locates the forwarded value that must exceed all earlier ones, or returns undefined if every forward may matter. */
 export function boundOf(original: Role, { receiver }: Split, { name, slice }: SplitSlice): Forward["above"] {
   const body = findHandler(receiver.role, name)?.body;
-// Each write raises the cell by itself, so an exception between two of them does not lower it.
+  // Each write raises the cell by itself, so an exception between two of them does not lower it.
   const role = exactlyUntilThrow(original);
   if ("why" in role || body === undefined || body.throws.length > 0) return undefined;
   const { effects } = body;

@@ -96,7 +96,7 @@ function sliceFragments(
   const found = fragments.flatMap((fragment) => {
     const handler = findHandler(role, fragment.handler);
     if (handler === undefined) return [];
-// `inferSlices` accounts for late throw sites.
+    // `inferSlices` accounts for late throw sites.
     const exact = exactlyUntilThrow(handler);
     if ("why" in exact)
       return [{ fragment, handler, slices: [], refusals: [refuseInexactSlice(step, fragment, exact)] }];

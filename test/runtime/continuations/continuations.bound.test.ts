@@ -95,7 +95,11 @@ describe("an activation", () => {
     const stage = new Stage();
     stage.act((node, say) => [begin(node, say), fail()]);
     stage.ring();
-    expect([stage.said, stage.payloadsOf("fetch"), rolledBack(stage)]).toEqual([["reaction", "timer"], [{ what: "x" }], [false]]);
+    expect([stage.said, stage.payloadsOf("fetch"), rolledBack(stage)]).toEqual([
+      ["reaction", "timer"],
+      [{ what: "x" }],
+      [false],
+    ]);
     expect(stage.read((node) => node.count)).toBe(1);
   });
 

@@ -45,7 +45,10 @@ it.each([true, false])("keeps the identity and the changes of an entry (volatile
         const entry = find(node);
         if (one.kind === "wait") return wait(node, entry);
         if (one.kind === "sleep") return void setTimeout(() => change(node, entry));
-        if (one.kind === "fail") { entry.list?.push(entry.n++); fault(); }
+        if (one.kind === "fail") {
+          entry.list?.push(entry.n++);
+          fault();
+        }
         change(node, entry);
         return one.kind === "wake" ? waiting.shift()?.() : undefined;
       });

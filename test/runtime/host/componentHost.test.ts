@@ -3,7 +3,12 @@ import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
-import { ComponentHost, type ActivationFailure, type ComponentHostOptions, type DeadLetter } from "../../../runtime/host/componentHost.ts";
+import {
+  ComponentHost,
+  type ActivationFailure,
+  type ComponentHostOptions,
+  type DeadLetter,
+} from "../../../runtime/host/componentHost.ts";
 import { findArrivalProblem } from "../../../runtime/host/validateArrival.ts";
 import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
 import { printInstance } from "../../../runtime/wire/address.ts";
@@ -33,7 +38,7 @@ function host(deployment: Deployment, name: string, options: Partial<ComponentHo
     emit: (messages) => stage.emitted.push(messages),
     onFailure: (failure) => stage.failures.push(failure),
     onDeadLetter: (letter) => stage.lost.push(letter),
-...options,
+    ...options,
   });
   return { host: created, ...stage };
 }
@@ -155,7 +160,10 @@ describe("dead letters", () => {
 
   it("exclude oversized forwards, which stop an instance that cannot undo its writes", () => {
     const onCrash = jest.fn();
-    const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0", { tracksAll: false, onCrash });
+    const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0", {
+      tracksAll: false,
+      onCrash,
+    });
     main.host.deliver(message("deposit", large));
     main.host.deliver(message("deposit", { id: "d", amount: 1 }));
     expect([main.emitted, main.lost, onCrash.mock.calls.length]).toEqual([[], [], 1]);

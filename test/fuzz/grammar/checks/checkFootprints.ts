@@ -234,7 +234,12 @@ class Oracle {
   }
 
   /** V8 may throw only at a listed site, and only after effects that this site lists as earlier ones. */
-  #checkException(thrown: string, occurrences: readonly Occurrence[], sends: readonly Sent[], accesses: readonly Recorded[]): Fault | undefined {
+  #checkException(
+    thrown: string,
+    occurrences: readonly Occurrence[],
+    sends: readonly Sent[],
+    accesses: readonly Recorded[],
+  ): Fault | undefined {
     this.#count("exceptions checked");
     const sites = this.#body.throws.filter(
       ({ guard = [] }) => !this.#isExact || evaluateGuard(guard, this.#activation) !== false,
@@ -250,7 +255,9 @@ class Oracle {
         sends.every((sent) => earlier.some((occurrence) => this.#describes(occurrence, sent)))
       );
     });
-    return isListed ? undefined : { kind: "missing exception", details: `no throw site follows the effects before ${thrown}` };
+    return isListed
+      ? undefined
+      : { kind: "missing exception", details: `no throw site follows the effects before ${thrown}` };
   }
 
   #occurrences(effect: Effect, hasGuard: boolean): readonly Occurrence[] {

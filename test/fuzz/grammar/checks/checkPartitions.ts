@@ -71,12 +71,12 @@ function compare(
     const receivers = [...partitions].filter(([name]) => replicated !== undefined || name === printGraph(key));
     // Merging the sends of a replicated handler is the runtime's work, so only those that happen once are compared.
     const outcome = ({ sends, thrown }: Step): string =>
-printStep({
- thrown: thrown === undefined ? undefined : "an exception",
-            sends: sends.filter(
-              (sent) => (replicated?.sends[`Client${program.name}.${sent.message}`]?.kind ?? "once") === "once",
-            ),
-          });
+      printStep({
+        thrown: thrown === undefined ? undefined : "an exception",
+        sends: sends.filter(
+          (sent) => (replicated?.sends[`Client${program.name}.${sent.message}`]?.kind ?? "once") === "once",
+        ),
+      });
     for (const [name, partition] of receivers) {
       const actual = outcome(partition.deliver(message));
       if (actual !== outcome(expected))

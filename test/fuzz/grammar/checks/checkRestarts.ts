@@ -67,7 +67,10 @@ function recover(old: Loaded, fresh: Loaded, fields: readonly string[], classes:
 
 function findDifference(instance: Instance, run: readonly Observed[], count: Count): string | undefined {
   const print = ({ sends, thrown }: Step): string =>
-[...sends.map(({ message, to, tree }) => `${message} to ${to}: ${tree}`), thrown === undefined ? "returns" : "throws"].join("; ");
+    [
+      ...sends.map(({ message, to, tree }) => `${message} to ${to}: ${tree}`),
+      thrown === undefined ? "returns" : "throws",
+    ].join("; ");
   try {
     for (const expected of run) {
       const actual = print(instance.deliver(expected.message));

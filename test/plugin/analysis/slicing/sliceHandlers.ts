@@ -63,7 +63,7 @@ export const HANDLERS: readonly (readonly [body: string, found: readonly string[
     'this.mixed(m.value); this.members.ids.forEach((q) => this.timers.expire.set(10, q)); if (this.open.has(String(1))) { m.list.forEach((q1) => { this.box.tags.add(m.value); }); } let v2 = m.n; if (Number(BigInt("x")) > 1) v2 += 1;',
     [
       "this.done.add(id); <- id",
-      'this.members.ids.forEach((q) => this.timers.expire.set(10, q)); if (this.open.has(String(1))) { m.list.forEach((q1) => { this.box.tags.add(m.value); }); } <- m.list.value <- open = this.open.has(String(1))',
+      "this.members.ids.forEach((q) => this.timers.expire.set(10, q)); if (this.open.has(String(1))) { m.list.forEach((q1) => { this.box.tags.add(m.value); }); } <- m.list.value <- open = this.open.has(String(1))",
     ],
   ],
   [

@@ -42,7 +42,10 @@ describe("a partitioned role", () => {
   it.each([
     ["a sweep with a configurable period", "constructor(ms = 5000) { setInterval(() => this.sweep(), ms); }"],
     ["a sweep with a random period", "constructor() { setInterval(() => this.sweep(), 5000 + Math.random()); }"],
-["a sweep that then throws", 'constructor(bad = true) { setInterval(() => { this.sweep(); if (bad) throw new Error("no"); }, 5000); }'],
+    [
+      "a sweep that then throws",
+      'constructor(bad = true) { setInterval(() => { this.sweep(); if (bad) throw new Error("no"); }, 5000); }',
+    ],
     ["a bound method", "private readonly timer = setInterval(this.sweep.bind(this), 5000);"],
     ["an async callback", "constructor() { setInterval(async () => { this.sweep(); }, 5000); }"],
     ["two sweeps", `constructor() { ${SWEEP}; setInterval(() => this.hits.clear(), 9000); }`],

@@ -310,16 +310,16 @@ it.each([
 });
 
 it.each([
-["drains",
-    `drain(): string[] { const ids = [...this.rooms.keys()].sort(); this.rooms.clear(); return ids; }`,
-],
-["throws after an await",
+  ["drains", `drain(): string[] { const ids = [...this.rooms.keys()].sort(); this.rooms.clear(); return ids; }`],
+  [
+    "throws after an await",
     `async reset(m: { fail: boolean }): Promise<void> { this.rooms.clear(); await null; if (m.fail) throw new Error("late"); }`,
-],
-["returns a promise that fails",
+  ],
+  [
+    "returns a promise that fails",
     `async reset(m: { fail: boolean }): Promise<void> { return this.empty(m.fail); }
     private async empty(fail: boolean): Promise<void> { this.rooms.clear(); if (fail) throw new Error("late"); }`,
-],
+  ],
 ])("keeps the effects of a request that %s", async (name, member) => {
   const fixture = service(name, `@Ask() ${member}`);
   const checked = checkFixture(fixture);

@@ -42,8 +42,18 @@ const ARM: Effect = {
 };
 
 it.each<[string, ReplicationProblem, string, string]>([
-  ["raise", { kind: "throws", site: { why: "it may", span, after: 0, follows: [] } }, "RVN337", "because it writes `epoch`"],
-  ["trim", { kind: "throws", site: { why: "it may", span, after: 0, follows: [] } }, "RVN337", "because it uses a whole collection"],
+  [
+    "raise",
+    { kind: "throws", site: { why: "it may", span, after: 0, follows: [] } },
+    "RVN337",
+    "because it writes `epoch`",
+  ],
+  [
+    "trim",
+    { kind: "throws", site: { why: "it may", span, after: 0, follows: [] } },
+    "RVN337",
+    "because it uses a whole collection",
+  ],
   ["trim", { kind: "not-a-union", effect: SEND, column: [] }, "RVN332", "the payload is not a plain collection"],
   ["trim", { kind: "not-a-union", effect: SEND, column: ["a", "b"] }, "RVN332", "`a.b` is not a plain collection"],
   ["trim", { kind: "timer", effect: ARM }, "RVN338", "must happen once"],

@@ -86,11 +86,6 @@ const FAULTS: readonly (readonly [name: string, kind: string, options: Options])
   ["dropped writes", "missing write", footprints(inEffects((effect) => (effect.kind === "write" ? [] : effect)))],
   ["dropped sends", "missing send", footprints(inEffects((effect) => (effect.kind === "send" ? [] : effect)))],
   ["dropped throw sites", "missing exception", footprints(inBodies(() => ({ throws: [] })))],
-  [
-    "late throw sites that count as early",
-    "missing exception",
-    footprints(inBodies(({ throws }) => ({ throws: throws.map((site) => ({ ...site, follows: [] })) }))),
-  ],
   ["dropped dependences", "missing dependence", footprints(inEffects(forgetDependences))],
   ["a wrong key", "missing write", footprints(keyedBy({ kind: "sender" }))],
   ["negated guards", "wrong guard", footprints(inEffects(negate))],

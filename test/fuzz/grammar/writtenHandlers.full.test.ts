@@ -1,3 +1,4 @@
+import type { Role } from "../../../plugin/model/protocol.ts";
 import { CHECKS, openPrograms } from "./examine.ts";
 import { printProgram } from "./printProgram.ts";
 import { parseProduction } from "./production.ts";
@@ -28,17 +29,50 @@ const HANDLERS: Readonly<Record<string, string>> = {
     'this.made.get(m.k)!.count++; @@member private made = new Map(["a", "b"].map((name) => [name, newEntry(name)]));',
 };
 
-const programs = Object.values(HANDLERS).map((text, i) => {
+/** Exact handlers that throw after an effect. */
+const LATE: Readonly<Record<string, string>> = {
+  "an exception between two writes": 'this.seen.add("x"); "-".repeat(m.n - 2); this.seen.add("y");',
+  "an exception after an earlier iteration": 'for (let i = 0; i < 3; i++) { "-".repeat(1 - i); this.seen.add(m.k); }',
+  "an exception on another path of an earlier iteration":
+    'for (const x of [...m.numbers, 1, 99]) { if (x === 99) throw new Error("no"); else this.seen.add(m.k); }',
+  "an exception in a callback": '[...m.numbers, 1, -1].forEach((x) => from.reply({ site: 1, value: "-".repeat(x) }));',
+  "an assignment to a missing object, which evaluates its value first":
+    "this.boxes.get(m.k)!.n = this.seen.add(m.k).size; @@member private boxes = new Map<string, { n: number }>();",
+  "a call of a missing function, which evaluates its arguments first":
+    "const f = m.n > 99 ? (x: number) => x : undefined; f!(this.seen.add(m.k).size);",
+  "a pattern that fails halfway": "[this.fallback.count, { name: this.fallback.name }] = [m.n, m.entries[9]!];",
+  "an action that throws after its mark":
+    'this.marks.do(m.k, () => "-".repeat(m.n - 2)); @@member private marks = new Once<string>();',
+};
+const ALL = { ...LATE, ...HANDLERS };
+
+const programs = Object.values(ALL).map((text, i) => {
   const handlers = [{ sort: "S", production: parseProduction(text), children: [] }];
   const messages = Array.from({ length: 12 }, (_, seed) => seed + 1);
   return printProgram({ handlers, variant: 0, isObserved: true, messages }, String(i));
 });
 const { examine } = openPrograms(programs);
 
-it.each(Object.keys(HANDLERS).map((name, i) => [name, programs[i]] as const))(
+it.each(Object.keys(ALL).map((name, i) => [name, programs[i]] as const))(
   "the compiler agrees with V8 about %s",
   (_, program) => {
     expect(program && examine(program, { checks: CHECKS })).toBeUndefined();
+  },
+);
+
+function withoutLateSites(role: Role): Role {
+  const handlers = role.handlers.map(({ body, ...handler }) => ({
+    ...handler,
+    body: body && { ...body, throws: body.throws.map((site) => ({ ...site, follows: [] })) },
+  }));
+  return { ...role, handlers };
+}
+
+it.each(Object.keys(LATE).map((name, i) => [name, programs[i]] as const))(
+  "the fuzzer notices if the compiler misses the effects before %s",
+  (_, program) => {
+    const fault = program && examine(program, { checks: ["footprints"], distort: withoutLateSites });
+    expect(fault?.kind).toBe("missing exception");
   },
 );
 

@@ -252,7 +252,7 @@ export class Activations {
    * @param isFatal True if the activation has used untracked state or has run continuations. Neither can be undone.
    */
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
-    const { counters, membrane, durability, channels } = this.#parts;
+    const { counters, durability, channels } = this.#parts;
     const violation = this.#parts.ownership?.violation;
     if (this.#parts.isServer) restoreBuiltIns();
     this.#failures.length = 0;

@@ -295,7 +295,7 @@ export class ComponentHost {
       ),
       ...names
         .filter(isInitialTimer)
-        .map((name) => [name, () => void initial.intervals.get(name)?.callback()] as const),
+        .map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
       ...(this.coordination?.methods ?? []),
     ];
     const drawTests = drawTestsOf(routes, instance);

@@ -144,7 +144,7 @@ function passed(run: Activation, value: Value): Type {
       });
 }
 
-/** @param hasCells Promises and timers are permitted, because the runtime undoes their changes. */
+/** @param hasCells Promises and timers are permitted, because the runtime observes their changes. */
 function isSteady({ instance }: Activation, { objects }: Type, hasCells: boolean): boolean {
   const isCell = ({ kind }: HeapObject): boolean => hasCells && (kind === "promise" || kind === "timeout");
   return ownedBy(instance, objects).every((object) => !isWritten(object) || isCell(object));

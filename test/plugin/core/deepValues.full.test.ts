@@ -1,4 +1,4 @@
-/** A value that one server has received must be encodable again, or a rewrite could separate the exception from its rollback. */
+/** A value that one server has received must be encodable again, or a rewrite could separate the exception from the code that it skips. */
 import { checkFixture, loadBoth, removeScratchFolder } from "../../support/fixtures.ts";
 import { receivedBy, runScript, type ScriptedMessage } from "../../support/scriptedClients.ts";
 

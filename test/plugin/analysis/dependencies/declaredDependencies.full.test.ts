@@ -58,7 +58,7 @@ describe("findStateDependentPath", () => {
       `@On() tell(m: { value: string }): void { if (!this.told.has(m.value)) ${SEND} this.told.add(m.value); }`,
     ],
     [
-      "other state may roll back",
+      "other state may make it throw",
       `@On() tell(m: { value: string }): void { ${SEND} if (this.told.has(m.value)) throw new Error("told"); this.told.add(m.value); }`,
     ],
     [

@@ -39,7 +39,11 @@ const TWINS: { readonly [name: string]: readonly [readonly string[], readonly st
     [`this.a.add(m.id); ${once("this.a.size >= 2", '"x"', '"x"')}`],
     [`this.a.add(m.id); ${once("this.a.size >= 2", '[...this.a].join("")', '"x"')}`],
   ],
-  "a write that a throw rolls back": [
+  "a test that an exception skips": [
+    [`decodeURI(m.id); this.a.add(m.id); ${once("this.a.size >= 2", '"x"', '"x"')}`],
+    [`this.a.add(m.id); decodeURI(m.id); ${once("this.a.size >= 2", '"x"', '"x"')}`],
+  ],
+  "a write that throws": [
     [`${VOTE} this.votes.get(m.id)!.add(m.id); ${once("true")}`],
     [`this.votes.get(m.id)!.add(m.id); ${once("true")}`, VOTE],
   ],

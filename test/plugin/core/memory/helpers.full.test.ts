@@ -72,7 +72,7 @@ describe("a helper that a missing field might have held too", () => {
     expect(codesOf(members + hit("d?"), BY_KEY, SERVICES)).toEqual(["RVN302"]);
   });
 
-  it("is not replicated if a closure may change it where no exception undoes the change", () => {
+  it("is not replicated if a closure may change it where the runtime cannot see the change", () => {
     const members = (
       optional: string,
     ): string => `private total?: Total; private c = new Counts(); private next: () => number;
@@ -148,7 +148,7 @@ describe("a helper that code without a visible function has captured", () => {
   it.each([
     ["a class", `new (class { ${NEXT} })()`],
     ["a base class", `(() => { class Base { ${NEXT} } return new (class extends Base {})(); })()`],
-  ])("is not replicated if the members of %s change it, because no exception undoes the change", (_, ids) => {
+  ])("is not replicated if the members of %s change it, because the runtime cannot see the change", (_, ids) => {
     expect(codesOf(members(ids), BY_KEY, CLASSES)).toEqual(["RVN301"]);
     const { files } = serverFixture(members(ids), BY_KEY, CLASSES);
     const { diagnostics } = compileProject(openInMemory({ "protocol.ts": files["protocol.ts"] ?? "" }));
@@ -181,7 +181,7 @@ describe("a helper that a closure has captured", () => {
 
   it("is replicated although its class has no methods", () => expectVerified(members("new Stats()"), BY_KEY, top));
 
-  it("is not replicated if it is frozen, because the runtime then cannot undo a change to its parts", () =>
+  it("is not replicated if it is frozen, because the runtime then cannot see a change to its parts", () =>
     expect(codesOf(members("Object.freeze(new Stats())"), BY_KEY, top)).toEqual(["RVN301"]));
 });
 

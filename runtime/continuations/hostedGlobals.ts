@@ -33,7 +33,9 @@ class Timeout {
       if (repeats) host.arm(this.#alarm);
       callback.call(this, ...args);
     };
-    const tick = (): unknown => this.#isCleared || callback.call(this, ...args);
+    const tick = (): void => {
+      if (!this.#isCleared) callback.call(this, ...args);
+    };
     const key = host.initial
       ? host.initial.add(repeats ? { milliseconds, callback: tick } : undefined)
       : host.inputs.name();

@@ -293,9 +293,7 @@ export class ComponentHost {
         names.filter((name) => !isInitialTimer(name)),
         deployment.table,
       ),
-      ...names
-        .filter(isInitialTimer)
-        .map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
+      ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
       ...(this.coordination?.methods ?? []),
     ];
     const drawTests = drawTestsOf(routes, instance);

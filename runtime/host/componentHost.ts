@@ -249,7 +249,7 @@ export class ComponentHost {
     const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
     const logsObjects = deployed.durable.some((field) => !primitives.includes(field));
     // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
-    const tracksAll = options.tracksAll !== false || logsObjects || own.length > 0;
+    const tracksAll = options.tracksAll === true || logsObjects || own.length > 0;
     this.#membrane =
       role.external || deployed.coordinates !== undefined
         ? unwatched(object)

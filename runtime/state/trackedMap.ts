@@ -9,7 +9,7 @@ type RawMap = Map<unknown, unknown>;
 
 const NO_TAIL = frozenMap([]) as RawMap;
 
-export class Inserted implements Change {
+class Inserted implements Change {
   constructor(
     private readonly map: RawMap,
     private readonly key: unknown,
@@ -24,7 +24,7 @@ export class Inserted implements Change {
   }
 }
 
-export class Overwritten implements Change {
+class Overwritten implements Change {
   constructor(
     private readonly map: RawMap,
     private readonly key: unknown,

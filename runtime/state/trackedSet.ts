@@ -9,7 +9,7 @@ type RawSet = Set<unknown>;
 
 const NO_TAIL = frozenSet([]) as RawSet;
 
-export class Added implements Change {
+class Added implements Change {
   constructor(
     private readonly set: RawSet,
     private readonly member: unknown,

@@ -1,0 +1,144 @@
+import { replayFields } from "../../runtime/durability/durableReplay.ts";
+import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import type { Deployment } from "../../runtime/system/deployment.ts";
+import type { DeployedInstance } from "../../runtime/wire/address.ts";
+import { decodePayload } from "../../runtime/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+import { ModulesInMemory } from "../fuzz/inMemory.ts";
+import { protocolSubject } from "./differential.ts";
+
+const RUN = `import { instances, system } from "riven/runtime"; import { Client, Server } from "./protocol.ts";
+  class Driver extends Client { request() {} told() {} }
+  export default system({ name: "store", roles: [instances(Server, 1)], clients: { driver: Driver } });`;
+const PLAN = `import { plan } from "riven"; import { Server } from "./protocol.ts";
+  export default plan(Server, { main: { by: "key", into: 2 } });`;
+
+/** Compiles a role with these members, and hosts its first instance as a deployment does. */
+function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = {}) {
+  const protocol = `import { Durable, Forget, journal, On, Role, type Ref } from "riven";
+    @Role({ external: true }) export abstract class Client { abstract told(m: { n: number }): void; }
+    @Role() export class Server { ${members} }`;
+  const { deployments, sources } = protocolSubject({ "protocol.ts": protocol, "run.ts": RUN, ...files }, 0);
+  const deployment = deployments(new ModulesInMemory(Object.entries(sources), {})).at(-1) as Deployment;
+  const records: Uint8Array[] = [];
+  const syncs: (() => void)[] = [];
+  const timers: (() => void)[] = [];
+  const sent: unknown[] = [];
+  const problems: string[] = [];
+  const append = (record: Uint8Array): void => void records.push(record);
+  const host: ComponentHost = new ComponentHost({
+    deployment,
+    instance: deployment.instances[0] as DeployedInstance,
+    emit: (messages) => void sent.push(...messages.map(({ payload }) => decodePayload(payload))),
+    onFailure: ({ error }) => void problems.push(String(error)),
+    onViolation: ({ message }) => void problems.push(message),
+    onDeadLetter: ({ reason }) => void problems.push(reason),
+    onSlow: (line) => void problems.push(line),
+    storage: () => ({ recover: () => [], append, snapshot: append, sync: (done) => void syncs.push(done) }),
+    clock: { set: (handler, key) => void timers.push(() => host.expire(handler, key)), clear: () => undefined },
+  });
+  const { node: from } = deployment.instances.at(-1) as DeployedInstance;
+  const sync = (): void => syncs.splice(0).forEach((done) => done());
+  sync();
+  return {
+    host,
+    sent,
+    problems,
+    sync,
+    deliver: (handler: string, payload?: unknown) => host.deliver({ handler, from, payload: encodePayload(payload) }),
+    fireTimers: () => timers.splice(0).forEach((fire) => fire()),
+    stored: (field: string) => replayFields(records).get(field),
+  };
+}
+
+it.each([
+  ["rows = new Map<string, { n: number }>();", false],
+  ["@Durable() vote: string | null = null;", false],
+  ["@Durable() readonly seen = new Set<number>();", false],
+  ["@Durable() readonly rows = new Map<string, number>();", false],
+  ["@Durable() rows = new Map<string, number>();", true],
+  ["@Durable() readonly rows = new Map<string, unknown>();", true],
+  ["@Durable() readonly rows: number[] = [];", true],
+  ["@Forget((n: number) => n > 1) readonly rows = new Map<string, number>();", true],
+])("with %s, tracks the volatile state: %s", (field, isTracked) => {
+  expect(hostOf(`${field} @On() ping(): void {}`).host.isTracked).toBe(isTracked);
+});
+
+it("logs the writes to a durable object through a volatile field and through a local", () => {
+  const { deliver, fireTimers, stored } = hostOf(`
+    @Durable() readonly jobs = new Map<string, { state: string }>();
+    readonly byOwner = new Map<string, { state: string }>();
+    @On() async add(): Promise<void> {
+      const job = { state: "new" };
+      this.jobs.set("job", job);
+      this.byOwner.set("ann", job);
+      await new Promise((resolve) => setTimeout(resolve, 1));
+      job.state = "done";
+    }
+    @On() claim(): void { for (const job of this.byOwner.values()) job.state = "claimed"; }`);
+  deliver("add");
+  deliver("claim");
+  expect(stored("jobs")).toEqual(new Map([["job", { state: "claimed" }]]));
+  fireTimers();
+  expect(stored("jobs")).toEqual(new Map([["job", { state: "done" }]]));
+});
+
+it("logs the writes to a durable collection that untracked state and a timer hold", () => {
+  const { host, deliver, fireTimers, stored } = hostOf(`
+    @Durable() readonly seen = new Set<number>();
+    readonly lists: Set<number>[] = [];
+    @On() link(): void { const { seen } = this; this.lists.push(seen); setTimeout(() => seen.add(2), 1); }
+    @On() add(): void { for (const list of this.lists) list.add(1); }`);
+  deliver("link");
+  deliver("add");
+  fireTimers();
+  expect([host.isTracked, stored("seen")]).toEqual([false, new Set([1, 2])]);
+});
+
+it("refuses an object where the type promises a primitive, because its later changes would be lost", () => {
+  const { deliver, problems, stored } = hostOf(`
+    @Durable() readonly rows = new Map<string, string>();
+    @On() put(): void { this.rows.set("a", JSON.parse("{}") as string); }`);
+  deliver("put");
+  expect(problems).toEqual([expect.stringContaining("cannot take an object")]);
+  expect(stored("rows")).toEqual(new Map());
+});
+
+it("holds a message that reveals an unsynced record through untracked state", () => {
+  const { deliver, sent, sync } = hostOf(`
+    private readonly log = journal<number>();
+    readonly totals = { n: 0 };
+    @On() add(): void { this.log.append(++this.totals.n); }
+    @On() read(_: undefined, from: Ref<Client>): void { from.told({ n: this.totals.n }); }`);
+  deliver("add");
+  deliver("read");
+  expect(sent).toEqual([]);
+  sync();
+  expect(sent).toEqual([{ n: 1 }]);
+});
+
+it.each([
+  ["", 0],
+  ["@Durable()", 1],
+])("compares an entry that a timer holds only if it is tracked (%s)", (marker, warnings) => {
+  const { deliver, problems } = hostOf(`
+    ${marker} readonly carts = new Map<string, { items: { n: number }[] }>();
+    @On() add(): void {
+      const cart = this.carts.get("a") ?? { items: [] };
+      this.carts.set("a", cart);
+      cart.items.push({ n: 1 });
+      setTimeout(() => cart.items.pop(), 1000);
+    }`);
+  for (let call = 0; call < 600; call++) deliver("add");
+  expect(problems).toHaveLength(warnings);
+});
+
+it("still checks the keys of a partitioned container", () => {
+  const { host, deliver, problems } = hostOf(
+    `readonly rows = new Map<string, number>();
+     @On() put(m: { key: string }): void { this.rows.set(m.key, 1); }`,
+    { "riven.plan.ts": PLAN },
+  );
+  for (const key of "abcdef") deliver("put", { key });
+  expect([host.isTracked, problems]).toEqual([false, [expect.stringContaining("which belongs to partition 1")]]);
+});

@@ -152,6 +152,7 @@ export const schema: ProtocolSchema = {
           "value": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}
         }
       },
+      "durablePrimitives": ["tokens"],
       "handlers": {
         "acquire": {
           "payload": {
@@ -203,6 +204,7 @@ export const schema: ProtocolSchema = {
         },
         "latest": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}
       },
+      "durablePrimitives": ["latest"],
       "handlers": {
         "issued": {
           "payload": {

@@ -189,6 +189,7 @@ export const schema: ProtocolSchema = {
           "value": {"kind": "set", "element": {"kind": "string"}}
         }
       },
+      "durablePrimitives": ["stock"],
       "handlers": {
         "reserve": {
           "payload": {
@@ -281,6 +282,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "durable": {"parcels": {"kind": "set", "element": {"kind": "string"}}},
+      "durablePrimitives": ["parcels"],
       "handlers": {
         "ship": {
           "payload": {

@@ -43,6 +43,7 @@ export const schema: ProtocolSchema = {
         {"name": "interval", "schema": {"kind": "number"}}
       ],
       "durable": {"isRetired": {"kind": "boolean"}},
+      "durablePrimitives": ["isRetired"],
       "handlers": {
         "request": {
           "payload": {

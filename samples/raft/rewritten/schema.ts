@@ -73,6 +73,7 @@ export const schema: ProtocolSchema = {
           ]
         }
       },
+      "durablePrimitives": ["term", "votedFor"],
       "handlers": {
         "submit": {
           "payload": {

@@ -16,6 +16,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           continues: true,
           state: { stats: "whole", "store.windows": { at: [0] } },
+          mayDiffer: ["logger"],
           unchecked: { consume: ["stats", "store.windows"] },
           sinks: { consume: ["stats"] },
           logs: { consume: ["store.windows"] },

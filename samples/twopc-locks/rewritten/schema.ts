@@ -121,6 +121,7 @@ export const schema: ProtocolSchema = {
           }
         }
       },
+      "durablePrimitives": ["values", "locks"],
       "handlers": {
         "prepare": {
           "payload": {

@@ -41,6 +41,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "durable": {"committed": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "string"}}},
+      "durablePrimitives": ["committed"],
       "handlers": {
         "begin": {
           "payload": {

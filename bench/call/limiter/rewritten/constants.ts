@@ -6,8 +6,14 @@
  */
 import type { RewrittenSystem } from "riven/runtime";
 import { Caller } from "../protocol.ts";
+import { ExpiringLimiterMain } from "./expiring-limiter.main.ts";
+import { LimiterMain } from "./limiter.main.ts";
 
 export const constants: RewrittenSystem["constants"] = [
   { name: "Refill", file: "bench/call/limiter/protocol.ts", beside: Caller, isAsWritten: true },
   { name: "Bucket", file: "bench/call/limiter/protocol.ts", beside: Caller, isAsWritten: true },
+  { name: "Refill", file: "bench/call/limiter/rewritten/limiter.main.ts", beside: LimiterMain, isAsWritten: true },
+  { name: "Bucket", file: "bench/call/limiter/rewritten/limiter.main.ts", beside: LimiterMain, isAsWritten: true },
+  { name: "Refill", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
+  { name: "Bucket", file: "bench/call/limiter/rewritten/expiring-limiter.main.ts", beside: ExpiringLimiterMain, isAsWritten: true },
 ];

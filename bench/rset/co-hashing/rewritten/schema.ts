@@ -79,6 +79,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "durable": {"elements": {"kind": "set", "element": {"kind": "string"}}},
+      "durablePrimitives": ["elements"],
       "handlers": {
         "store": {
           "payload": {

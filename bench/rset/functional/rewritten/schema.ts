@@ -42,6 +42,7 @@ export const schema: ProtocolSchema = {
         }
       ],
       "durable": {"ballot": {"kind": "number"}},
+      "durablePrimitives": ["ballot"],
       "handlers": {
         "insert": {
           "payload": {

@@ -62,6 +62,7 @@ export const schema: ProtocolSchema = {
         }
       ],
       "durable": {"ballot": {"kind": "number"}},
+      "durablePrimitives": ["ballot"],
       "handlers": {
         "insert": {
           "payload": {
@@ -90,6 +91,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "durable": {"elements": {"kind": "set", "element": {"kind": "string"}}, "ballot": {"kind": "number"}},
+      "durablePrimitives": ["elements", "ballot"],
       "handlers": {
         "store": {
           "payload": {

@@ -55,6 +55,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "durable": {"round": {"kind": "number"}},
+      "durablePrimitives": ["round"],
       "handlers": {
         "insert": {
           "payload": {
@@ -94,6 +95,7 @@ export const schema: ProtocolSchema = {
         }
       ],
       "durable": {"round": {"kind": "number"}, "elements": {"kind": "set", "element": {"kind": "string"}}},
+      "durablePrimitives": ["round", "elements"],
       "handlers": {
         "begin": {
           "payload": {"kind": "object", "properties": [{"name": "round", "schema": {"kind": "number"}}]},

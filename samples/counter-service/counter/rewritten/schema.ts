@@ -14,6 +14,7 @@ export const schema: ProtocolSchema = {
       "external": false,
       "parameters": [],
       "durable": {"counts": {"kind": "map", "key": {"kind": "string"}, "value": {"kind": "number"}}},
+      "durablePrimitives": ["counts"],
       "handlers": {
         "increment": {
           "payload": {"kind": "object", "properties": [{"name": "name", "schema": {"kind": "string"}}]},

@@ -1,7 +1,7 @@
 /** The import rules. ARCHITECTURE.md explains them; `npm run lint` enforces them, for types as well as values. */
 
 /** The files behind the package's `exports`, which are all that a sample may import. */
-const publicEntries = ["decorators/index.ts", "plugin/index.ts", "tools/cluster/index.ts", "tools/testing/index.ts"];
+const publicEntries = ["decorators/index.ts", "plugin/index.ts", "runtime/entry/index.ts", "tools/testing/index.ts"];
 
 /** The files through which one product imports another. */
 const entries = {
@@ -70,15 +70,19 @@ const layers = {
     "state",
     "schema",
     "system",
-    "coordination",
-    "storage",
-    "cluster",
-    "transport",
-    "durability",
-    "channels",
-    "continuations",
+    "scope",
+    "parts",
     "host",
     "client",
+    // The layers above form the kernel.
+    "continuations",
+    "coordination",
+    "channels",
+    "storage",
+    "durability",
+    "loading",
+    "cluster",
+    "transport",
     "relay",
     "process",
   ],
@@ -224,7 +228,8 @@ module.exports = {
     ),
   ],
   options: {
-    doNotFollow: { path: "node_modules" },
+    // `riven/runtime` imports the load generator of tools/cluster on demand. test/runtime/loading checks what it loads.
+    doNotFollow: { path: ["node_modules", "^runtime/entry/"] },
     exclude: { path: "^(test/fixtures|test/mutation/stryker|bench/latency/[^/]+|plugin/editor/vscode)/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },

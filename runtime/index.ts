@@ -1,7 +1,8 @@
-/** The entry file of the runtime. Tools import the runtime only through this file. */
-export { type Answer, type CallOptions, type Client, NotSent, type Remote, type SendOptions } from "./client/client.ts";
-export { certifiedId, connect, type ConnectOptions, openClients } from "./client/connect.ts";
-export { type EmbeddedSystem, start, type StartOptions } from "./client/start.ts";
+/** Tools import the runtime only through this file, which loads all of it. `riven/runtime` is entry/index.ts. */
+export { ALL_PARTS } from "./loading/allParts.ts";
+export type { TimerClock } from "./parts/asyncPart.ts";
+export type { HostCoordination } from "./parts/participant.ts";
+export { certifiedId, connect, openClients } from "./process/connect.ts";
 export {
   checkClusterFile,
   CLUSTER_FILE,
@@ -12,25 +13,25 @@ export {
   parseAddress,
   readClusterFile,
   requireProcess,
+  type Placement,
+  placeProcesses,
 } from "./cluster/clusterFile.ts";
 export { type Contract, contractOf, findIncompatibility } from "./cluster/contract.ts";
+export { resetAmbient } from "./scope/hostScope.ts";
+export { LOGGED, senderName } from "./state/runtimeState.ts";
 export {
   declaredMembership,
   deployMembership,
   type Membership,
-  type Placement,
-  placeProcesses,
   type Program,
   serverInstances,
-} from "./cluster/deployCluster.ts";
+} from "./system/membership.ts";
 export { findAgeProblem, nextGeneration } from "./cluster/history.ts";
-export type { HostCoordination } from "./coordination/hostCoordination.ts";
 export { mergePayloads } from "./coordination/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./durability/dataDirectory.ts";
 export { decodeRecord, encodeRecord } from "./durability/durableRecord.ts";
 export { DurableReplay, replayFields } from "./durability/durableReplay.ts";
 export { DurableState } from "./durability/durableState.ts";
-export { LOGGED, senderName } from "./coordination/outbox.ts";
 export {
   describeLostLogs,
   describeProblems,
@@ -40,16 +41,15 @@ export {
   readRecords,
 } from "./durability/inspectData.ts";
 export { dependsOnSiblings, GATHER_AND_SCATTER } from "./durability/sharedLogs.ts";
-export type { JournalEntry } from "./durability/journals.ts";
-export { readJournal } from "./durability/readJournal.ts";
+export type { JournalEntry } from "./state/journals.ts";
 export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
 export { createCounters, type Guard } from "./host/hostOptions.ts";
 export { NodeRuntime } from "./host/nodeRuntime.ts";
-export { OutcomeUnknown } from "./continuations/asks.ts";
-export { INITIAL_PROMISES, resetAmbient, type TimerClock } from "./continuations/continuations.ts";
-export type { InputKind, InputSource, InputValues } from "./continuations/inputs.ts";
+export { OutcomeUnknown } from "./system/replies.ts";
+export { INITIAL_PROMISES } from "./continuations/continuations.ts";
+export type { InputKind, InputSource, InputValues } from "./scope/inputs.ts";
 export { OwnershipError } from "./host/ownershipError.ts";
-export { createTcpRuntime, type TcpRuntime } from "./host/tcpRuntime.ts";
+export { createTcpRuntime, type TcpRuntime } from "./process/tcpRuntime.ts";
 export { NodeProcess, nodeShapeOf } from "./process/nodeProcess.ts";
 export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./process/operator.ts";
 export {
@@ -59,18 +59,16 @@ export {
   testimonyOf,
   writeProcessRecord,
 } from "./process/processDirectory.ts";
-export { jsonLog, type RunningNode, startNode, type StartNodeOptions } from "./process/startNode.ts";
+export { jsonLog, startNode, type StartNodeOptions } from "./process/startNode.ts";
 export { BackPressure } from "./relay/backPressure.ts";
 export { Relay } from "./relay/relay.ts";
 export { ownerOf } from "./routing/ownerOf.ts";
 export { partitionOf } from "./routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./routing/roleHandlers.ts";
 export type {
-  Bound,
   ComponentRoute,
   HandlerRoute,
   KeyFunction,
-  KeyValue,
   ReplicatedRoute,
   RoleRoutes,
   RoutingTable,
@@ -80,8 +78,8 @@ export type {
 export { digest } from "./routing/tableVersion.ts";
 export { readBuiltSchema } from "./schema/builtSchema.ts";
 export { createValidator, findMismatch } from "./schema/findMismatch.ts";
-export { InputError, roleSchemaOf } from "./schema/inputRules.ts";
-export { isWidening } from "./schema/isWidening.ts";
+export { roleSchemaOf } from "./schema/inputRules.ts";
+export { isWidening } from "./durability/isWidening.ts";
 export { printMismatch } from "./schema/printMismatch.ts";
 export { withoutUndeclared } from "./schema/withoutUndeclared.ts";
 export { FieldSlot } from "./state/membraneFields.ts";
@@ -104,7 +102,7 @@ export {
 } from "./storage/layout.ts";
 export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./storage/logRecord.ts";
 export { DamagedLogError, SEGMENT_HEAD, type Segment, beginsWithSnapshot, readLog } from "./storage/readLog.ts";
-export type { Storage } from "./storage/storage.ts";
+export type { Storage } from "./parts/durablePart.ts";
 export { type TemporaryDirectory, temporaryDirectory } from "./storage/temporaryDirectory.ts";
 export {
   type DeployedRole,
@@ -122,18 +120,9 @@ export {
   listEntries,
   ownersWithin,
 } from "./system/ownership.ts";
-export {
-  type NodeSnapshot,
-  type Snapshot,
-  allInvariants,
-  historyInvariants,
-  invariantsOf,
-  snapshotInvariants,
-} from "./system/invariants.ts";
-export type { SnapshotInvariant } from "./system/system.ts";
+export { allInvariants, historyInvariants, snapshotInvariants, type Snapshot } from "./system/invariants.ts";
 export {
   type Choose,
-  type ClientDriver,
   type ClientStyle,
   type ExternalClients,
   type ExternalEvent,
@@ -146,15 +135,16 @@ export {
   externalClientsOf,
   instances,
   system,
+  type SnapshotInvariant,
 } from "./system/system.ts";
 export type { AccessOptions } from "./transport/clusterAccess.ts";
-export { MemoryTransport } from "./transport/memoryTransport.ts";
+export { MemoryTransport } from "./wire/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./transport/security.ts";
 export { listen } from "./transport/connection.ts";
 export { readGreeting, RefusedError } from "./transport/handshake.ts";
 export type { Peer } from "./transport/linkCodec.ts";
 export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./transport/tcpTransport.ts";
-export type { Backlog, ChannelEvents, Delivery, Log } from "./transport/transport.ts";
+export type { Backlog, ChannelEvents, Delivery, Log } from "./wire/transport.ts";
 export {
   type DeployedInstance,
   type DeployedNode,

@@ -54,7 +54,7 @@ async function bundlePrograms(): Promise<void> {
     platform: "node",
     target: "node20",
     banner: { js: 'import { createRequire as c } from "node:module"; const require = c(import.meta.url);' },
-    alias: { "riven/runtime": "./runtime/index.ts" },
+    alias: { "riven/runtime": "./runtime/entry/eager.ts" },
   });
 }
 

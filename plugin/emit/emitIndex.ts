@@ -1,4 +1,5 @@
 import { ts } from "ts-morph";
+import { SCHEDULERS } from "../../decorators/ambient.ts";
 import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
@@ -71,12 +72,14 @@ export function emitIndex(
   const first = (hasCycle(sources, roleFiles) ? roleFiles : []).map(
     (file) => `import ${JSON.stringify(specifierOf(file, folder, ending))};\n`,
   );
+  const uses = roles.length === 0 ? [] : listUses(protocol, sources);
   const body = [
     "const rewritten: RewrittenSystem = {",
     "  components: {",
     ...lines,
     "  },",
     `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
+    ...(uses.length === 0 ? [] : [`  uses: [${uses.map((use) => JSON.stringify(use)).join(", ")}],`]),
     ...tables.map((name) => `  ${name},`),
     "};",
   ].join("\n");
@@ -107,6 +110,23 @@ function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
     for (const one of loaded) for (const next of importsOf(one)) loaded.add(next);
     return loaded.has(file);
   });
+}
+
+/** Lists the reasons to load an optional part of the runtime that the routing table does not show. */
+function listUses({ roles }: Protocol, { modules }: Sources): readonly string[] {
+  const hasJournal = roles.some(
+    ({ fields, opaque }) => opaque.length > 0 || fields.some(({ is }) => is.kind === "journal"),
+  );
+  return [...([...modules].some(mayReachScheduler) ? ["promises"] : []), ...(hasJournal ? ["journals"] : [])];
+}
+
+/**
+ * Tests for anything that the loader may bind to a host's scheduler. The effects of handlers would miss
+ * `ready = Promise.resolve()` and `clearTimeout(undefined)`. A local of the same name only loads code in vain.
+ */
+function mayReachScheduler(node: ts.Node): boolean {
+  if (ts.isIdentifier(node) || ts.isStringLiteralLike(node)) return SCHEDULERS.includes(node.text);
+  return node.kind === ts.SyntaxKind.AsyncKeyword || ts.forEachChild(node, mayReachScheduler) === true;
 }
 
 function printRole(role: string, entries: readonly string[]): readonly string[] {

@@ -3,7 +3,8 @@ import type { Bound } from "../routing/routingTable.ts";
 
 /** Tests whether `bound` may be larger than `other`. Incomparable bounds conservatively count as larger. */
 export function exceeds(bound: Bound, other: Bound): boolean {
-  return compare(bound, other) !== "not above";
+  const comparison = compare(bound, other);
+  return comparison === "above" || comparison === "incomparable";
 }
 
 /** Copies a bound, because a tuple may be part of the sender's mutable state. */
@@ -11,22 +12,15 @@ export function copyBound(bound: Bound): Bound {
   return isTuple(bound) ? bound.map(copyBound) : bound;
 }
 
-type Comparison = "above" | "equal" | "not above" | "incomparable";
+type Comparison = "above" | "equal" | "below" | "incomparable";
 
 function compare(bound: Bound, other: Bound): Comparison {
-  const comparison = isTuple(bound) || isTuple(other) ? compareTuples(bound, other) : compareScalars(bound, other);
-  return comparison === "equal" ? "not above" : comparison;
-}
-
-function compareTuples(bound: Bound, other: Bound): Comparison {
+  if (!isTuple(bound) && !isTuple(other)) return compareScalars(bound, other);
   if (!isTuple(bound) || !isTuple(other) || bound.length !== other.length) return "incomparable";
   for (const [index, element] of bound.entries()) {
     const counterpart = other[index];
     if (counterpart === undefined) return "incomparable";
-    const comparison =
-      isTuple(element) || isTuple(counterpart)
-        ? compareTuples(element, counterpart)
-        : compareScalars(element, counterpart);
+    const comparison = compare(element, counterpart);
     if (comparison !== "equal") return comparison;
   }
   return "equal";
@@ -36,7 +30,7 @@ function compareTuples(bound: Bound, other: Bound): Comparison {
 function compareScalars(bound: Bound, other: Bound): Comparison {
   if ((typeof bound === "string") !== (typeof other === "string")) return "incomparable";
   if (bound > other) return "above";
-  if (bound < other) return "not above";
+  if (bound < other) return "below";
   return bound >= other ? "equal" : "incomparable";
 }
 

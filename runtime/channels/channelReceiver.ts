@@ -51,10 +51,6 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
     return this.#streams.reduce((sum, { stash }) => sum + stash.size, 0);
   }
 
-  get isAcknowledgementDue(): boolean {
-    return this.#due;
-  }
-
   /** Accepts a forward and returns the forwards to apply now, in order. The caller reports each to {@link applied}. */
   accept(message: Stamped<M>): readonly M[] {
     const { stamp } = message;

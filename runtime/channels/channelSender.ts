@@ -4,12 +4,12 @@
  *
  * It uses no clock and no network. The caller decides when to retransmit.
  */
+import type { Overdue } from "../parts/coordinationPart.ts";
 import { describeMessage, type Description, type Rank } from "../wire/description.ts";
-import type { Outgoing } from "../wire/message.ts";
-import type { Emit } from "../durability/outputGate.ts";
+import type { Outgoing, Emit } from "../wire/message.ts";
 import type { Bound, InternalChannel } from "../routing/routingTable.ts";
 import { copyBound } from "./bound.ts";
-import { SendingStream, type Overdue, type Unacknowledged } from "./sendingStream.ts";
+import { SendingStream, type Unacknowledged } from "./sendingStream.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 
 /**
@@ -156,11 +156,9 @@ export class ChannelSender {
     }
   }
 
-  /** Returns the sent but unacknowledged forwards to `receiver`, or to all instances, for retransmission. */
-  inFlight(receiver?: number): readonly Outgoing[] {
-    return this.#streams.flatMap((stream) =>
-      receiver === undefined || stream.receiver === receiver ? stream.inFlight : [],
-    );
+  /** Returns the sent but unacknowledged forwards. */
+  inFlight(): readonly Outgoing[] {
+    return this.#streams.flatMap((stream) => stream.inFlight);
   }
 
   /** Returns the streams that made no progress since the last call. Call it once per retransmission interval. */

@@ -1,3 +1,4 @@
+import type { Overdue } from "../parts/coordinationPart.ts";
 import { describeMessage, type Description, type Rank } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
 import type { Bound, InternalChannel } from "../routing/routingTable.ts";
@@ -10,16 +11,6 @@ export interface Unacknowledged {
   activation: number;
   /** True once the transport has the forward. A forward that waits for stable storage must not be retransmitted. */
   isSent: boolean;
-}
-
-/** A stream that made no progress during a retransmission interval. */
-export interface Overdue {
-  readonly channel: InternalChannel;
-  readonly receiver: number;
-  /** The number of consecutive intervals without progress. */
-  readonly times: number;
-  /** The forwards to retransmit, oldest first. */
-  readonly messages: readonly Outgoing[];
 }
 
 /** The sending end of one stream. */
@@ -44,10 +35,6 @@ export class SendingStream {
   /** The sequence number of the next forward. */
   get next(): number {
     return this.#last + 1;
-  }
-
-  get acknowledged(): number {
-    return this.#acknowledged;
   }
 
   /** The activation of the oldest unacknowledged forward, if any. */

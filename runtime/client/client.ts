@@ -4,7 +4,7 @@ import { setMaxListeners } from "node:events";
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { Arguments } from "../../decorators/references.ts";
 import type { NodeRuntime } from "../host/nodeRuntime.ts";
-import { ProcessClock } from "../host/processClock.ts";
+import { ProcessClock, LONGEST_TIMEOUT } from "../host/processClock.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
@@ -13,7 +13,7 @@ import type { Incoming, Outgoing } from "../wire/message.ts";
 import { ClientOutbox } from "./clientOutbox.ts";
 import { PendingCall, type Completion } from "./pendingCall.ts";
 import { deployProxies } from "./proxyDriver.ts";
-import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../continuations/asks.ts";
+import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
 import { payloadOf, targetOf } from "../system/references.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { resumptionOf } from "../wire/reservedHandlers.ts";
@@ -192,8 +192,6 @@ type Place = readonly [calls: CallTable["calls"], key: string];
 const DEADLINE_MILLISECONDS = 10_000;
 /** The clock knows the deadline of a call by this name and the call's id. */
 const DEADLINE = "deadline";
-/** Node replaces a longer timeout with 1 ms. */
-const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
 export class ApplicationClient<C> implements Client<C> {
   readonly id: string;

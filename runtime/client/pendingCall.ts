@@ -1,5 +1,5 @@
 import { SpanKind, SpanStatusCode, trace, type Span } from "@opentelemetry/api";
-import type { Outcome } from "../continuations/asks.ts";
+import type { Outcome } from "../system/replies.ts";
 import { traceOf } from "../host/fragmentSpans.ts";
 import type { DeployedHandler } from "../system/deployment.ts";
 import type { DeployedInstance, DeployedNode } from "../wire/address.ts";

@@ -9,7 +9,7 @@ import { NodeReference, sendPayload } from "../system/references.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { NodeClass } from "../system/system.ts";
-import type { Outcome } from "../continuations/asks.ts";
+import type { Outcome } from "../system/replies.ts";
 
 /** A client message whose destination node and handler are known to exist. */
 export interface ClientMessage {

@@ -3,34 +3,20 @@ import { readFileSync } from "node:fs";
 import type { Schema } from "../../decorators/schema.ts";
 import { createValidator } from "../schema/findMismatch.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
+import type { Deployment } from "../system/deployment.ts";
+import { serverInstances, type Membership } from "../system/membership.ts";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
 
 export const CLUSTER_FILE = "riven.cluster.json";
 
 /** The content of `riven.cluster.json`. docs/reference/cluster.md describes each property. */
-export interface ClusterFile {
+export interface ClusterFile extends Membership {
   readonly riven: 1;
   /** A DNS label, which is also the trust domain of the certificates. */
   readonly name: string;
   /** Distinguishes the data and the processes of two clusters with one name. */
   readonly id: string;
-  /** False to run the protocol as written. */
-  readonly rewritten: boolean;
-  /** Overrides the partition count of every partitioned component. */
-  readonly partitions?: number;
-  readonly roles: { readonly [role: string]: ClusterRole };
-  /** The ids of each external role's nodes, or `any` to admit every client that has a certificate. */
-  readonly clients: { readonly [role: string]: "any" | readonly string[] };
   readonly processes: readonly ClusterProcess[];
-}
-
-export interface ClusterRole {
-  readonly nodes: readonly string[];
-  /** The constructor's arguments. @defaultValue those of the system */
-  readonly configuration?: readonly unknown[];
-  /** The arguments of single nodes, by id, which replace `configuration`. */
-  readonly configurations?: { readonly [id: string]: readonly unknown[] };
-  /** Stops a whole node while one of its processes is silent. @defaultValue true for a role with several nodes */
-  readonly stopsTogether?: boolean;
 }
 
 export interface ClusterProcess {
@@ -164,4 +150,32 @@ export function requireProcess({ name: cluster, processes }: ClusterFile, name: 
   throw new Error(
     `The cluster ${cluster} has no process ${name}. It has: ${processes.map((one) => one.name).join(", ")}.`,
   );
+}
+
+/** A process, as the other processes see it. */
+export interface Placement {
+  readonly name: string;
+  readonly instances: readonly DeployedInstance[];
+  /** Undefined while the address is unknown. */
+  readonly address: { readonly host: string; readonly port: number } | undefined;
+}
+
+/** @throws Error unless the processes host exactly the instances of the deployment. */
+export function placeProcesses(deployment: Deployment, { processes }: ClusterFile): readonly Placement[] {
+  const unplaced = new Map(serverInstances(deployment).map((instance) => [printInstance(instance), instance]));
+  const fix = "Correct the file, or write it again with riven cluster plan.";
+  const placements = processes.map(({ name, address, instances }) => ({
+    name,
+    address: parseAddress(address),
+    instances: instances.map((text) => {
+      const instance = unplaced.get(text);
+      if (instance === undefined)
+        throw new Error(`The cluster file places ${text} in ${name}, but the system has no such instance. ${fix}`);
+      unplaced.delete(text);
+      return instance;
+    }),
+  }));
+  const [missing] = unplaced.keys();
+  if (missing !== undefined) throw new Error(`The cluster file places ${missing} in no process. ${fix}`);
+  return placements;
 }

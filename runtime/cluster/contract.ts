@@ -4,7 +4,7 @@ import { digest, tableVersion } from "../routing/tableVersion.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { sampleOwners } from "../system/placement.ts";
 import { printInstance, printLogical } from "../wire/address.ts";
-import { serverInstances } from "./deployCluster.ts";
+import { serverInstances } from "../system/membership.ts";
 import { replyHandler, resumptionOf } from "../wire/reservedHandlers.ts";
 
 /** Incremented when the format of frames or payloads changes. */

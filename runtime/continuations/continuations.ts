@@ -2,23 +2,15 @@
  * Runs the promise reactions and timer callbacks of one host. An activation is one message, reply or timer, plus every
  * reaction that follows, so the host drains the queue of reactions before it commits.
  */
-import { ambient } from "../../decorators/ambient.ts";
+import type { SchedulerOptions, TimerClock } from "../parts/asyncPart.ts";
+import { runningScope, type HostScope } from "../scope/hostScope.ts";
 import { rawOf } from "../state/membraneViews.ts";
-import type { StateObserver } from "../state/stateObserver.ts";
 import type { Captures } from "./captures.ts";
 import type { HeldState } from "./heldState.ts";
 import type { Holder } from "./holders.ts";
-import type { InitialTimers } from "./initialTimers.ts";
-import type { Inputs } from "./inputs.ts";
-import type { DrawTest } from "./drawnKeys.ts";
-
-/** Fires one-shot timers, in real or simulated time. */
-export interface TimerClock {
-  /** Schedules one call of the host's `expire(handler, key)`, replacing any earlier setting of that timer. */
-  set(handler: string, key: string | undefined, milliseconds: number): void;
-  /** Cancels a timer if it is set. */
-  clear(handler: string, key: string | undefined): void;
-}
+import type { InitialTimers } from "../scope/initialTimers.ts";
+import type { Inputs } from "../scope/inputs.ts";
+import type { DrawTest } from "../scope/drawnKeys.ts";
 
 /** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
 export class Origin implements Holder {
@@ -71,28 +63,6 @@ export interface Alarm {
   readonly ring: () => void;
 }
 
-export interface ContinuationsOptions {
-  /** The replacements for the globals that loaders bind. */
-  readonly scope: object;
-  readonly inputs: Inputs;
-  readonly clock: TimerClock | undefined;
-  readonly observer: StateObserver | undefined;
-  /** Returns a function that makes the host treat the running code as that of the current activation again. */
-  readonly save: () => () => void;
-  /** Called when an activation leaves a continuation behind, or touches one. */
-  readonly onContinue: () => void;
-  /** Receives a misuse that happened outside any activation. */
-  readonly onStray: (error: Error) => void;
-  /** Receives a warning, at most once for each handler. */
-  readonly onSlow?: ((line: string) => void) | undefined;
-}
-
-/** The handler with which an activation starts. */
-interface Start {
-  readonly message: string;
-  readonly drawTest?: DrawTest | undefined;
-}
-
 /** The name under which the observer sees continuations. No field can have it. */
 const CELLS = "#continuations";
 /** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
@@ -105,41 +75,25 @@ const SLOW_WARNING =
   "is slow, because it compares many objects of the state that a timer or a suspended handler may hold. " +
   'Let the callback of the timer capture only keys, or let a worker end when it is idle. See "The cost of held state" in docs/reference/continuations.md.';
 
-let current: Continuations | undefined;
-
 /** @throws Error outside an activation. */
 export function running(): Continuations {
-  if (current !== undefined) return current;
-  throw new Error("A promise, a timer or an input of a node was used outside its handlers.");
-}
-
-/** Unbinds the modules after an activation was terminated in mid-call, which skips its `finally`. */
-export function resetAmbient(): void {
-  current = undefined;
-  ambient.scope = globalThis;
+  return runningScope().scheduler as Continuations;
 }
 
 export class Continuations {
   readonly inputs: Inputs;
   /** Undefined during construction, and for a host without a membrane. */
   held: HeldState | undefined;
-  /** Defined only during construction. */
   initial: InitialTimers | undefined;
-  /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */
   isUsed = false;
-  /** True once any activation has. */
   wasUsed = false;
-  /** True once an activation has created a timer, or has left a reaction pending. */
   wasSuspended = false;
-  /** True if the running activation has run a continuation of an earlier one, which cannot be undone. */
   hasResumed = false;
 
-  readonly #options: ContinuationsOptions;
+  readonly #options: SchedulerOptions;
   readonly #alarms = new Map<string, Alarm>();
   readonly #slowActivations = new Map<string, number>();
-  #outer: Continuations | undefined;
-  #activation = 0;
-  #start: Start = { message: "" };
+  readonly #scope: HostScope;
   #origin: Origin | undefined;
   #ran: Origin[] = [];
   #jobs: (readonly [Origin, () => void])[] = [];
@@ -150,40 +104,21 @@ export class Continuations {
   readonly #described: (readonly [Alarm, Captures])[] = [];
   #clockChanges: ((clock: TimerClock) => void)[] = [];
 
-  constructor(options: ContinuationsOptions) {
+  constructor(options: SchedulerOptions) {
     this.#options = options;
-    this.inputs = options.inputs;
-  }
-
-  /** Binds the modules to this host, for an activation or the constructor. */
-  enter(start: Start): void {
-    this.#outer = current;
-    // oxlint-disable-next-line typescript/no-this-alias
-    current = this;
-    ambient.scope = this.#options.scope;
-    this.#activation++;
-    this.#start = start;
-    this.inputs.begin();
-  }
-
-  leave(): void {
-    current = this.#outer;
-    if (current === undefined) ambient.scope = globalThis;
+    this.#scope = options.scope;
+    this.inputs = options.scope.inputs;
+    options.scope.scheduler = this;
   }
 
   get isRunning(): boolean {
-    return current === this;
-  }
-
-  /** The test for the random ids of the running code. A continuation has that of its creator. */
-  get drawTest(): DrawTest | undefined {
-    return (this.#origin ?? this.#start).drawTest;
+    return this.#scope.isRunning;
   }
 
   /** The origin of the running code. */
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;
-    const origin = new Origin(this.#start.message, this.#activation, this.#start.drawTest);
+    const origin = new Origin(this.#scope.start.message, this.#scope.activation, this.#scope.start.drawTest);
     origin.isInitial = this.initial !== undefined;
     // The simulator does not record the names that a constructor draws.
     if (origin.isInitial) origin.name = origin.handler;
@@ -197,11 +132,11 @@ export class Continuations {
    * @returns true if they are older than the running activation, so that a rollback must restore them.
    */
   visit(origin: Origin): boolean {
-    if (origin.visitedIn !== this.#activation) {
-      origin.visitedIn = this.#activation;
+    if (origin.visitedIn !== this.#scope.activation) {
+      origin.visitedIn = this.#scope.activation;
       this.#report(origin);
     }
-    return origin.bornIn !== this.#activation;
+    return origin.bornIn !== this.#scope.activation;
   }
 
   /** Counts a reaction or an alarm that will run the code of `origin`. */
@@ -270,7 +205,6 @@ export class Continuations {
     return this.#alarms.get(key);
   }
 
-  /** Runs the callback of an alarm as the start of an activation. */
   ring(key: string): void {
     const alarm = this.#alarms.get(key);
     if (alarm === undefined) return;
@@ -278,7 +212,6 @@ export class Continuations {
     this.#run(alarm.origin.isTemplate ? alarm.origin.fork(false) : alarm.origin, alarm.ring);
   }
 
-  /** Runs the queued reactions, and those that they queue. */
   drain(): void {
     while (this.#jobs.length > 0) {
       const jobs = this.#jobs;
@@ -287,17 +220,12 @@ export class Continuations {
     }
   }
 
-  /** Decides what outlives the activation. Call it after {@link drain}, and before the membrane concludes. */
   conclude(): void {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
-    for (const origin of this.#ran) if (origin.pending > 1 && origin.bornIn === this.#activation) this.#report(origin);
+    for (const origin of this.#ran)
+      if (origin.pending > 1 && origin.bornIn === this.#scope.activation) this.#report(origin);
   }
 
-  /**
-   * Makes the activation's timers and suspensions permanent. Call it before the membrane commits.
-   *
-   * @returns the errors that no code has handled.
-   */
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
@@ -315,7 +243,6 @@ export class Continuations {
     return failures;
   }
 
-  /** Takes the timers out of the next commit, and returns the function that starts them. */
   postponeTimers(): () => void {
     const { clock } = this.#options;
     const changes = this.#clockChanges.splice(0);
@@ -348,7 +275,7 @@ export class Continuations {
     const isSlow = held.work > SLOW_WORK;
     held.work = 0;
     if (!isSlow) return;
-    const { message } = this.#start;
+    const { message } = this.#scope.start;
     const count = (this.#slowActivations.get(message) ?? 0) + 1;
     this.#slowActivations.set(message, count);
     if (count === SLOW_ACTIVATIONS) this.#options.onSlow?.(`${message} ${SLOW_WARNING}`);
@@ -376,9 +303,10 @@ export class Continuations {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     const previous = this.#origin;
     this.#origin = origin;
+    this.#scope.drawTest = origin.drawTest;
     origin.restore?.();
-    this.#options.observer?.onResume?.(origin.bornIn === this.#activation ? undefined : origin.handler);
-    const resumes = origin.ranIn !== this.#activation;
+    this.#options.observer?.onResume?.(origin.bornIn === this.#scope.activation ? undefined : origin.handler);
+    const resumes = origin.ranIn !== this.#scope.activation;
     if (resumes) {
       this.hasResumed = true;
       this.#noteRun(origin);
@@ -389,7 +317,7 @@ export class Continuations {
 
   #noteRun(origin: Origin): void {
     this.isUsed = true;
-    origin.ranIn = this.#activation;
+    origin.ranIn = this.#scope.activation;
     origin.pending++; // its locals are alive until the activation ends
     this.#ran.push(origin);
   }

@@ -7,6 +7,7 @@
  *
  * The invariant is that all running code knows a container in one form. For the values of promises, see sharedValues.ts.
  */
+import type { ContainerLog } from "../parts/durablePart.ts";
 import type { StateTracker } from "../state/membraneTracker.ts";
 import { replaceKeys } from "../state/membraneSettle.ts";
 import { keyOf, rawOf, viewOf } from "../state/membraneViews.ts";
@@ -23,15 +24,6 @@ import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
 import { Turns } from "./turns.ts";
-
-/** The part of the durable state that held containers need. */
-export interface ContainerLog {
-  has(container: object): boolean;
-  /** Counts towards the next snapshot, which drops the containers that have left the state, which then need no comparison. */
-  charged: number;
-  /** Receives each container that enters the log. */
-  onAdded: ((container: object) => void) | undefined;
-}
 
 /** The containers of a holder with more than these count as idle. */
 export const FEW_HELD = 32;

@@ -4,6 +4,7 @@
  */
 import { isPromise } from "node:util/types";
 import { OPAQUE } from "../../decorators/ambient.ts";
+import { NATIVE_PROMISE } from "../parts/asyncPart.ts";
 import { running, type Continuations, type Origin } from "./continuations.ts";
 
 type Handler = ((value: never) => unknown) | null | undefined;
@@ -18,12 +19,6 @@ interface Reaction {
 }
 
 export type PromiseState = "pending" | "fulfilled" | "rejected";
-
-/** Explains a native promise in protocol code. */
-export const NATIVE_PROMISE =
-  "The handler uses a native promise, which would resume it outside an activation. If the promise comes from a library, " +
-  "model that service as an external role. If it comes from your own code, load that code through Riven: with the riven " +
-  "command, riven/jest, riven/unplugin, or node --import riven/register.";
 
 const DERIVED = (): void => undefined;
 
@@ -90,8 +85,8 @@ export class HostedPromise {
   }
 
   /** Reads a promise without handling it. It is static so that protocol code sees only the members of a native promise. */
-  static inspect(promise: HostedPromise): { state: PromiseState; value: unknown; isHandled: boolean; origin: Origin } {
-    return { state: promise.#state, value: promise.#value, isHandled: promise.#isHandled, origin: promise.#origin };
+  static stateOf(promise: HostedPromise): PromiseState {
+    return promise.#state;
   }
 
   then(onFulfilled?: Handler, onRejected?: Handler): HostedPromise {

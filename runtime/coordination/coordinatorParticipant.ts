@@ -3,10 +3,10 @@ import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
-import type { RuntimeState } from "../state/runtimeState.ts";
+import type { RuntimeState, WrittenInput } from "../state/runtimeState.ts";
 import { NodeReference } from "../system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
-import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
+import type { CoordinationContext, Participant } from "../parts/participant.ts";
 import { Coordinator, type Decided } from "./coordinator.ts";
 import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
@@ -23,14 +23,10 @@ interface Input {
   readonly clock?: number | undefined;
 }
 
-/** An input in the form in which the log stores it. */
-export type WrittenInput = readonly [handler: string, role: string, id: string, payload: Uint8Array, clock?: number];
-
 export class CoordinatorParticipant implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
   readonly startHandlers: readonly string[];
   readonly own: readonly RuntimeState[];
-  readonly gate = undefined;
   readonly passesOn = true;
   readonly isStopped = false;
   readonly #context: CoordinationContext;
@@ -57,18 +53,8 @@ export class CoordinatorParticipant implements Participant {
     const release = coordinationHandler("release", name);
     this.methods = new Map<string, Method>([
       ...inputs.map(({ name: handler }): [string, Method] => [handler, this.#input(handler)]),
-      [
-        coordinationHandler("vote", name),
-        (payload) => {
-          this.#vote(payload as Vote);
-        },
-      ],
-      [
-        release,
-        () => {
-          this.#broadcast(release, encodePayload({ round: this.decided }), undefined);
-        },
-      ],
+      [coordinationHandler("vote", name), (payload) => this.#vote(payload as Vote)],
+      [release, () => this.#broadcast(release, encodePayload({ round: this.decided }), undefined)],
     ]);
     const isDurable = durable.length > 0;
     this.own = isDurable ? this.#written.states : [];
@@ -100,9 +86,7 @@ export class CoordinatorParticipant implements Participant {
   repeat(round: number): void {
     const input =
       this.#decisions.inputOf(round) ?? fail(this.#context.instance, `round ${String(round)} is no longer stored`);
-    this.#context.run(input.handler, () => {
-      this.#commit({ round, input });
-    });
+    this.#context.run(input.handler, () => this.#commit({ round, input }));
   }
 
   acknowledged({ handler, round, destination }: Outgoing): void {
@@ -138,18 +122,6 @@ export class CoordinatorParticipant implements Participant {
 
   begin({ handler, ask }: Incoming, method: Method): Method {
     return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
-  }
-
-  sendingOf(): Sending {
-    return SEND_WHOLE;
-  }
-
-  refusalOf(): undefined {
-    return undefined;
-  }
-
-  end(): void {
-    return undefined;
   }
 
   #input(handler: string, ask?: ReplyAddress): Method {

@@ -1,33 +1,17 @@
 /** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
-import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
-import type { SealedColumns } from "../system/coordinationLayout.ts";
-import type { DeployedRole } from "../system/deployment.ts";
+import type { ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";
 import { describeMessage, type Description } from "../wire/description.ts";
-import type { Incoming } from "../wire/message.ts";
-import { printInstance, printLogical, type DeployedInstance } from "../wire/address.ts";
+import { type Incoming, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
+import { printInstance, printLogical } from "../wire/address.ts";
 import type { SealedColumn } from "../routing/routingTable.ts";
 import { Fragments } from "./fragments.ts";
 import { mergePayloads } from "./mergePayloads.ts";
 
-export interface FragmentCounters {
-  /** The number of fragments received. */
-  fragments: number;
-  /**
-   * The number of fragments dropped because their message stayed incomplete or could not be merged: an omission
-   * failure.
-   */
-  fragmentsDropped: number;
-}
-
-export interface FragmentIntakeOptions {
-  readonly instance: DeployedInstance;
-  readonly role: DeployedRole;
-  /** The columns of the replies that arrive in fragments. @defaultValue none */
-  readonly replies?: SealedColumns | undefined;
-  readonly counters: FragmentCounters;
-  readonly onDrop: (line: string) => void;
-  /** Copies a message so that it can be retained. @defaultValue the identity function */
-  readonly keep?: ((message: Incoming) => Incoming) | undefined;
+export interface FragmentIntakeOptions extends Pick<
+  ChannelsOptions,
+  "instance" | "role" | "replies" | "onDrop" | "keep"
+> {
+  readonly counters: Pick<ChannelCounters, "fragments" | "fragmentsDropped">;
   readonly limit?: number;
 }
 

@@ -5,13 +5,13 @@
  */
 import type { Method } from "../system/componentObject.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
-import type { RuntimeState } from "../state/runtimeState.ts";
+import { type RuntimeState, LOGGED, senderName } from "../state/runtimeState.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import { describeMessage, type Description } from "../wire/description.ts";
 import type { Incoming } from "../wire/message.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
-import { LOGGED, senderName, type Release } from "./outbox.ts";
-import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
+import type { Release } from "./outbox.ts";
+import type { CoordinationContext, Participant } from "../parts/participant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 
 const nothing: Method = () => undefined;
@@ -84,30 +84,6 @@ export class Inbox implements Participant {
 
   settle(done: () => void): void {
     done();
-  }
-
-  sendingOf(): Sending {
-    return SEND_WHOLE;
-  }
-
-  refusalOf(): undefined {
-    return undefined;
-  }
-
-  repeat(): void {
-    return undefined;
-  }
-
-  recover(): void {
-    return undefined;
-  }
-
-  end(): void {
-    return undefined;
-  }
-
-  acknowledged(): void {
-    return undefined;
   }
 
   /** The gate sees each forward in its sender's order, and before the forwards ahead of it have been handled. */

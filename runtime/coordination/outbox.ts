@@ -4,20 +4,14 @@
  * restart the sender repeats these forwards, and then releases the receiver (inbox.ts).
  */
 import type { Method } from "../system/componentObject.ts";
-import type { RuntimeState } from "../state/runtimeState.ts";
+import { type RuntimeState, LOGGED, type WrittenForward, senderName } from "../state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Description } from "../wire/description.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Outgoing } from "../wire/message.ts";
 import { coordinationHandler } from "../wire/reservedHandlers.ts";
-import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
+import type { CoordinationContext, Participant } from "../parts/participant.ts";
 import { WrittenEntries } from "./writtenEntries.ts";
-
-/** The names of the runtime's entries in the logs: the sender's forwards, its last number, and the receiver's last numbers. */
-export const LOGGED = { forwards: "#outbox", sent: "#sent", applied: "#applied" } as const;
-
-/** A forward in the form in which the log stores it. `type` is the digest that its route had. */
-export type WrittenForward = readonly [handler: string, role: string, id: string, payload: Uint8Array, type: string];
 
 /** Tells the receiver that a sender has repeated its logged forwards, and the last number that it has used. */
 export interface Release {
@@ -25,16 +19,10 @@ export interface Release {
   readonly sent: number;
 }
 
-/** Names a sender in the receiver's log. Instance numbers change with the layout. */
-export function senderName({ component, partition }: Pick<DeployedInstance, "component" | "partition">): string {
-  return `${component}.${String(partition)}`;
-}
-
 export class Outbox implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
   readonly startHandlers: readonly string[];
   readonly own: readonly RuntimeState[];
-  readonly gate = undefined;
   readonly passesOn = false;
   readonly isStopped = false;
   readonly #context: CoordinationContext;
@@ -122,21 +110,5 @@ export class Outbox implements Participant {
 
   describe(): Description {
     return [this.#written.describe(), this.repeats];
-  }
-
-  begin(_: Incoming, method: Method): Method {
-    return method;
-  }
-
-  sendingOf(): Sending {
-    return SEND_WHOLE;
-  }
-
-  refusalOf(): undefined {
-    return undefined;
-  }
-
-  end(): void {
-    return undefined;
   }
 }

@@ -9,7 +9,7 @@ import type { Incoming } from "../wire/message.ts";
 import type { ReplicatedSend } from "../routing/routingTable.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
-import { SEND_WHOLE, type CoordinationContext, type Participant, type Sending } from "./participant.ts";
+import type { CoordinationContext, Participant, Sending } from "../parts/participant.ts";
 import type { Vote } from "./coordinatorParticipant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../wire/reservedHandlers.ts";
@@ -21,6 +21,8 @@ interface Running {
   sealedMessages: number;
 }
 
+/** The sending instance sends the whole message. */
+const SEND_WHOLE: Sending = { leaves: true };
 const nothing: Method = () => undefined;
 
 export class PartitionParticipant implements Participant {
@@ -53,37 +55,19 @@ export class PartitionParticipant implements Participant {
     this.own = isDurable ? [this.#ownRound] : [];
     const vote = coordinationHandler("vote", name);
     this.methods = new Map<string, Method>([
-      [
-        coordinationHandler("prepare", name),
-        (payload) => {
-          this.#vote(payload as { round: number }, vote, destination);
-        },
-      ],
+      [coordinationHandler("prepare", name), (payload) => this.#vote(payload as { round: number }, vote, destination)],
       [
         coordinationHandler("clock", name),
         (payload) => {
           this.#clock = (payload as { clock: number }).clock;
         },
       ],
-      [
-        coordinationHandler("release", name),
-        (payload) => {
-          this.#release(payload as { round: number });
-        },
-      ],
+      [coordinationHandler("release", name), (payload) => this.#release(payload as { round: number })],
     ]);
   }
 
   get isStopped(): boolean {
     return this.gate.isStopped;
-  }
-
-  repeat(): void {
-    return undefined;
-  }
-
-  recover(): void {
-    return undefined;
   }
 
   refusalOf(message: Incoming): string | undefined {
@@ -154,10 +138,6 @@ export class PartitionParticipant implements Participant {
   /** Returns immediately, because the coordinator tracks the pending rounds. */
   settle(done: () => void): void {
     done();
-  }
-
-  acknowledged(): void {
-    return undefined;
   }
 
   #replicatedHandler({ handler }: Incoming): DeployedHandler | undefined {

@@ -5,7 +5,6 @@
  * that: writes through it would be lost, and reads would be stale. An alias that a handler creates is safe, because the log
  * identifies containers by number, and a volatile field is initialised again at every start.
  */
-import type { DurableState } from "./durableState.ts";
 import { isMutable, mayCapture, walkReferences } from "../state/walkReferences.ts";
 
 /**
@@ -20,7 +19,7 @@ import { isMutable, mayCapture, walkReferences } from "../state/walkReferences.t
 export function guardAliases(
   className: string,
   fields: ReadonlyMap<string, unknown>,
-  state: DurableState,
+  state: { readonly names: readonly string[]; copyFields(): void },
   hasContinuations = false,
 ): void {
   const owners = new Map<object, string>();

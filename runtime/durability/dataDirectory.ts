@@ -2,7 +2,7 @@
 import type { Server } from "node:net";
 import { resolve } from "node:path";
 import type { Deployment } from "../system/deployment.ts";
-import { findOpaque } from "../schema/findOpaque.ts";
+import { findOpaque } from "./findOpaque.ts";
 import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";

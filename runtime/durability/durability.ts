@@ -3,15 +3,15 @@
  * write-ahead log, and its messages wait until the records that they depend on are stable. Activations continue during
  * a sync, and their records share the next one (group commit).
  */
-import type { Storage } from "../storage/storage.ts";
+import type { Storage, ActivationLog } from "../parts/durablePart.ts";
 import type { Description, Rank } from "../wire/description.ts";
 import { decodeRecord } from "./durableRecord.ts";
 import { DurableState } from "./durableState.ts";
 import { FieldDependencies } from "../state/fieldDependencies.ts";
-import type { Journals } from "./journals.ts";
+import type { Journals } from "../state/journals.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
-import type { Outgoing } from "../wire/message.ts";
-import { OutputGate, type Emit } from "./outputGate.ts";
+import type { Outgoing, Emit } from "../wire/message.ts";
+import { OutputGate } from "./outputGate.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 
 /** A snapshot is due when the records since the last one exceed both this multiple of its size and `SNAPSHOT_BYTES`. */
@@ -20,7 +20,7 @@ const SNAPSHOT_BYTES = 4 * 1024 * 1024;
 /** A container that a continuation keeps comparing counts as a record of this size. */
 const HELD_BYTES = 2048;
 
-export class Durability {
+export class Durability implements ActivationLog {
   readonly state: DurableState;
   readonly dependencies = new FieldDependencies();
   readonly #storage: Storage;
@@ -41,10 +41,6 @@ export class Durability {
   /** Pending timers count as state: a timer's activation depends on the activation that set it. */
   readonly #timers = new FieldSlot("timers", undefined);
 
-  /**
-   * @param fields The durable fields of the class.
-   * @param own The runtime's entries in the same log.
-   */
   constructor(
     fields: readonly string[],
     storage: Storage,
@@ -58,19 +54,10 @@ export class Durability {
     this.#gate = new OutputGate(emit);
   }
 
-  /** The number of activations whose messages are held back. */
   get held(): number {
     return this.#gate.depth;
   }
 
-  /**
-   * Restores the fields from the log, and writes a snapshot as the first record of this incarnation. Every output waits
-   * for that snapshot, because the recovered records may never have been synced.
-   *
-   * @param trim See {@link DurableState.restore}.
-   * @returns whether an earlier incarnation left any records.
-   * @throws Error when the log is damaged, or does not fit the class.
-   */
   recover(trim?: (field: string, initial: unknown) => boolean): boolean {
     const records = this.#storage.recover();
     this.state.restore(records, trim);
@@ -89,32 +76,24 @@ export class Durability {
     this.#wrote = false;
   }
 
-  /** Records that the running activation handles a one-shot timer. */
   timerFired(): void {
     this.dependencies.touch(this.#timers);
   }
 
-  /** Records that the running activation sets or clears a one-shot timer. */
   timerChanged(): void {
     this.dependencies.touch(this.#timers);
     this.#wrote = true;
   }
 
-  /**
-   * Records that the running activation leaves a continuation behind, or resumes one. Its locals may refer to any field,
-   * and carry what its earlier activations read, so it depends on all of them.
-   */
   continued(): void {
     this.dependencies.shared = true;
     this.timerChanged();
   }
 
-  /** Releases the rejection of an activation that was rolled back, once the state that it read is stable. */
   release(messages: readonly Outgoing[], activation: number): void {
     this.#gate.pass(this.#dependsOn, messages, activation);
   }
 
-  /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
   rollback(): void {
     this.#journals.end();
     this.#dependsOn = Math.max(this.#floor, this.dependencies.position);
@@ -122,17 +101,11 @@ export class Durability {
     if (record !== undefined) this.#dependsOn = this.#append(record);
   }
 
-  /**
-   * Encodes the changes of a handler that has returned.
-   *
-   * @throws TypeError when a value cannot be stored. The caller must then roll the activation back.
-   */
   prepare(): void {
     this.#record = this.state.encodeChanges(this.#journals.end());
     if (this.state.wrote) this.#wrote = true;
   }
 
-  /** Appends the prepared record, and releases the activation's messages once their dependencies are stable. */
   commit(messages: readonly Outgoing[], activation: number): void {
     const record = this.#record;
     let position = Math.max(this.#floor, this.dependencies.position);
@@ -148,33 +121,18 @@ export class Durability {
     if (bytes > Math.max(SNAPSHOT_BYTES, SNAPSHOT_FACTOR * this.#snapshotBytes)) this.#takeSnapshot();
   }
 
-  /**
-   * Calls `call` once every record that the latest activation depends on is stable.
-   *
-   * @param activation The number of the latest activation.
-   * @param about Distinguishes this call from others in a description.
-   */
   whenStable(activation: number, call: () => void, about?: Description): void {
     this.#gate.whenDurable(this.#dependsOn, activation, call, about);
   }
 
-  /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
   fence(): void {
     this.#floor = Math.max(this.#floor, this.#dependsOn);
   }
 
-  /** The activations that wait for a sync. */
   get activations(): readonly number[] {
     return this.#gate.activations;
   }
 
-  /**
-   * Describes the state between activations, excluding the log's content. Positions are relative to the last stable
-   * record, because no output waits for an earlier one. The time of the next snapshot is omitted, because a snapshot
-   * changes no value.
-   *
-   * @param fields All fields, durable or not.
-   */
   describe(fields: Iterable<FieldSlot>, rank: Rank): Description {
     const distanceOf = (position: number): number => this.#gate.distanceTo(position);
     return [

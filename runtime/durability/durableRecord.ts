@@ -9,7 +9,7 @@
  */
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
-import type { JournalEntry } from "./journals.ts";
+import type { JournalEntry } from "../state/journals.ts";
 
 /** The tag of a written container. `known` refers to one by its number, and `unchanging` is an immutable value. */
 export const CONTAINER = {

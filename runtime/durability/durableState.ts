@@ -1,13 +1,17 @@
 /** Encodes a component's durable fields as change records and snapshots, and restores them from those. */
 import { isLattice, reviveLattice } from "../../decorators/lattice.ts";
+import type { DurableFields } from "../parts/durablePart.ts";
+import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import { classOf } from "../wire/codec/plainData.ts";
+import { guardAliases } from "./aliases.ts";
 import { FIELDS } from "./durableRecord.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
 import { replayFields } from "./durableReplay.ts";
-import type { JournalEntry } from "./journals.ts";
+import type { JournalEntry } from "../state/journals.ts";
+import { OverlappingBytes } from "./overlappingBytes.ts";
 import { isStorableRecord, RecordWriter } from "./recordWriter.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
-import type { Change, ChangeListener, StateActivity } from "../state/membraneTracker.ts";
+import type { Change, ChangeListener, StateActivity, StateTracker } from "../state/membraneTracker.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { ANY_CLASS, KnownClasses } from "./storedClasses.ts";
 import { walkReferences } from "../state/walkReferences.ts";
@@ -23,7 +27,7 @@ export interface SizeLimits {
 
 const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 ** 30 };
 
-export class DurableState {
+export class DurableState implements DurableFields {
   readonly names: readonly string[];
   /** True if two fields may have shared a container at the last snapshot. */
   isShared = false;
@@ -52,17 +56,14 @@ export class DurableState {
     for (const { slot } of own) this.#slots.set(slot.name, slot);
   }
 
-  /** Durable fields that have no slot yet. */
   get missing(): readonly string[] {
     return this.names.filter((name) => !this.#slots.has(name));
   }
 
-  /** Registers the slot of a field, if the field is durable. */
   adopt(slot: FieldSlot): void {
     if (this.names.includes(slot.name)) this.#slots.set(slot.name, slot);
   }
 
-  /** Restricts instances to the listed classes and those of the fields' current values, which recovery can find again. */
   learnClasses(listed: readonly { readonly prototype: unknown }[]): void {
     const classes = new KnownClasses();
     for (const { prototype } of listed) classes.add(prototype as object);
@@ -80,13 +81,17 @@ export class DurableState {
     return this.#numbers.get(container) !== undefined;
   }
 
-  /** Tests for a durable field, or a container that one holds. */
   logs(holder: object): boolean {
     return holder instanceof FieldSlot ? this.#slots.has(holder.name) : this.has(holder);
   }
 
-  watch(activity: StateActivity): void {
-    this.#activity = activity;
+  guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void {
+    guardAliases(className, fields, this, hasContinuations);
+  }
+
+  watch(tracker: StateTracker, dependencies: FieldDependencies): OverlappingBytes {
+    this.#activity = tracker;
+    return new OverlappingBytes(tracker, this.names, dependencies);
   }
 
   /** True when the running activation has changed any state, durable or not. */
@@ -95,7 +100,6 @@ export class DurableState {
     return changes.length > 0 || overlaid.length > 0 || bytes.size > 0;
   }
 
-  /** Between two activations, tests whether other code has changed durable state through a view. The log would miss that change. */
   get isChangedFromOutside(): boolean {
     const { changes, overlaid, bytes } = this.#activity ?? NOTHING;
     if (changes.length === 0 && overlaid.length === 0 && bytes.size === 0) return false;

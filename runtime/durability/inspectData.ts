@@ -1,13 +1,13 @@
 /** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
-import type { WrittenInput } from "../coordination/coordinatorParticipant.ts";
 import { join } from "node:path";
+import { LOGGED, senderName, type WrittenForward, type WrittenInput } from "../state/runtimeState.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { replayFields } from "./durableReplay.ts";
 import { dependsOnSiblings, GATHER_AND_SCATTER } from "./sharedLogs.ts";
 import { printInstance, type InstanceAddress } from "../wire/address.ts";
 import { listStrayEntries } from "../system/ownership.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
-import { isWidening, type ClosedSchema } from "../schema/isWidening.ts";
+import { isWidening, type ClosedSchema } from "./isWidening.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
 import { inspectLog } from "../storage/fileLog.ts";
 import { addressOfLog, logPath } from "../storage/instanceDirectory.ts";
@@ -24,7 +24,6 @@ import {
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
 import { holdsOneProcess } from "../storage/processFile.ts";
-import { LOGGED, senderName, type WrittenForward } from "../coordination/outbox.ts";
 
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];

@@ -1,8 +1,5 @@
 import { describeMessage, type Description, type Rank } from "../wire/description.ts";
-import type { Outgoing } from "../wire/message.ts";
-
-/** Sends the messages of an activation. `activation` is its ordinal within the host. */
-export type Emit = (messages: readonly Outgoing[], activation: number) => void;
+import type { Outgoing, Emit } from "../wire/message.ts";
 
 interface Held {
   readonly position: number;

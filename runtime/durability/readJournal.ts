@@ -4,17 +4,7 @@ import { instanceDirectory } from "../storage/instanceDirectory.ts";
 import { readWholeLog } from "../storage/fileLog.ts";
 import { decodeRecord } from "./durableRecord.ts";
 
-/**
- * Reads the records that an instance has appended to a journal, oldest first. Handlers never read journals.
- *
- * @param data The data directory of the run.
- * @param journal The name of the field that holds the journal.
- * @returns the decoded records; none if the instance has no log.
- * @throws DamagedLogError when the log is damaged.
- * @example
- * const address = { role: "Vault", id: "vault-1", component: "main", partition: 0 };
- * const deposits = readJournal("data", address, "ledger");
- */
+/** Implements `readJournal` of `riven/runtime`, which documents it. */
 export function readJournal(data: string, instance: InstanceAddress, journal: string): readonly unknown[] {
   return readWholeLog(instanceDirectory(data, instance)).flatMap((bytes) => {
     const record = decodeRecord(bytes);

@@ -17,7 +17,7 @@ import { classNameOf, classOf, isInstance, kindOf, type ObjectKind } from "../wi
 import { bytesOf, typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
 import { CHANGES, CONTAINER, FIELDS, OPERATION, SNAPSHOT } from "./durableRecord.ts";
-import type { JournalEntry } from "./journals.ts";
+import type { JournalEntry } from "../state/journals.ts";
 import type { StoredClasses } from "./storedClasses.ts";
 
 /**

@@ -4,22 +4,22 @@
  * An *exception* ends its handler, and the activation commits what has happened so far. A *fault*, such as a value that
  * the log cannot store, prevents the commit: the host undoes the activation if it can, and otherwise stops the instance.
  */
-import { OutcomeUnknown, type Request } from "../continuations/asks.ts";
-import type { Continuations } from "../continuations/continuations.ts";
-import type { DrawTest } from "../continuations/drawnKeys.ts";
-import { HostedPromise, NATIVE_PROMISE } from "../continuations/hostedPromise.ts";
-import type { Durability } from "../durability/durability.ts";
-import type { Emit } from "../durability/outputGate.ts";
+import { NATIVE_PROMISE, type Scheduler, type Thenable } from "../parts/asyncPart.ts";
+import type { Channels } from "../parts/coordinationPart.ts";
+import type { ActivationLog } from "../parts/durablePart.ts";
+import type { HostScope } from "../scope/hostScope.ts";
+import { OutcomeUnknown, type Request } from "../system/replies.ts";
+import type { DrawTest } from "../scope/drawnKeys.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
-import { isStackOverflow, printableError } from "../continuations/thrownErrors.ts";
+import type { Emit } from "../wire/message.ts";
+import { printableError, isStackOverflow } from "./thrownErrors.ts";
 import { isPromise, type Method } from "../system/componentObject.ts";
 import { NodeReference } from "../system/references.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import { printInstance } from "../wire/address.ts";
 import { protectBuiltIns, restoreBuiltIns } from "./builtIns.ts";
-import type { HostChannels } from "./hostChannels.ts";
-import type { ActivationFailure, ComponentHostOptions, HostCounters } from "./hostOptions.ts";
+import type { ComponentHostOptions, HostCounters, ActivationFailure } from "./hostOptions.ts";
 import type { HostOutbox } from "./hostOutbox.ts";
 import type { OneShotTimers } from "./oneShotTimers.ts";
 import type { OwnershipCheck, Scope } from "./ownershipCheck.ts";
@@ -45,11 +45,12 @@ export interface ActivationParts {
   readonly counters: HostCounters;
   readonly membrane: StateMembrane;
   readonly outbox: HostOutbox;
-  readonly continuations: Continuations;
+  readonly scope: HostScope;
+  readonly continuations: Scheduler | undefined;
   readonly ownership: OwnershipCheck | undefined;
   readonly oneShots: OneShotTimers | undefined;
-  readonly durability: Durability | undefined;
-  readonly channels: HostChannels | undefined;
+  readonly durability: ActivationLog | undefined;
+  readonly channels: Channels | undefined;
   /** Receives output that has passed the durability gate. Channels may still hold it. */
   readonly emit: Emit;
 }
@@ -66,6 +67,8 @@ export class Activations {
   readonly #completed: string[] = [];
   /** The failures of the running activation, which are reported once it has committed. */
   readonly #failures: Failure[] = [];
+  /** The name of the running activation's entry. */
+  #handler = "";
   #hasCrashed = false;
 
   constructor(parts: ActivationParts) {
@@ -85,7 +88,7 @@ export class Activations {
     argument?: Uint8Array | number | string,
     request?: Request,
   ): unknown {
-    const { options, isServer, counters, membrane, outbox, continuations, ownership, oneShots, durability } =
+    const { options, isServer, counters, membrane, outbox, scope, continuations, ownership, oneShots, durability } =
       this.#parts;
     if (ownership?.violation !== undefined || this.#hasCrashed) return undefined;
     if (isServer) protectBuiltIns();
@@ -99,14 +102,15 @@ export class Activations {
     if (entry.isOneShot === true) durability?.timerFired();
     let result: unknown;
     let hasEnded = false;
-    continuations.enter(entry);
+    this.#handler = entry.name;
+    scope.enter(entry);
     try {
       const { guard } = options;
       result =
         guard === undefined
           ? this.#start(entry, method, from, argument, request)
           : guard(() => this.#start(entry, method, from, argument, request));
-      if (continuations.isUsed) this.#drain();
+      if (continuations?.isUsed === true) this.#drain(continuations);
       hasEnded = true;
       if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
       membrane.conclude();
@@ -116,12 +120,12 @@ export class Activations {
       if (outbox.fault !== undefined) throw outbox.fault;
       durability?.prepare();
     } catch (error) {
-      continuations.leave();
-      this.#abort(entry.name, error, !membrane.canUndo || (hasEnded && continuations.hasResumed), request);
+      scope.leave();
+      this.#abort(entry.name, error, !membrane.canUndo || (hasEnded && continuations?.hasResumed === true), request);
       return undefined;
     }
-    continuations.leave();
-    const unhandled = continuations.isUsed ? continuations.commit() : undefined;
+    scope.leave();
+    const unhandled = continuations?.isUsed === true ? continuations.commit() : undefined;
     membrane.commit();
     oneShots?.commit();
     outbox.commit(this.#failures);
@@ -143,7 +147,8 @@ export class Activations {
     let promised: string | undefined;
     const method: Method = () => {
       const result: unknown = request.call(this.#parts.membrane.view, n, choose);
-      if (!(result instanceof HostedPromise) || HostedPromise.inspect(result).state === "rejected") return result;
+      const { continuations } = this.#parts;
+      if (continuations?.isHosted(result) !== true || continuations.isRejected(result)) return result;
       const id = (promised = `operation ${String(n)}`);
       // A rejection is an answer, but a deadline is a lost message.
       const complete = (outcome: unknown): unknown => outcome instanceof OutcomeUnknown || this.#completed.push(id);
@@ -155,6 +160,11 @@ export class Activations {
     return typeof operation === "string" ? operation : undefined;
   }
 
+  /** Records an exception of the running activation that has not ended its handler. */
+  noteException(error: unknown): void {
+    this.#reject(this.#handler, error, undefined);
+  }
+
   /** Counts and reports an error that no code has handled. */
   fail(handler: string, thrown: unknown, isRolledBack: boolean, isAnswered = false): void {
     const error = printableError(thrown);
@@ -164,7 +174,7 @@ export class Activations {
   }
 
   /** Undoes and reports the writes since the last activation if the log would miss one of them. */
-  #undoStrayWrites({ state }: Durability): void {
+  #undoStrayWrites({ state }: ActivationLog): void {
     const { membrane } = this.#parts;
     membrane.closeRecords();
     if (!state.isChangedFromOutside) return;
@@ -190,7 +200,7 @@ export class Activations {
       if (entry.scope !== undefined) ownership?.begin(entry.scope, payload, from);
       const result: unknown = method.call(membrane.view, payload, from);
       if (request === undefined && typeof result !== "object") return result;
-      if (result instanceof HostedPromise) {
+      if (this.#parts.continuations?.isHosted(result) === true) {
         if (request !== undefined) this.#replyLater(request, result);
         else if (!isServer) result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
         return undefined;
@@ -207,14 +217,14 @@ export class Activations {
   }
 
   /** Runs the reactions that the activation has queued. */
-  #drain(): void {
-    const { continuations, options } = this.#parts;
+  #drain(continuations: Scheduler): void {
+    const { options } = this.#parts;
     if (options.guard === undefined) continuations.drain();
     else options.guard(() => continuations.drain());
     continuations.conclude();
   }
 
-  #replyLater(request: Request, result: HostedPromise): void {
+  #replyLater(request: Request, result: Thenable): void {
     const reject = (error: unknown): void => this.#reject(request.ask.message, error, request);
     result.then((value: unknown) => {
       try {
@@ -242,7 +252,7 @@ export class Activations {
   #refuseReplacedBuiltIn({ name }: Entry): void {
     const { membrane, continuations } = this.#parts;
     const error = new TypeError("The handler replaced a member of a built-in object.");
-    if (membrane.canUndo && !continuations.hasResumed) throw error;
+    if (membrane.canUndo && continuations?.hasResumed !== true) throw error;
     this.#reject(name, error, undefined);
   }
 
@@ -276,7 +286,7 @@ export class Activations {
   #undo(): void {
     const { membrane, outbox, continuations, oneShots, channels } = this.#parts;
     outbox.rollback();
-    continuations.rollback();
+    continuations?.rollback();
     membrane.rollback();
     oneShots?.rollback();
     channels?.rollback();

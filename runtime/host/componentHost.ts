@@ -2,17 +2,21 @@
  * Hosts one instance of a component: constructs its object and runs activations on it. The host uses no network and no
  * clock, so real processes and the simulator run the same code.
  */
-import { withBinding, type RoleClass } from "../../decorators/binding.ts";
+import { withBinding, type NodeBinding } from "../../decorators/binding.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../decorators/schema.ts";
-import type { Trigger } from "../../decorators/markers.ts";
+import type { Scheduler } from "../parts/asyncPart.ts";
+import type { Channels } from "../parts/coordinationPart.ts";
+import type { ActivationLog } from "../parts/durablePart.ts";
+import { missingPart, requirePart } from "../parts/parts.ts";
+import { HostScope } from "../scope/hostScope.ts";
+import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
+import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
-import { HostChannels, isEndOfChannels } from "./hostChannels.ts";
-import type { Participant } from "../coordination/participant.ts";
-import { createCoordination } from "../coordination/createCoordination.ts";
+import type { Participant } from "../parts/participant.ts";
 import { coordinationKind, resumptionOf } from "../wire/reservedHandlers.ts";
-import type { DeployedAsk, DeployedRole, Deployment } from "../system/deployment.ts";
+import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import {
   printInstance,
   printLogical,
@@ -20,9 +24,8 @@ import {
   type DeployedNode,
   type LogicalAddress,
 } from "../wire/address.ts";
-import { sealedReplies, type SealedColumns } from "../system/coordinationLayout.ts";
+import { sealedReplies } from "../system/coordinationLayout.ts";
 import { initialTrimmer } from "../system/ownership.ts";
-import { memberOf } from "../routing/fieldPaths.ts";
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import {
@@ -33,34 +36,26 @@ import {
   type Method,
 } from "../system/componentObject.ts";
 import type { Description, Rank } from "../wire/description.ts";
-import { Durability } from "../durability/durability.ts";
 import { createCounters, type ComponentHostOptions, type HostCounters, type HostTimer } from "./hostOptions.ts";
-import { describeDisagreement } from "../durability/sharedLogs.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
 import { checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
-import { Journals } from "../durability/journals.ts";
+import { Journals } from "../state/journals.ts";
 import { createMembrane, stateOf } from "./createMembrane.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import { FieldSlot } from "../state/membraneFields.ts";
-import type { Incoming } from "../wire/message.ts";
+import type { Incoming, Emit } from "../wire/message.ts";
+import { handlersFor, isEndOfChannels, losesStateInCrash, routesOf, type InstanceRoutes } from "./instanceRoutes.ts";
 import { OneShotTimers } from "./oneShotTimers.ts";
 import { OwnershipCheck } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import { protectBuiltIns } from "./builtIns.ts";
-import type { Emit } from "../durability/outputGate.ts";
-import type { RuntimeState } from "../state/runtimeState.ts";
 import { NodeReference, References } from "../system/references.ts";
 import { messageOf } from "../routing/variants.ts";
-import { receiveReply } from "../continuations/asks.ts";
-import { Continuations } from "../continuations/continuations.ts";
-import { HOSTED_GLOBALS } from "../continuations/hostedGlobals.ts";
-import { InitialTimers } from "../continuations/initialTimers.ts";
-import { Inputs, machineInputs } from "../continuations/inputs.ts";
-import { requireSameInitialState } from "../system/initialState.ts";
+import { InitialTimers } from "../scope/initialTimers.ts";
+import { machineInputs } from "../scope/inputs.ts";
 import { freezeConstants } from "../constants/freezeConstants.ts";
-import { requireLoader } from "../continuations/requireLoader.ts";
-import { drawTestsOf } from "../continuations/drawnKeys.ts";
-import { Outbox as LoggedOutbox } from "../coordination/outbox.ts";
+import { requireLoader } from "../scope/requireLoader.ts";
+import { drawTestsOf } from "../scope/drawnKeys.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
@@ -109,7 +104,7 @@ export class ComponentHost {
    * Present if the instance uses stateful channels, parks messages or merges fragments. The caller must then pass each
    * arrival to `accept`, {@link deliver} the results, and after each delivery also deliver the results of `takeWoken`.
    */
-  readonly channels: HostChannels | undefined;
+  readonly channels: Channels | undefined;
   /** Present on a coordinator and on the partitions that it coordinates. */
   readonly coordination: Participant | undefined;
   /** True if the host restored durable state. */
@@ -125,15 +120,15 @@ export class ComponentHost {
   readonly #references: References;
   readonly #membrane: StateMembrane;
   readonly #handlers: ReadonlyMap<string, HostedHandler>;
-  readonly #role: DeployedRole;
+  readonly #routes: InstanceRoutes;
   readonly #outbox: HostOutbox;
   readonly #activations: Activations;
   readonly #journals = new Journals();
   #oneShots: OneShotTimers | undefined;
-  readonly #durability: Durability | undefined;
+  readonly #durability: ActivationLog | undefined;
   readonly #ownership: OwnershipCheck | undefined;
-  readonly #continuations: Continuations;
-  readonly #startHandlers: (recovers: boolean) => readonly string[];
+  readonly #scope: HostScope;
+  readonly #continuations: Scheduler | undefined;
   /** Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do so. */
   readonly startTimers: () => void;
 
@@ -145,170 +140,56 @@ export class ComponentHost {
    */
   constructor(options: ComponentHostOptions) {
     const { deployment, instance } = options;
-    const role = requireRole(deployment, instance);
-    const component = role.components.findIndex(({ name }) => name === instance.component);
-    const deployed = role.components[component];
-    if (deployed === undefined) throw new Error(`${printInstance(instance)}: no such component.`);
-
+    const routes = routesOf(deployment, instance);
+    const { role, component } = routes;
     this.#options = options;
-    this.#role = role;
+    this.#routes = routes;
     this.instance = instance;
     this.issuesOperations = role.issuesOperations;
-    const continuations = this.#createContinuations();
+
+    // The component's constructor uses these.
+    const { inputs = machineInputs(), parts } = options;
+    const scope = new HostScope(inputs, parts.async?.globals ?? KERNEL_GLOBALS, () => this.#refuseScheduling());
+    this.#scope = scope;
+    const continuations = this.#createScheduler();
     this.#continuations = continuations;
-    const outbox = new HostOutbox(this, options, role, component, continuations);
-    this.#outbox = outbox;
-    this.#references = new References(deployment, instance.node, outbox);
-    this.coordination = this.#coordinate(component);
-    const triggers = [...role.timers].map(([handler, timer]) => ({ handler, ...timer }));
-    const forwardsTo = new Set<string>();
-    const routes = deployment.table.roles[role.name];
-    const isChecked = routes?.components[instance.component]?.state !== undefined;
-    const ownership =
-      isChecked && deployment.system.checkOwnership !== false
-        ? new OwnershipCheck(routes, role, instance, options.comparesRoutingKeys === true)
-        : undefined;
-    this.#ownership = ownership;
-    if (!role.external) {
-      protectBuiltIns();
-      freezeConstants(deployment.constants);
-    }
-    const continues =
-      !role.external &&
-      requireLoader(role.name, deployed.componentClass, deployed.continues, deployment.schema?.roles[role.name]);
+    this.#outbox = new HostOutbox(this, options, role, component, () => continuations ?? this.#refuseScheduling());
+    this.#references = new References(deployment, instance.node, this.#outbox);
+    this.coordination = this.#coordinate();
+    this.#ownership = this.#createOwnershipCheck();
+    const continues = !role.external && this.#prepareCode();
 
-    const configuration = role.configurations.get(instance.id) ?? [];
     const initial = new InitialTimers(role, instance);
-    const construct = (): object => constructComponent(deployed, configuration, role);
-    const object = withBinding(
-      {
-        selfId: instance.id,
-        peers: (target) => this.#references.peers(target),
-        component: (name) => {
-          forwardsTo.add(name);
-          return this.#references.component(name);
-        },
-        journal: () => this.#journals.create(),
-        timers: () => {
-          this.#oneShots ??= new OneShotTimers(options.clock, (timer, key) => {
-            ownership?.timer(timer, key);
-            this.#durability?.timerChanged();
-          });
-          return this.#oneShots.bind(role.name, handlersOfTimers(triggers, instance.component));
-        },
-      },
-      () => this.#construct(construct, initial),
-    );
-    if (isChecked)
-      requireSameInitialState(instance.node, object, routes.components[instance.component]?.mayDiffer ?? []);
-    const startsContinuations = continuations.isUsed;
-    const here = triggers.filter((timer) => timer.component === instance.component);
-    const coordinated = role.components[deployed.coordinates ?? -1];
-    if (coordinated !== undefined && here.some(({ handler }) => isInitialTimer(handler)))
-      this.#learnPeriods(() => constructComponent(coordinated, configuration, role), initial);
-    this.startTimers = continuations.postponeTimers();
-    for (const error of continuations.commit()) throw error;
-    this.#journals.nameAfterFields(object);
-    const handlersFor = (kind: Trigger["kind"]): readonly string[] =>
-      here.filter(({ trigger }) => trigger.kind === kind).map(({ handler }) => handler);
-    const oneShotHandlers = handlersFor("after");
-    const handlers = [...role.handlers.values()].filter(
-      ({ name, component: to, replicated }) =>
-        (replicated?.component ?? to) === component && coordinationKind(name) === undefined,
-    );
-    const hasChannels = isEndOfChannels(role, component, forwardsTo);
-    const waits = handlers.some(({ parks, wakes, sealedBy }) => (parks ?? wakes ?? sealedBy) !== undefined);
-    const replies = role.external || continues ? sealedReplies(deployment.table) : undefined;
-    this.channels = hasChannels || waits || replies !== undefined ? this.#openChannels(replies) : undefined;
-    const emit = this.channels?.pass ?? options.emit;
-    this.hasVolatileState =
-      !role.external &&
-      (hasChannels ||
-        continues ||
-        startsContinuations ||
-        routes?.components[instance.component]?.observesRestart === true ||
-        stateOf(object).some(([name]) => !deployed.durable.includes(name)) ||
-        // A field that starts with a binding is state only if a handler assigns it, which the compiler knows.
-        Object.keys(routes?.components[instance.component]?.state ?? {}).some(
-          (path) => !deployed.durable.includes(memberOf(path)),
-        ) ||
-        Object.values(Object.getOwnPropertyDescriptors(object)).some(({ value }) => typeof value === "function") ||
-        here.some(({ trigger: { kind } }) => kind === "after" || kind === "start" || kind === "recover"));
-    const isFirst = instance.partition === 0;
-    this.timers = here.flatMap(({ handler, trigger }) => {
-      const period = isInitialTimer(handler) ? initial.intervals.get(handler) : trigger.kind === "every" && trigger;
-      return isFirst && period ? [{ handler, milliseconds: period.milliseconds }] : [];
-    });
+    const { object, forwardsTo } = this.#constructObject(initial);
+    const startsContinuations = continuations?.isUsed === true;
+    this.timers = this.#listPeriodicTimers(initial);
+    this.startTimers = continuations?.postponeTimers() ?? noop;
+    for (const error of continuations?.commit() ?? []) throw error;
 
-    const own = this.coordination?.own ?? [];
-    const stores =
-      !role.external &&
-      (deployed.durable.length > 0 || this.#journals.exist || deployed.remembersStart || own.length > 0);
-    this.#durability = stores ? this.#openStorage(deployed.durable, emit, own) : undefined;
-    const durable = this.#durability;
-    const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
-    const logsObjects = deployed.durable.some((field) => !primitives.includes(field));
-    // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
-    const tracksAll = options.tracksAll === true || logsObjects || own.length > 0;
-    this.#membrane =
-      role.external || deployed.coordinates !== undefined
-        ? unwatched(object)
-        : createMembrane(object, { observer: options.observer, guard: ownership, durable, continuations, tracksAll });
-    ownership?.protectShared(this.#membrane.fields());
+    // These depend on what the constructor has created.
+    const hasChannels = isEndOfChannels(routes, forwardsTo);
+    const hasPendingWork = hasChannels || continues || startsContinuations;
+    this.hasVolatileState = !role.external && (hasPendingWork || losesStateInCrash(routes, object));
+    this.channels = this.#openChannels(hasChannels, role.external || continues);
+    const emit = this.channels?.pass ?? options.emit;
+    this.#durability = this.#openStorage(emit);
+    this.#membrane = this.#wrapState(object);
     this.#activations = new Activations({
       options,
       isServer: !role.external,
       counters: this.counters,
       membrane: this.#membrane,
-      outbox,
+      outbox: this.#outbox,
+      scope,
       continuations,
-      ownership,
+      ownership: this.#ownership,
       oneShots: this.#oneShots,
-      durability: durable,
+      durability: this.#durability,
       channels: this.channels,
       emit,
     });
-    checkEmpty(instance, this.#membrane.fields(), routes?.components[instance.component]?.startsEmpty ?? []);
-    this.recovered = durable?.recover(initialTrimmer(deployment.table, instance)) ?? false;
-    const keyProperties = deployment.rewritten ? roleSchemaOf(deployment.schema, role.name)?.keyProperties : undefined;
-    if (keyProperties !== undefined) checkKeyProperties(instance, this.#membrane.fields(), keyProperties);
-    ownership?.protect(this.#membrane.fields());
-    this.coordination?.recover();
-    this.#startHandlers = (recovers) => [
-      ...(this.coordination?.startHandlers ?? []),
-      ...(recovers ? handlersFor("recover") : isFirst ? handlersFor("start") : []),
-    ];
-    const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
-    const named = [...handlers.map(({ name }) => name), ...here.map(({ handler }) => handler)];
-    const names =
-      deployed.coordinates !== undefined
-        ? []
-        : role.issuesOperations
-          ? [...named, requestMethodOf(role.roleClass)]
-          : named;
-    const methods = [
-      ...findMethods(
-        object,
-        instance,
-        names.filter((name) => !isInitialTimer(name)),
-        deployment.table,
-      ),
-      ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
-      ...(this.coordination?.methods ?? []),
-    ];
-    const drawTests = drawTestsOf(routes, instance);
-    this.#handlers = new Map(
-      methods.map(([name, own]) => {
-        const message = messageOf(deployment.table, role.name, name);
-        const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
-        const parameters = isRelayed ? undefined : role.handlers.get(name)?.parameters;
-        const method = takingPayload(own, parameters);
-        const decode = isRelayed ? undecoded : outbox.decoderOf(name, forwarded.has(name));
-        const [ask, scope] = [isRelayed ? undefined : role.handlers.get(name)?.ask, ownership?.scopeOf(name)];
-        const [drawTest, isOneShot] = [drawTests.get(name), oneShotHandlers.includes(name)];
-        return [name, { name, message, ask, method, decode, scope, drawTest, isOneShot }];
-      }),
-    );
+    this.recovered = this.#recover();
+    this.#handlers = this.#findHandlers(object, initial);
   }
 
   /**
@@ -322,11 +203,11 @@ export class ComponentHost {
     if (handler === undefined && incoming.ask !== undefined) {
       const resumption = resumptionOf(incoming.handler);
       if (resumption?.kind === "reply") {
-        const receive = (): void => receiveReply(this.#continuations, resumption.handler, incoming);
+        const receive = (): void => this.#continuations?.receiveReply(resumption.handler, incoming);
         return this.#activations.run(this.#resumption(incoming.handler), receive);
       }
     }
-    const refusal = this.coordination?.refusalOf(incoming);
+    const refusal = this.coordination?.refusalOf?.(incoming);
     if (from === undefined || handler === undefined || refusal !== undefined) {
       const reason =
         from === undefined
@@ -344,10 +225,10 @@ export class ComponentHost {
     const { ask } = handler;
     const request = ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return this.#activations.run(handler, handler.method, from, incoming.payload, request);
-    const running = coordination?.begin(incoming, handler.method) ?? handler.method;
+    const running = coordination?.begin?.(incoming, handler.method) ?? handler.method;
     const result = this.#activations.run(handler, running, from, incoming.payload, request);
     if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
-    coordination?.end(incoming);
+    coordination?.end?.(incoming);
     if (incoming.stamp !== undefined) {
       this.#fence();
       this.#applied(channels, incoming);
@@ -383,7 +264,7 @@ export class ComponentHost {
     const fields = [...this.#membrane.fields()];
     return {
       fields,
-      hasContinued: this.#continuations.wasUsed,
+      hasContinued: this.#continuations?.wasUsed === true,
       runtime: [
         this.#options.incarnation ?? 0,
         this.violation !== undefined,
@@ -436,12 +317,12 @@ export class ComponentHost {
    */
   expire(handler: string, key: string | undefined): unknown {
     if (key === undefined || resumptionOf(handler) === undefined) return this.#run(handler, key);
-    return this.#activations.run(this.#resumption(handler), () => this.#continuations.ring(key));
+    return this.#activations.run(this.#resumption(handler), () => this.#continuations?.ring(key));
   }
 
   /** Makes a driver issue its n-th operation. Returns the operation's id, or undefined if the request failed. */
   request(n: number, choose?: Choose): string | undefined {
-    const handler = this.#require(requestMethodOf(this.#role.roleClass));
+    const handler = this.#require(requestMethodOf(this.#routes.role.roleClass));
     return this.#activations.issue(handler, handler.method as ClientDriver["request"], n, choose);
   }
 
@@ -466,13 +347,46 @@ export class ComponentHost {
     return { name, message: name, decode: undecoded, scope: this.#ownership?.scopeOf(name) };
   }
 
-  #createContinuations(): Continuations {
-    const { inputs = machineInputs(), clock, observer } = this.#options;
-    return new Continuations({
-      scope: HOSTED_GLOBALS,
-      inputs: new Inputs(inputs),
+  #startHandlers(recovers: boolean): readonly string[] {
+    const starting = this.instance.partition === 0 ? handlersFor(this.#routes, "start") : [];
+    const handlers = recovers ? handlersFor(this.#routes, "recover") : starting;
+    return [...(this.coordination?.startHandlers ?? []), ...handlers];
+  }
+
+  /** Stops the process too, because a `catch` in the handler would hide the error. */
+  #refuseScheduling(): never {
+    const error = missingPart("async", this.instance);
+    this.#options.onCrash?.(error);
+    throw error;
+  }
+
+  #createOwnershipCheck(): OwnershipCheck | undefined {
+    const { deployment, instance, comparesRoutingKeys } = this.#options;
+    const { role, route } = this.#routes;
+    const routes = deployment.table.roles[role.name];
+    const isChecked = route?.state !== undefined && deployment.system.checkOwnership !== false;
+    return isChecked ? routes && new OwnershipCheck(routes, role, instance, comparesRoutingKeys === true) : undefined;
+  }
+
+  /** Protects and checks the code of a server before any of it runs. Returns whether it may create continuations. */
+  #prepareCode(): boolean {
+    const { deployment, parts } = this.#options;
+    const { role, deployed } = this.#routes;
+    protectBuiltIns();
+    freezeConstants(deployment.constants);
+    const schema = deployment.schema?.roles[role.name];
+    const continues = requireLoader(role.name, deployed.componentClass, deployed.continues, schema);
+    if (continues) requirePart(parts, "async", this.instance);
+    return continues;
+  }
+
+  #createScheduler(): Scheduler | undefined {
+    const { parts, clock, observer } = this.#options;
+    if (parts.async === undefined) return undefined;
+    return new parts.async.Scheduler({
+      scope: this.#scope,
       clock,
-      observer: this.#role.external ? undefined : observer,
+      observer: this.#routes.role.external ? undefined : observer,
       save: () => {
         const [sender, restoreOwnership] = [this.#outbox.sender, this.#ownership?.save()];
         return () => {
@@ -486,41 +400,128 @@ export class ComponentHost {
     });
   }
 
-  /** Runs the constructor with its reactions. */
-  #construct(create: () => object, initial: InitialTimers): object {
+  /** Constructs the component's object, and learns to which components it forwards. */
+  #constructObject(initial: InitialTimers): { readonly object: object; readonly forwardsTo: ReadonlySet<string> } {
+    const { role, deployed, route } = this.#routes;
+    const forwardsTo = new Set<string>();
+    const object = this.#construct(deployed, initial, {
+      component: (name) => {
+        forwardsTo.add(name);
+        return this.#references.component(name);
+      },
+      journal: () => this.#journals.create(),
+      timers: () => {
+        this.#oneShots ??= new OneShotTimers(this.#options.clock, (timer, key) => {
+          this.#ownership?.timer(timer, key);
+          this.#durability?.timerChanged();
+        });
+        return this.#oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
+      },
+    });
+    if (route?.state !== undefined) requireSameInitialState(this.instance.node, object, route.mayDiffer ?? []);
+    this.#journals.nameAfterFields(object);
+    return { object, forwardsTo };
+  }
+
+  /** Runs a constructor with its reactions. */
+  #construct(deployed: DeployedComponent, initial: InitialTimers, own: Omit<NodeBinding, "selfId" | "peers">): object {
+    const { role } = this.#routes;
+    const { id } = this.instance;
     const continuations = this.#continuations;
+    const binding: NodeBinding = { ...own, selfId: id, peers: (target) => this.#references.peers(target) };
     const run = (): object => {
-      const object = create();
-      continuations.drain();
+      const object = constructComponent(deployed, role.configurations.get(id) ?? [], role);
+      continuations?.drain();
       return object;
     };
-    continuations.enter({ message: ALL_INITIAL_TIMERS });
+    this.#scope.enter({ message: ALL_INITIAL_TIMERS });
     this.#ownership?.begin(this.#ownership.scopeOf(ALL_INITIAL_TIMERS), undefined, undefined);
-    continuations.initial = initial;
+    if (continuations !== undefined) continuations.initial = initial;
     try {
-      const object = this.#options.guard?.(run) ?? run();
-      continuations.conclude();
+      const object = withBinding(binding, () => this.#options.guard?.(run) ?? run());
+      continuations?.conclude();
       return object;
     } finally {
-      continuations.initial = undefined;
-      continuations.leave();
+      if (continuations !== undefined) continuations.initial = undefined;
+      this.#scope.leave();
     }
   }
 
-  /** A coordinator fires the intervals of its partitions. It constructs an object like theirs, and never uses it. */
-  #learnPeriods(create: () => object, initial: InitialTimers): void {
-    const binding = {
-      selfId: this.instance.id,
-      peers: (target: RoleClass) => this.#references.peers(target),
-      component: (name: string) => this.#references.component(name),
-      journal: () => new Journals().create(),
-      timers: () => ({}),
-    };
-    withBinding(binding, () => this.#construct(create, initial));
+  #listPeriodicTimers(initial: InitialTimers): readonly HostTimer[] {
+    const { role, deployed, triggers } = this.#routes;
+    const coordinated = role.components[deployed.coordinates ?? -1];
+    // A coordinator fires the intervals of its partitions. It constructs an object like theirs, and never uses it.
+    if (coordinated !== undefined && triggers.some(({ handler }) => isInitialTimer(handler))) {
+      const component = (name: string): object => this.#references.component(name);
+      this.#construct(coordinated, initial, { component, journal: () => new Journals().create(), timers: () => ({}) });
+    }
+    return triggers.flatMap(({ handler, trigger }) => {
+      const period = isInitialTimer(handler) ? initial.intervals.get(handler) : trigger.kind === "every" && trigger;
+      return this.instance.partition === 0 && period ? [{ handler, milliseconds: period.milliseconds }] : [];
+    });
+  }
+
+  #wrapState(object: object): StateMembrane {
+    const { deployment, observer } = this.#options;
+    const { role, deployed } = this.#routes;
+    if (role.external || deployed.coordinates !== undefined) return unwatched(object);
+    const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
+    const logsObjects = deployed.durable.some((field) => !primitives.includes(field));
+    const own = this.coordination?.own ?? [];
+    // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
+    const tracksAll = this.#options.tracksAll === true || logsObjects || own.length > 0;
+    const watchers = { guard: this.#ownership, durable: this.#durability, continuations: this.#continuations };
+    const onConditionError = (error: unknown): void => this.#activations.noteException(error);
+    return createMembrane(object, { ...watchers, observer, tracksAll, onConditionError });
+  }
+
+  /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */
+  #recover(): boolean {
+    const { deployment, instance } = this.#options;
+    const { fields } = this.#membrane;
+    this.#ownership?.protectShared(fields());
+    checkEmpty(instance, fields(), this.#routes.route?.startsEmpty ?? []);
+    const recovered = this.#durability?.recover(initialTrimmer(deployment.table, instance)) ?? false;
+    const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
+    if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
+    this.#ownership?.protect(fields());
+    this.coordination?.recover?.();
+    return recovered;
+  }
+
+  #findHandlers(object: object, initial: InitialTimers): ReadonlyMap<string, HostedHandler> {
+    const { table } = this.#options.deployment;
+    const { role, deployed, handlers, triggers } = this.#routes;
+    const routed = [...handlers.map(({ name }) => name), ...triggers.map(({ handler }) => handler)];
+    if (role.issuesOperations) routed.push(requestMethodOf(role.roleClass));
+    const names = deployed.coordinates === undefined ? routed : [];
+    const declared = names.filter((name) => !isInitialTimer(name));
+    const methods = [
+      ...findMethods(object, this.instance, declared, table),
+      ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
+      ...(this.coordination?.methods ?? []),
+    ];
+    const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
+    const drawTests = drawTestsOf(table.roles[role.name], this.instance);
+    const hosted = methods.map(([name, method]): HostedHandler => {
+      const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
+      const route = isRelayed ? undefined : role.handlers.get(name);
+      return {
+        name,
+        message: messageOf(table, role.name, name),
+        ask: route?.ask,
+        method: takingPayload(method, route?.parameters),
+        decode: isRelayed ? undecoded : this.#outbox.decoderOf(name, forwarded.has(name)),
+        scope: this.#ownership?.scopeOf(name),
+        drawTest: drawTests.get(name),
+        isOneShot: handlersFor(this.#routes, "after").includes(name),
+      };
+    });
+    return new Map(hosted.map((handler) => [handler.name, handler]));
   }
 
   /** Acknowledges a forward once the state that its activation wrote or read is on stable storage. */
-  #applied(channels: HostChannels, forward: Incoming): void {
+  #applied(channels: Channels, forward: Incoming): void {
     const activation = this.counters.activations;
     if (this.#durability === undefined) channels.applied(forward, activation);
     else {
@@ -529,8 +530,10 @@ export class ComponentHost {
     }
   }
 
-  #coordinate(component: number): Participant | undefined {
-    const { instance } = this.#options;
+  /** Every participant has channels, so `#openChannels` reports a missing part. */
+  #coordinate(): Participant | undefined {
+    const { instance, parts } = this.#options;
+    const { role, component } = this.#routes;
     const incarnation = (): number => this.#options.incarnation ?? 0;
     const find = (address: LogicalAddress): DeployedNode | undefined => {
       const reference = this.#references.find(address);
@@ -540,47 +543,42 @@ export class ComponentHost {
     const run = (name: string, method: Method): unknown =>
       this.#activations.run({ name, message: name, decode: decodePayload, scope: undefined }, method);
     const onDecided = (): unknown => this.counters.rounds++;
-    const readClock = (): number => this.#continuations.inputs.now();
-    const setClock = (reading: number): void => this.#continuations.inputs.adopt(reading);
-    const context = { instance, role: this.#role, incarnation, find, forward, run, onDecided, readClock, setClock };
+    const readClock = (): number => this.#scope.inputs.now();
+    const setClock = (reading: number): void => this.#scope.inputs.adopt(reading);
+    const context = { instance, role, incarnation, find, forward, run, onDecided, readClock, setClock };
     const awaitLog = (): void => this.#durability?.dependencies.touchAll();
     const dropTimers = (): void => this.#oneShots?.rollback();
     const onDisagreement = (problem: string): void => {
-      const error = new Error(describeDisagreement(instance, problem));
+      const error = new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem));
       if (this.#options.onCrash === undefined) throw error;
       this.#options.onCrash(error);
     };
-    return createCoordination({ ...context, awaitLog, dropTimers, onDisagreement }, component);
+    return parts.coordination?.createParticipant({ ...context, awaitLog, dropTimers, onDisagreement }, component);
   }
 
-  #openChannels(replies: SealedColumns | undefined): HostChannels {
-    const { instance, emit, channels } = this.#options;
-    return new HostChannels({
-      instance,
-      role: this.#role,
-      replies,
-      counters: this.counters,
-      emit,
-      peek: (field) => this.#membrane.peek(field),
-      gate: this.coordination?.gate,
-      outbox: this.coordination instanceof LoggedOutbox ? this.coordination : undefined,
-      onAcknowledged: (forward) => this.coordination?.acknowledged(forward),
-      onDue: noop,
-      onDrop: noop,
-      ...channels,
-    });
+  /** @param mayAsk True if the instance may receive replies, which can arrive in fragments. */
+  #openChannels(hasChannels: boolean, mayAsk: boolean): Channels | undefined {
+    const { deployment, parts, instance, emit, channels } = this.#options;
+    const { role, handlers } = this.#routes;
+    const waits = handlers.some(({ parks, wakes, sealedBy }) => (parks ?? wakes ?? sealedBy) !== undefined);
+    const replies = mayAsk ? sealedReplies(deployment.table) : undefined;
+    if (!hasChannels && !waits && replies === undefined) return undefined;
+    const peek = (field: string): unknown => this.#membrane.peek(field);
+    return requirePart(parts, "coordination", instance).openChannels(
+      { instance, role, replies, counters: this.counters, emit, peek, onDue: noop, onDrop: noop, ...channels },
+      this.coordination,
+    );
   }
 
-  #openStorage(fields: readonly string[], emit: Emit, own: readonly RuntimeState[]): Durability {
-    const { storage } = this.#options;
+  #openStorage(emit: Emit): ActivationLog | undefined {
+    const { parts, instance, storage } = this.#options;
+    const { role, deployed } = this.#routes;
+    const own = this.coordination?.own ?? [];
+    const stores = deployed.durable.length > 0 || this.#journals.exist || deployed.remembersStart || own.length > 0;
+    if (role.external || !stores) return undefined;
+    const { Durability } = requirePart(parts, "durable", instance);
     if (storage === undefined)
-      throw new Error(`${printInstance(this.instance)} has durable state, and was given no storage.`);
-    return new Durability(fields, storage(), this.#journals, emit, own);
+      throw new Error(`${printInstance(instance)} has durable state, and was given no storage.`);
+    return new Durability(deployed.durable, storage(), this.#journals, emit, own);
   }
-}
-
-function requireRole(deployment: Deployment, instance: DeployedInstance): DeployedRole {
-  const role = deployment.roles.get(instance.role);
-  if (role === undefined) throw new Error(`${printInstance(instance)}: the system has no role ${instance.role}.`);
-  return role;
 }

@@ -14,10 +14,8 @@
  */
 import { BOUND, type RoleClass } from "../../decorators/binding.ts";
 import { describeDurableClasses, describeForget } from "../../decorators/markers.ts";
-import { guardAliases } from "../durability/aliases.ts";
-import type { DurableState } from "../durability/durableState.ts";
-import { OverlappingBytes } from "../durability/overlappingBytes.ts";
-import type { FieldDependencies } from "../state/fieldDependencies.ts";
+import type { Scheduler } from "../parts/asyncPart.ts";
+import type { ActivationLog } from "../parts/durablePart.ts";
 import { containerOf, EntryIndex } from "../state/forgetting/entryIndex.ts";
 import { forgetEntries } from "../state/forgetting/forgetEntries.ts";
 import { inspectState } from "./inspectState.ts";
@@ -29,15 +27,15 @@ import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchored
 import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
-import type { Continuations } from "../continuations/continuations.ts";
-import { HeldState } from "../continuations/heldState.ts";
 import { hasFixedProperty } from "../state/trackedRecord.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
   readonly guard?: StateGuard | undefined;
   /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
-  readonly continuations?: Partial<Pick<Continuations, "held" | "wasUsed" | "wasSuspended" | "fail">> | undefined;
+  readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
+  /** Receives the exception of a condition of `@Forget`. */
+  readonly onConditionError?: (error: unknown) => void;
   /**
    * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the guard or
    * `@Forget`.
@@ -46,7 +44,7 @@ export interface MembraneOptions {
    */
   readonly tracksAll?: boolean;
   /** Tracks the durable fields, if there are any. */
-  readonly durable?: { readonly state: DurableState; readonly dependencies: FieldDependencies } | undefined;
+  readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
 }
 
 /**
@@ -89,8 +87,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
   const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
-  if (durable !== undefined)
-    guardAliases(instance.constructor.name, initial, durable.state, options.continuations?.wasSuspended);
+  durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
   if (hasClosures && isTracked) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
     anchorInitial(slots, tracker);
@@ -98,13 +95,11 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   }
   if (tracker.observer !== undefined) tracker.findHelpers();
   installLateFields(instance, tracker);
-  durable?.state.watch(tracker);
+  const overlaps = durable?.state.watch(tracker, durable.dependencies);
   const membrane = tracker.membraneOf(instance);
-  const held = new HeldState(tracker, durable?.state);
-  const overlaps = durable && new OverlappingBytes(tracker, durable.state.names, durable.dependencies);
-  if (options.continuations !== undefined && isTracked) options.continuations.held = held;
+  const held = isTracked ? options.continuations?.hold(tracker, durable?.state) : undefined;
   const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
-  const onConditionError = (error: unknown): void => options.continuations?.fail?.(error);
+  const onConditionError = (error: unknown): void => options.onConditionError?.(error);
   return {
     ...membrane,
     ...(index && {
@@ -114,17 +109,17 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       },
     }),
     rollback: () => {
-      held.close();
+      held?.close();
       overlaps?.rollback();
       index?.rollback();
       membrane.rollback();
     },
     conclude: () => {
-      if (tracker.held !== undefined) held.close();
+      if (tracker.held !== undefined) held?.close();
       membrane.conclude();
       if (index !== undefined) {
         forgetEntries(forgets, instance, tracker, index, onConditionError);
-        held.close();
+        held?.close();
       }
       overlaps?.check();
       guard?.conclude(tracker);

@@ -1,13 +1,14 @@
 /** The options, callbacks and counters of a component host. */
-import type { ChannelCounters, HostChannelsOptions } from "./hostChannels.ts";
+import type { TimerClock } from "../parts/asyncPart.ts";
+import type { ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";
+import type { Parts } from "../parts/parts.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
-import type { Storage } from "../storage/storage.ts";
-import type { TimerClock } from "../continuations/continuations.ts";
+import type { Storage } from "../parts/durablePart.ts";
+import type { Emit } from "../wire/message.ts";
 import type { OwnershipError } from "./ownershipError.ts";
-import type { Emit } from "../durability/outputGate.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { InputSource } from "../continuations/inputs.ts";
+import type { InputSource } from "../scope/inputs.ts";
 
 /** An error that no code of an activation handled. */
 export interface ActivationFailure {
@@ -31,6 +32,7 @@ export interface DeadLetter {
 
 export interface ComponentHostOptions {
   readonly deployment: Deployment;
+  readonly parts: Parts;
   /** One of `deployment.instances`. */
   readonly instance: DeployedInstance;
   /**
@@ -50,8 +52,8 @@ export interface ComponentHostOptions {
    */
   readonly onViolation?: ((error: OwnershipError) => void) | undefined;
   /**
-   * Is called once, when the instance stops because an activation that ran continuations cannot be committed, or
-   * because its log does not belong with that of a sibling.
+   * Is called once, when the instance stops because an activation that ran continuations cannot be committed,
+   * because its log does not belong with that of a sibling, or because it needs a part that is not loaded.
    *
    * @defaultValue throws the error
    */
@@ -79,7 +81,7 @@ export interface ComponentHostOptions {
   readonly storage?: (() => Storage) | undefined;
   /** Fires one-shot timers. Required if a handler sets one. */
   readonly clock?: TimerClock | undefined;
-  readonly channels?: Partial<Pick<HostChannelsOptions, "onDue" | "onDrop" | "keep">> | undefined;
+  readonly channels?: Partial<Pick<ChannelsOptions, "onDue" | "onDrop" | "keep">> | undefined;
   /**
    * The node incarnation, which increases whenever the node loses its volatile state. Only activations read it.
    *

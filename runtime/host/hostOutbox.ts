@@ -1,8 +1,8 @@
 /** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
-import { beginRequest, replyTo, type Outcome, type Request } from "../continuations/asks.ts";
-import type { Continuations } from "../continuations/continuations.ts";
-import type { HostedPromise } from "../continuations/hostedPromise.ts";
-import type { Participant } from "../coordination/participant.ts";
+import type { Scheduler, Thenable } from "../parts/asyncPart.ts";
+import type { Channels } from "../parts/coordinationPart.ts";
+import { replyTo, type Outcome, type Request } from "../system/replies.ts";
+import type { Participant } from "../parts/participant.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
@@ -14,13 +14,12 @@ import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Description } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
-import type { HostChannels } from "./hostChannels.ts";
 import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
 
 /** The parts of a host that are read only in activations, because they are created after its object. */
 interface SendingHost {
   readonly counters: HostCounters;
-  readonly channels: HostChannels | undefined;
+  readonly channels: Channels | undefined;
   readonly coordination: Participant | undefined;
 }
 
@@ -35,7 +34,7 @@ export class HostOutbox implements Outbox {
   readonly #instance: DeployedInstance;
   readonly #role: DeployedRole;
   readonly #component: number;
-  readonly #continuations: Continuations;
+  readonly #requireScheduler: () => Scheduler;
   readonly #router: Router;
   /** The messages of the running activation, or undefined between activations. */
   #messages: Outgoing[] | undefined;
@@ -48,14 +47,14 @@ export class HostOutbox implements Outbox {
     options: ComponentHostOptions,
     role: DeployedRole,
     component: number,
-    continuations: Continuations,
+    requireScheduler: () => Scheduler,
   ) {
     this.#host = host;
     this.#options = options;
     this.#instance = options.instance;
     this.#role = role;
     this.#component = component;
-    this.#continuations = continuations;
+    this.#requireScheduler = requireScheduler;
     this.#router = new Router(options.instance);
     this.sender = options.instance.node;
   }
@@ -99,13 +98,13 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
-  send(target: Target, handler: DeployedHandler, payload: unknown): HostedPromise | undefined {
+  send(target: Target, handler: DeployedHandler, payload: unknown): Thenable | undefined {
     const { ask } = handler;
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
     if (ask === undefined) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
-    const [id, reply] = beginRequest(this.#continuations, ask, target);
+    const [id, reply] = this.#requireScheduler().beginRequest(ask, target);
     const address = { component: this.#component, partition: this.#instance.partition, id };
     const request = this.#messages?.[sent];
     if (request !== undefined) this.#messages?.splice(sent, 1, { ...request, ask: address });
@@ -140,7 +139,7 @@ export class HostOutbox implements Outbox {
     const { name, internal } = handler;
     // Encoding may throw, so it runs even if another partition sends.
     const encoded = this.#encode(target, handler, payload);
-    const sending = this.#host.coordination?.sendingOf(target.role, handler.message);
+    const sending = this.#host.coordination?.sendingOf?.(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
     const { name: role, external, isRelayed } = this.#role;

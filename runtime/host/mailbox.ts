@@ -1,4 +1,4 @@
-import type { Delivery } from "../transport/transport.ts";
+import type { Delivery } from "../wire/transport.ts";
 import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
 
 /** The CPU time after which a turn may end. It is long enough to amortize the turn's socket writes. */

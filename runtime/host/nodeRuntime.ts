@@ -1,16 +1,16 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
-import { describeError } from "../continuations/asks.ts";
-import type { InputSource } from "../continuations/inputs.ts";
-import { LANGUAGE_ERRORS } from "../continuations/thrownErrors.ts";
+import type { OpenLog } from "../parts/durablePart.ts";
+import { requirePart, type Parts } from "../parts/parts.ts";
+import { describeError } from "../system/replies.ts";
+import type { InputSource } from "../scope/inputs.ts";
+import { LANGUAGE_ERRORS } from "./thrownErrors.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { printRejection } from "../schema/inputRules.ts";
-import { instanceDirectory } from "../storage/instanceDirectory.ts";
-import { FileLog } from "../storage/fileLog.ts";
-import type { Backlog, ChannelEvents, Delivery, Log, Transport } from "../transport/transport.ts";
+import type { Backlog, ChannelEvents, Delivery, Log, Transport } from "../wire/transport.ts";
 import { ComponentHost, type ActivationFailure, type DeadLetter, type HostCounters } from "./componentHost.ts";
 import { findArrivalProblem } from "./validateArrival.ts";
 import { createCounters } from "./hostOptions.ts";
@@ -21,6 +21,7 @@ import { ProcessClock, setLongInterval } from "./processClock.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
+  readonly parts: Parts;
   /** The instances that this process hosts. */
   readonly instances: readonly DeployedInstance[];
   /** Creates the transport, which passes arrivals to `receive` and channel events to `events`. */
@@ -50,7 +51,7 @@ export class NodeRuntime implements Backlog {
   readonly #options: NodeRuntimeOptions;
   readonly #timers: NodeJS.Timeout[] = [];
   readonly #clocks = new Map<ComponentHost, ProcessClock>();
-  readonly #logs: FileLog[] = [];
+  readonly #logs: OpenLog[] = [];
   /** Hosts whose start handlers have not run. */
   readonly #unstarted = new Set<ComponentHost>();
   readonly #externalRoles: ReadonlySet<string>;
@@ -115,7 +116,7 @@ export class NodeRuntime implements Backlog {
     this.#incarnation = incarnation;
     this.#recovers = recovers;
     for (const host of this.hosts) {
-      for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
+      for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat?.(round);
       this.#unstarted.add(host);
       if (host.coordination?.isStopped !== true) this.#resume(host);
       for (const { handler, milliseconds } of this.#options.replayed === undefined ? host.timers : [])
@@ -143,11 +144,7 @@ export class NodeRuntime implements Backlog {
    */
   async settle(): Promise<void> {
     const settled = this.hosts.flatMap(({ coordination }) =>
-      coordination === undefined
-        ? []
-        : new Promise<void>((resolve) => {
-            coordination.settle(resolve);
-          }),
+      coordination === undefined ? [] : new Promise<void>((resolve) => coordination.settle(resolve)),
     );
     const timeout = new AbortController();
     const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
@@ -217,6 +214,7 @@ export class NodeRuntime implements Backlog {
     const incarnation = (): number => this.#incarnation;
     const host: ComponentHost = new ComponentHost({
       deployment: this.#options.deployment,
+      parts: this.#options.parts,
       instance,
       get incarnation() {
         return incarnation();
@@ -247,12 +245,13 @@ export class NodeRuntime implements Backlog {
     return host;
   }
 
-  #openLog(instance: DeployedInstance): FileLog {
-    const { data, onStorageFailure, onSync } = this.#options;
+  #openLog(instance: DeployedInstance): OpenLog {
+    const { parts, data, onStorageFailure, onSync } = this.#options;
+    const durable = requirePart(parts, "durable", instance);
     if (data === undefined)
       throw new Error(`${printInstance(instance)} has durable state, but no data directory is configured.`);
     const onFailure = onStorageFailure ?? throwLater;
-    const log = new FileLog(instanceDirectory(data, instance), { onFailure, onSync });
+    const log = durable.openLog(data, instance, { onFailure, onSync });
     this.#logs.push(log);
     return log;
   }

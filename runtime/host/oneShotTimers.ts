@@ -1,6 +1,6 @@
 /** The one-shot timers of a component. Changes are buffered until the activation commits. */
 import { BOUND } from "../../decorators/binding.ts";
-import type { TimerClock } from "../continuations/continuations.ts";
+import type { TimerClock } from "../parts/asyncPart.ts";
 
 interface Change {
   readonly handler: string;

@@ -1,9 +1,9 @@
 /** Drives acknowledgement and retransmission for the stateful channels of all instances in one process. */
+import type { Channels } from "../parts/coordinationPart.ts";
 import type { ComponentHost } from "./componentHost.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { printInstance } from "../wire/address.ts";
-import type { ChannelEvents, Log, Transport } from "../transport/transport.ts";
-import type { HostChannels } from "./hostChannels.ts";
+import type { ChannelEvents, Log, Transport } from "../wire/transport.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 
 const RETRANSMIT_MILLISECONDS = 1_000;
@@ -14,7 +14,7 @@ const STALLED_TIMES = 5;
 
 interface Endpoint {
   readonly host: ComponentHost;
-  readonly channels: HostChannels;
+  readonly channels: Channels;
 }
 
 export interface ProcessChannelsOptions {
@@ -27,7 +27,7 @@ export interface ProcessChannelsOptions {
 export class ProcessChannels implements ChannelEvents {
   readonly #options: ProcessChannelsOptions;
   readonly #endpoints: Endpoint[] = [];
-  readonly #byNumber = new Map<number, HostChannels>();
+  readonly #byNumber = new Map<number, Channels>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: ProcessChannelsOptions) {

@@ -1,4 +1,4 @@
-import type { TimerClock } from "../continuations/continuations.ts";
+import type { TimerClock } from "../parts/asyncPart.ts";
 
 type Key = string | undefined;
 
@@ -30,7 +30,7 @@ interface Pending {
 /** Node's timeouts have millisecond resolution, so an alarm may fire this much early. */
 const TOLERANCE_MILLISECONDS = 1;
 /** Node replaces a longer timeout with 1 ms, so longer delays use several timeouts. */
-const LONGEST_TIMEOUT = 2 ** 31 - 1;
+export const LONGEST_TIMEOUT = 2 ** 31 - 1;
 
 /** Calls `fire` at an interval of any length. */
 export function setLongInterval(fire: () => void, milliseconds: number): NodeJS.Timeout {

@@ -11,11 +11,11 @@ import {
   type AgreementEvent,
   type NodeShape,
 } from "../cluster/agreement.ts";
+import type { Placement } from "../cluster/clusterFile.ts";
 import { startingValuesOf } from "../cluster/startingValues.ts";
-import type { Placement } from "../cluster/deployCluster.ts";
 import { ComponentHost } from "../host/componentHost.ts";
-import { createTcpRuntime, type TcpRuntime } from "../host/tcpRuntime.ts";
-import type { Deployment } from "../system/deployment.ts";
+import type { Parts } from "../parts/parts.ts";
+import { createTcpRuntime, type TcpRuntime } from "./tcpRuntime.ts";
 import { listen, type Address, type Connection, type Listener } from "../transport/connection.ts";
 import { readGreeting } from "../transport/handshake.ts";
 import { SILENCE_TICKS, TICK_MILLISECONDS } from "../transport/link.ts";
@@ -37,6 +37,7 @@ export interface ProcessStore {
 }
 
 export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness"> {
+  readonly parts: Parts;
   /** Port 0 selects a free port. */
   readonly address: Address;
   /** All server processes, including this one. */
@@ -73,13 +74,14 @@ const DRAIN_MILLISECONDS = 2000;
  * @throws Error from the constructor of the component.
  */
 export function probeHost(
-  deployment: Deployment,
+  { deployment, parts }: Pick<NodeProcessOptions, "deployment" | "parts">,
   instance: DeployedInstance,
 ): { isVolatile: boolean; isDurable: boolean } {
   const ignore = (): void => undefined;
   let isDurable = false;
   const storage = () => ((isDurable = true), { recover: () => [], append: ignore, snapshot: ignore, sync: ignore });
   const host = new ComponentHost({
+    parts,
     deployment,
     instance,
     storage,
@@ -92,12 +94,11 @@ export function probeHost(
 
 /** Finds the processes of a node, and those among them that lose state in a crash. */
 export function nodeShapeOf(
-  deployment: Deployment,
-  placements: readonly Placement[],
+  { deployment, parts, placements }: Pick<NodeProcessOptions, "deployment" | "parts" | "placements">,
   node: DeployedNode,
   stopsTogether = (deployment.roles.get(node.role)?.nodes.length ?? 0) > 1,
 ): NodeShape {
-  const isVolatile = (instance: DeployedInstance): boolean => probeHost(deployment, instance).isVolatile;
+  const isVolatile = (instance: DeployedInstance): boolean => probeHost({ deployment, parts }, instance).isVolatile;
   const firsts = deployment.instances.filter((instance) => instance.node === node && instance.partition === 0);
   const components = new Set(firsts.filter(isVolatile).map(({ component }) => component));
   const siblings = placements.filter(({ instances }) => instances.some((instance) => instance.node === node));
@@ -124,10 +125,10 @@ export class NodeProcess {
 
   /** @throws Error from the constructor of a component. */
   constructor(options: NodeProcessOptions) {
-    const { deployment, placements, instances, stopsTogether } = options;
+    const { placements, instances, stopsTogether } = options;
     this.#options = options;
     this.#placements = placements;
-    this.shape = nodeShapeOf(deployment, placements, (instances[0] as DeployedInstance).node, stopsTogether);
+    this.shape = nodeShapeOf(options, (instances[0] as DeployedInstance).node, stopsTogether);
   }
 
   get current(): Readonly<Incarnation> | undefined {

@@ -8,7 +8,7 @@ import type { Access } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
 import { refuse } from "../transport/handshake.ts";
 import type { Witness } from "../transport/tcpTransport.ts";
-import type { Log } from "../transport/transport.ts";
+import type { Log } from "../wire/transport.ts";
 import { isCertifiedFor, sendCommand } from "./operator.ts";
 import { testimonyOf, type ProcessDirectory } from "./processDirectory.ts";
 

@@ -1,8 +1,16 @@
 /** Hosts one process of a cluster. */
 import { awaitedSiblings, nodeIncarnation } from "../cluster/agreement.ts";
-import { nodeOfProcess, parseAddress, requireProcess, type ClusterFile } from "../cluster/clusterFile.ts";
+import {
+  nodeOfProcess,
+  parseAddress,
+  requireProcess,
+  type ClusterFile,
+  placeProcesses,
+  type Placement,
+} from "../cluster/clusterFile.ts";
 import { contractOf, type Contract } from "../cluster/contract.ts";
-import { deployMembership, placeProcesses, type Placement, type Program } from "../cluster/deployCluster.ts";
+import { loadParts } from "../loading/loadParts.ts";
+import { deployMembership, type Program } from "../system/membership.ts";
 import { memberOf } from "../routing/fieldPaths.ts";
 import { digest } from "../routing/tableVersion.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -10,7 +18,7 @@ import { openAccess, watchAccess, type AccessOptions } from "../transport/cluste
 import type { Connection } from "../transport/connection.ts";
 import { refuse } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
-import type { Log } from "../transport/transport.ts";
+import type { Log } from "../wire/transport.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { startMonitor, type Monitor } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";
@@ -62,23 +70,7 @@ function contractOfCluster(deployment: Deployment, file: ClusterFile, role: stri
   );
 }
 
-/**
- * Hosts one process of a cluster, as `riven start` does. It resolves once the process listens and has recovered its
- * state; the other processes may start in any order. With an empty directory, the process waits for `riven cluster init`.
- *
- * @throws Error when the cluster file, the certificate, the data or a port is unusable. Nothing is changed then.
- * @example
- * const node = await startNode({
- *   system,
- *   rewritten,
- *   process: "server-1-main-0",
- *   cluster: "riven.cluster.json",
- *   data: "/var/lib/counter",
- *   tls: "certs/Server/server-1",
- * });
- * process.once("SIGTERM", () => void node.stop());
- * await node.stopped;
- */
+/** Implements `startNode` of `riven/runtime`, which documents it. */
 export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
   const access = openAccess(options);
   const { file, security } = access;
@@ -103,6 +95,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     ...base,
     build: digest([base.build, siblingsIn(file), timeZone, locale]),
   };
+  const parts = await loadParts(deployment, node.role);
   const address = parseAddress(described.address);
   const directory = new ProcessDirectory(options.data, deployment, file, described, instances);
   let monitor: Monitor | undefined;
@@ -155,7 +148,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
             : awaitedSiblings(current.agreement),
       disconnected: neighbours.filter(({ link }) => !link.isConnected).map(({ placement }) => placement.name),
       seen: Object.fromEntries(seen),
-      isDurable: instances.some((instance) => probeHost(deployment, instance).isDurable),
+      isDurable: instances.some((instance) => probeHost({ deployment, parts }, instance).isDurable),
       sharesStateWith: sharersOf(deployment, placements, instances).filter((other) => other !== name),
     };
   };
@@ -189,6 +182,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     connection.end("answered");
   };
   const process: NodeProcess = new NodeProcess({
+    parts,
     ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
     cluster: file.id,
     stopsTogether: file.roles[node.role]?.stopsTogether,

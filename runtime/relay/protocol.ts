@@ -2,8 +2,8 @@
 import { type Deployment, receives } from "../system/deployment.ts";
 import type { LogicalAddress } from "../wire/address.ts";
 import type { ClientMessage } from "../client/proxyDriver.ts";
-import { describeError, type Outcome } from "../continuations/asks.ts";
-import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "../wire/codec/taggedJson.ts";
+import { describeError, type Outcome } from "../system/replies.ts";
+import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "./taggedJson.ts";
 
 /** The protocol version, which a client may require in its hello. */
 export const RELAY_VERSION = 1;

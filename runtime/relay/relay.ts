@@ -3,15 +3,15 @@
  * logical ids, so clients need no routing table. The system sees it as an ordinary client process.
  */
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import { MAX_FRAME_BYTES } from "../wire/codec/frame.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { ComponentHost } from "../host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../wire/address.ts";
+import { MAX_FRAME_BYTES } from "../wire/message.ts";
 import type { BackPressure } from "./backPressure.ts";
 import { InvalidLineError } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
 import { deployProxies, type ClientMessage } from "../client/proxyDriver.ts";
-import { toTaggedJson } from "../wire/codec/taggedJson.ts";
+import { toTaggedJson } from "./taggedJson.ts";
 
 export interface RelayLimits {
   /** Longer lines are rejected. */

@@ -35,15 +35,11 @@ import {
   SEGMENT_HEAD,
   type Segment,
 } from "./readLog.ts";
-import type { SnapshotOptions, Storage } from "./storage.ts";
+import type { SnapshotOptions, Storage, LogEvents } from "../parts/durablePart.ts";
 
-export interface FileLogOptions {
+export interface FileLogOptions extends LogEvents {
   /** The size at which a new segment begins. @defaultValue 64 MiB */
   readonly segmentBytes?: number;
-  /** Is called when a write or sync fails. No further sync completes, and the instance must stop. */
-  readonly onFailure: (error: Error) => void;
-  /** Receives the duration of each sync, in milliseconds. */
-  readonly onSync?: ((milliseconds: number) => void) | undefined;
 }
 
 export interface LogCounters {

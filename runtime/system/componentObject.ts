@@ -2,7 +2,7 @@
 import { sink } from "../../decorators/sink.ts";
 import { descriptorOf } from "../../decorators/metadata.ts";
 import type { RoleClass } from "../../decorators/binding.ts";
-import { describeDurable, type Trigger } from "../../decorators/markers.ts";
+import { describeDurable } from "../../decorators/markers.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { typedArrayTag } from "../wire/codec/typedArrays.ts";
 import type { DeployedComponent, DeployedRole } from "./deployment.ts";
@@ -18,12 +18,9 @@ import { dataEntries, walkReferences } from "../state/walkReferences.ts";
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
 /** Maps each one-shot timer of a role to its handler, or to undefined if another component handles it. */
-export function handlersOfTimers(
-  triggers: readonly { readonly handler: string; readonly component: string; readonly trigger: Trigger }[],
-  component: string,
-): ReadonlyMap<string, string | undefined> {
+export function handlersOfTimers({ timers }: DeployedRole, component: string): ReadonlyMap<string, string | undefined> {
   return new Map(
-    triggers.flatMap(({ handler, trigger, component: owner }) =>
+    [...timers].flatMap(([handler, { trigger, component: owner }]) =>
       trigger.kind === "after" ? [[trigger.timer, owner === component ? handler : undefined]] : [],
     ),
   );

@@ -147,6 +147,8 @@ export interface Deployment {
   readonly rewritten: boolean;
   /** See {@link RewrittenSystem.constants}. */
   readonly constants: readonly ModuleConstant[];
+  /** See {@link RewrittenSystem.uses}. Undefined unless the compiler has analysed the class of every role. */
+  readonly uses: RewrittenSystem["uses"];
   /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
   readonly schema: ProtocolSchema | undefined;
   /** See {@link DeploymentOptions.clients}. */
@@ -182,8 +184,10 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     const role = deployRole(members, table, options.rewritten, schema, numbering);
     roles.set(role.name, { ...role, isOpen: options.open?.includes(role.name) === true });
   }
+  const isAnalysed = system.roles.every(({ role }) => options.rewritten?.roles?.includes(role) === true);
   return {
     system,
+    uses: isAnalysed ? (options.rewritten?.uses ?? []) : undefined,
     rewritten: options.rewritten !== undefined,
     constants: options.rewritten?.constants ?? [],
     schema,

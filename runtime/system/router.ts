@@ -2,8 +2,8 @@
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import { discriminantOf } from "../routing/variants.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
-import { MAX_PAYLOAD_BYTES } from "../wire/codec/frame.ts";
 import type { Description } from "../wire/description.ts";
+import { MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { Target } from "./references.ts";
 

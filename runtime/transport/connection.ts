@@ -2,9 +2,10 @@
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { connect as connectTls, createServer as createTlsServer, Server as TlsServer, type TLSSocket } from "node:tls";
 import { isLoopback } from "../cluster/clusterFile.ts";
-import { FrameBuffer, FrameError, FrameReader, MAX_FRAME_BYTES, type OnBody } from "../wire/codec/frame.ts";
+import { MAX_FRAME_BYTES } from "../wire/message.ts";
+import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
 import { identitiesOf, type Credentials } from "./security.ts";
-import type { Log } from "./transport.ts";
+import type { Log } from "../wire/transport.ts";
 
 /** The limits of a connection until its peer has been admitted. */
 export const HANDSHAKE_LIMITS = { bytes: 4096, milliseconds: 5000, connections: 64 } as const;

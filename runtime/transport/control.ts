@@ -2,7 +2,7 @@
 import type { Report } from "../cluster/agreement.ts";
 import { objectOf } from "../cluster/clusterFile.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
-import { FrameError } from "../wire/codec/frame.ts";
+import { FrameError } from "./frame.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 
 /** The state of one end of a link. It is also the heartbeat, and is the only frame that is not part of the stream. */

@@ -3,14 +3,14 @@
  * handled it, and a new connection resumes where the stream was cut, so messages arrive exactly once and in order.
  */
 import { randomUUID } from "node:crypto";
-import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "../wire/codec/frame.ts";
+import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
 import type { Outgoing } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Connection } from "./connection.ts";
 import { readControl, type Control, type Status } from "./control.ts";
 import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
 import { SendQueue } from "./sendQueue.ts";
-import type { Delivery, Log, TransportCounters } from "./transport.ts";
+import type { Delivery, Log, TransportCounters } from "../wire/transport.ts";
 import { FairQueue } from "./fairQueue.ts";
 
 /**

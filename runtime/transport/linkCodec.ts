@@ -1,21 +1,14 @@
 /** Converts between messages and the frames of one link, and checks that the peer is allowed to send what arrives. */
-import { serverInstances } from "../cluster/deployCluster.ts";
+import { serverInstances } from "../system/membership.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printLogical, unlistedInstance, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
-import {
-  FrameError,
-  MAX_HANDLERS,
-  MAX_PAYLOAD_BYTES,
-  type FrameBuffer,
-  type FrameFragment,
-  type MessageFrame,
-} from "../wire/codec/frame.ts";
+import { FrameError, MAX_HANDLERS, type FrameBuffer, type FrameFragment, type MessageFrame } from "./frame.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Fragment } from "../wire/fragment.ts";
-import type { Outgoing } from "../wire/message.ts";
+import { type Outgoing, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Control } from "./control.ts";
-import type { Delivery } from "./transport.ts";
+import type { Delivery } from "../wire/transport.ts";
 
 /** The process at the other end of a link. */
 export interface Peer {

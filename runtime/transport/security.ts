@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
 import type { LogicalAddress } from "../wire/address.ts";
-import type { Log } from "./transport.ts";
+import type { Log } from "../wire/transport.ts";
 
 /** The names of the files in a TLS directory, which are those of a Kubernetes secret. */
 export const TLS_FILES = { ca: "ca.crt", cert: "tls.crt", key: "tls.key" } as const;

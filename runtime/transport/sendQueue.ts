@@ -1,4 +1,4 @@
-import { FrameBuffer, LENGTH_BYTES } from "../wire/codec/frame.ts";
+import { FrameBuffer, LENGTH_BYTES } from "./frame.ts";
 
 const CHUNK_BYTES = 64 * 1024;
 /** A chunk this full takes no more frames, so that small frames never make it grow. */

@@ -2,10 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
+import type { Placement } from "../cluster/clusterFile.ts";
 import { findDifference, type StartingValue } from "../constants/digests.ts";
 import type { Report } from "../cluster/agreement.ts";
 import type { Contract } from "../cluster/contract.ts";
-import type { Placement } from "../cluster/deployCluster.ts";
 import type { Testimony } from "../cluster/history.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
@@ -25,7 +25,7 @@ import {
   type Log,
   type Transport,
   type TransportCounters,
-} from "./transport.ts";
+} from "../wire/transport.ts";
 
 /** What a process presents in every handshake. */
 export interface Endpoint extends Pick<LinkOwner, "slowdown"> {

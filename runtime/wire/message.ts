@@ -37,18 +37,19 @@ export interface Outgoing {
 }
 
 /** A message as an instance receives it. */
-export interface Incoming {
-  readonly handler: string;
+export interface Incoming extends Omit<Outgoing, "destination" | "from" | "internal"> {
   readonly from: LogicalAddress;
-  readonly payload: Uint8Array;
-  /** Present only on stateful channels. */
-  readonly stamp?: Stamp | undefined;
-  /** See {@link Outgoing.round}. */
-  readonly round?: number | undefined;
-  readonly fragment?: Fragment | undefined;
-  readonly ask?: ReplyAddress | undefined;
-  /** See {@link Outgoing.trace}. */
-  readonly trace?: string | undefined;
   /** On a merged message, its fragments by partition, as they were received or as the host retained them. */
   readonly fragmentsOf?: readonly Incoming[] | undefined;
 }
+
+/** Sends the messages of an activation. `activation` is its ordinal within the host. */
+export type Emit = (messages: readonly Outgoing[], activation: number) => void;
+
+/** The default frame size limit, which prevents one message from exhausting a process's memory. */
+export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
+/**
+ * The largest payload that is sent or accepted. It leaves room for the header of any frame that may carry the payload
+ * next, because a forward that fits no frame would be retransmitted for ever.
+ */
+export const MAX_PAYLOAD_BYTES = MAX_FRAME_BYTES - 1024;

@@ -16,8 +16,10 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
+import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
+import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
 import { copyBuild } from "../support/copyBuild.ts";
 import { describeLong, itLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
@@ -130,6 +132,25 @@ test.each(["node16", "nodenext"])("resolves its types from ES modules and from C
   writeFileSync(join(project, "consumer.cts"), text);
   const options = "--noEmit --strict --target es2022 --lib es2023,esnext.decorators --types node".split(" ");
   expect(node(tsc, ...options, "--module", module, "consumer.mts", "consumer.cts")).toBe("");
+});
+
+test("loads only the kernel for a simple protocol, and everything at once for require", () => {
+  const outfile = join(project, "listLoaded.js");
+  buildSync({
+    entryPoints: [join(root, "test/runtime/loading/listLoaded.ts")],
+    outfile,
+    bundle: true,
+    packages: "external",
+    format: "esm",
+    target: "node20",
+    tsconfigRaw: {},
+    define: { "import.meta.url": '"bundle:"' },
+  });
+  const dist = join(project, "node_modules/riven/dist");
+  expect(loadedFolders(node(outfile), dist)).toEqual(ALWAYS_LOADED);
+  expect(loadedFolders(node("-e", `require("riven/runtime"); import("./listLoaded.js")`), dist)).toContain(
+    "tools/cluster",
+  );
 });
 
 test("installs a riven command that prints its help", () => {

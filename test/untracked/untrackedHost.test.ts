@@ -1,5 +1,6 @@
 import { replayFields } from "../../runtime/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import type { Deployment } from "../../runtime/system/deployment.ts";
 import type { DeployedInstance } from "../../runtime/wire/address.ts";
 import { decodePayload } from "../../runtime/wire/codec/payloadDecoder.ts";
@@ -27,6 +28,7 @@ function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = 
   const problems: string[] = [];
   const append = (record: Uint8Array): void => void records.push(record);
   const host: ComponentHost = new ComponentHost({
+    parts: ALL_PARTS,
     deployment,
     instance: deployment.instances[0] as DeployedInstance,
     emit: (messages) => void sent.push(...messages.map(({ payload }) => decodePayload(payload))),

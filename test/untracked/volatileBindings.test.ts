@@ -1,4 +1,5 @@
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { protocolSubject } from "./differential.ts";
 
@@ -26,8 +27,14 @@ it("counts a membership as the volatile state of a component only if a handler a
     .flatMap((deployment) =>
       deployment.instances.filter(
         (instance) =>
-          new ComponentHost({ deployment, instance, emit: ignore, onFailure: ignore, onDeadLetter: ignore })
-            .hasVolatileState,
+          new ComponentHost({
+            parts: ALL_PARTS,
+            deployment,
+            instance,
+            emit: ignore,
+            onFailure: ignore,
+            onDeadLetter: ignore,
+          }).hasVolatileState,
       ),
     );
   expect(volatile.map(({ component }) => component)).toEqual(["main"]);

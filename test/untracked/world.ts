@@ -2,6 +2,7 @@
 import { decodeRecord } from "../../runtime/durability/durableRecord.ts";
 import { DurableReplay } from "../../runtime/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import { rawOf } from "../../runtime/state/membraneViews.ts";
 import type { Deployment } from "../../runtime/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../runtime/wire/address.ts";
@@ -51,7 +52,7 @@ export class World {
     this.#hosts = this.deployment.instances.map((instance) => this.#host(instance));
     for (const host of this.#hosts) if (!host.isTracked) this.untracked.add(host.instance.number);
     for (const host of this.#hosts) {
-      for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat(round);
+      for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat?.(round);
       if (host.coordination?.isStopped !== true) this.#activate(host, () => host.start());
     }
   }
@@ -115,6 +116,7 @@ export class World {
     const timerOf = (handler: string, key: string | undefined): string =>
       JSON.stringify([instance.number, handler, key]);
     const host: ComponentHost = new ComponentHost({
+      parts: ALL_PARTS,
       deployment: this.deployment,
       instance,
       incarnation: this.#incarnation,

@@ -11,10 +11,12 @@ import {
   NodeRuntime,
   type SystemDefinition,
   takeDataDirectory,
+  ALL_PARTS,
 } from "../../runtime/index.ts";
 import { HeldSignals } from "./heldSignals.ts";
+import { printRunResult } from "./printRunResult.ts";
 import { ProcessMeter } from "./processMeter.ts";
-import { summariseRun, type Load, type RunResult } from "./runResult.ts";
+import { summariseRun, type Load, type RunResult, hasFailed } from "./runResult.ts";
 
 /** The deployment, load and duration of a measured run. */
 export interface RunOptions extends DeploymentOptions {
@@ -63,14 +65,7 @@ export function logToStandardError(line: string): void {
   process.stderr.write(`${line}\n`);
 }
 
-/**
- * Runs an original or rewritten system in this process under closed-loop load, and measures it.
- *
- * @throws Error when the deployment does not match the system or the stored data, or a class cannot be constructed.
- * @example
- * const result = await runInMemory(voting, { clients: 8, seconds: 5 });
- * console.log(result.commandsPerSecond);
- */
+/** Implements `runInMemory` of `riven/runtime`, which documents it. */
 export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
   const clients = options.clients ?? RUN_DEFAULTS.clients;
   const deployment = deploy(system, { rewritten: system.rewritten, ...options, clients });
@@ -90,6 +85,18 @@ export async function runInMemory(system: SystemDefinition, options: RunOptions 
   }
 }
 
+/** Runs a system, prints the measurements or the error, and sets the exit code. */
+export async function runAsProgram(system: SystemDefinition, options: RunOptions): Promise<void> {
+  try {
+    const result = await runInMemory(system, options);
+    process.stdout.write(printRunResult(result));
+    if (hasFailed(result)) process.exitCode = 1;
+  } catch (error) {
+    logToStandardError(error instanceof Error ? error.message : String(error));
+    process.exitCode = 1;
+  }
+}
+
 async function runDeployment(
   deployment: Deployment,
   load: Load,
@@ -98,6 +105,7 @@ async function runDeployment(
   signal: AbortSignal,
 ): Promise<RunResult> {
   const runtime: NodeRuntime = new NodeRuntime({
+    parts: ALL_PARTS,
     deployment,
     instances: deployment.instances,
     transport: (receive, events) => new MemoryTransport(receive, events),

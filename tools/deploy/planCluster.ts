@@ -20,6 +20,7 @@ import {
   type Program,
   roleOf,
   serverInstances,
+  ALL_PARTS,
 } from "../../runtime/index.ts";
 import { balance, shareMachines } from "./balance.ts";
 
@@ -239,6 +240,10 @@ export function restartGroups(program: Program, file: ClusterFile): readonly Res
   return [...new Set(serverInstances(deployment).map(({ node }) => node))].map((node) => ({
     node: printLogical(node),
     // Planning runs no handler, so it freezes nothing.
-    ...nodeShapeOf({ ...deployment, constants: [] }, placements, node, file.roles[node.role]?.stopsTogether),
+    ...nodeShapeOf(
+      { deployment: { ...deployment, constants: [] }, parts: ALL_PARTS, placements },
+      node,
+      file.roles[node.role]?.stopsTogether,
+    ),
   }));
 }

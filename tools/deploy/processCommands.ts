@@ -22,6 +22,7 @@ import {
   replaceProcesses,
   startNode,
   type StartNodeOptions,
+  ALL_PARTS,
 } from "../../runtime/index.ts";
 
 export interface Result {
@@ -69,7 +70,11 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
   );
   const relay = new Relay(clients.deployment);
   const backPressure = new BackPressure((): boolean => transport.awaitsCredit);
-  const { runtime, transport } = clients.open({ deployment: relay.deployment, onChange: () => backPressure.relieve() });
+  const { runtime, transport } = clients.open({
+    parts: ALL_PARTS,
+    deployment: relay.deployment,
+    onChange: () => backPressure.relieve(),
+  });
   await clients.connected();
   try {
     const port = await relay.listen(runtime.hosts, backPressure, options.port);

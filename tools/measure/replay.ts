@@ -15,6 +15,7 @@ import {
   serverInstances,
   TcpTransport,
   type TcpTransportOptions,
+  ALL_PARTS,
 } from "../../runtime/index.ts";
 import type { Replay, ReplayOptions } from "./measurements.ts";
 import { readScript, type Script } from "./recording.ts";
@@ -97,6 +98,7 @@ class Subject {
     const process = { ...this.#endpoint, name: SUBJECT, instances: [instance], incarnation: 0 };
     const wake = (): void => this.#runtime.wake();
     this.#runtime = new NodeRuntime({
+      parts: ALL_PARTS,
       ...process,
       data,
       replayed: { inputs: seededInputs(instance.number, () => player.now) },

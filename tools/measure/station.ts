@@ -7,6 +7,7 @@ import {
   type Incoming,
   type Outgoing,
   type StateObserver,
+  ALL_PARTS,
 } from "../../runtime/index.ts";
 import { seededInputs } from "./seededInputs.ts";
 
@@ -56,6 +57,7 @@ export class Station {
     const { emit, onProblem, observer } = surroundings;
     this.#surroundings = surroundings;
     this.host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment,
       instance,
       emit,

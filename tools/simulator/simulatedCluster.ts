@@ -13,6 +13,7 @@ import {
   type OwnershipError,
   resumptionOf,
   senderName,
+  ALL_PARTS,
 } from "../../runtime/index.ts";
 import { changesOf, type Access } from "./trace/access.ts";
 import { Recorder } from "./trace/recorder.ts";
@@ -317,6 +318,7 @@ export class SimulatedCluster<Owner> {
     });
     const create = (): ComponentHost =>
       new ComponentHost({
+        parts: ALL_PARTS,
         inputs: this.#inputs,
         onCrash: ({ message }) => this.crashes.push(message),
         deployment: this.#deployment,
@@ -415,7 +417,7 @@ function execute(host: ComponentHost, command: Command): unknown {
     case "expire":
       return host.expire(command.timer.handler, command.timer.key);
     case "repeat":
-      host.coordination?.repeat(command.round);
+      host.coordination?.repeat?.(command.round);
       return undefined;
     case "request":
       return host.request(command.operation, command.choose);

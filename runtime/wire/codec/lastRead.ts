@@ -3,6 +3,9 @@
  * records. Handlers often forward or store these, and since they are immutable, the encoder can copy their bytes instead of
  * encoding them again.
  *
+ * The encoder also copies the whole payload when a handler sends all of it on, as the relay of a decoupled role does:
+ * `this.requester.sendPrepare({ m })`. Its byte arrays cannot be frozen, so they are compared with those that arrived.
+ *
  * Only one payload is cached, so stored records retain no buffers. A non-minimal encoding from another encoder is
  * copied as it is, and has the same meaning.
  */
@@ -13,6 +16,10 @@ export const FEW_PROPERTIES = 24;
 const MAX_RECORDS = 8;
 /** Above this length, a native copy is faster than a loop. */
 const SHORT_COPY = 48;
+/** A longer payload is encoded again, so that one with needlessly long heads cannot exceed a size limit that its value fits. */
+const LONGEST = 4096;
+/** Beyond this length, comparing a byte array takes longer than encoding it. */
+const LONGEST_ARRAY = 64;
 
 const NO_RECORD = {};
 
@@ -26,9 +33,20 @@ class LastRead {
   readonly #records = Array.from({ length: MAX_RECORDS }, (): object => NO_RECORD);
   readonly #starts = new Uint32Array(MAX_RECORDS);
   readonly #ends = new Uint32Array(MAX_RECORDS);
+  /** The whole payload, or undefined if it cannot be copied. */
+  #value: unknown;
+  #headroom = 0;
+  #isCopyable = false;
+  #arrayCount = 0;
+  readonly #arrays: Uint8Array[] = [];
+  readonly #arrayStarts: number[] = [];
 
-  /** Resets the cache for a new payload. */
-  begin(source: Uint8Array): void {
+  /** @param headroom The number of levels by which the payload stays below the nesting limit. */
+  begin(source: Uint8Array, headroom: number): void {
+    this.#value = undefined;
+    this.#headroom = headroom;
+    this.#isCopyable = source.length <= LONGEST;
+    this.#arrayCount = 0;
     this.#source = source;
     this.#count = 0;
     this.batch = NO_RECORD;
@@ -71,6 +89,35 @@ class LastRead {
     const length = this.lengthOf(index);
     if (length > SHORT_COPY) target.set(source.subarray(start, start + length), position);
     else for (let i = 0; i < length; i++) target[position + i] = source[start + i] ?? 0;
+  }
+
+  addBytes(array: Uint8Array, start: number): void {
+    if (!this.#isCopyable || array.length > LONGEST_ARRAY) return this.exclude();
+    this.#arrays[this.#arrayCount] = array;
+    this.#arrayStarts[this.#arrayCount++] = start;
+  }
+
+  /** Call it for any other part that can change, and for `undefined`, which only some messages keep. */
+  exclude(): void {
+    this.#isCopyable = false;
+  }
+
+  end(value: unknown): void {
+    if (this.#isCopyable) this.#value = value;
+  }
+
+  /** Returns the bytes of `value`, if it is the unchanged payload and may be written at this depth. */
+  bytesOf(value: object, depth: number): Uint8Array | undefined {
+    if (value !== this.#value || depth > this.#headroom) return undefined;
+    const source = this.#source;
+    for (let index = 0; index < this.#arrayCount; index++) {
+      const array = this.#arrays[index] as Uint8Array;
+      const start = this.#arrayStarts[index] as number;
+      // An array whose buffer has been transferred is empty.
+      if (array.length === 0) return undefined;
+      for (let i = 0; i < array.length; i++) if (array[i] !== source[start + i]) return undefined;
+    }
+    return source;
   }
 }
 

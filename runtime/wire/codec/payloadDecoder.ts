@@ -4,7 +4,6 @@
  */
 import { asciiText } from "./asciiText.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
-import { lastPayload } from "./lastPayload.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { TAG_BUFFER, TAG_MAP, TAG_SET } from "./payloadEncoder.ts";
@@ -92,11 +91,10 @@ export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom =
   from.source = bytes;
   from.position = 0;
   from.weight = 0;
-  lastRead.begin(bytes);
-  lastPayload.begin(bytes, headroom);
+  lastRead.begin(bytes, headroom);
   const value = read(headroom, site);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
-  if (site !== undefined) lastPayload.end(value);
+  if (site !== undefined) lastRead.end(value);
   return value;
 }
 
@@ -161,7 +159,7 @@ function read(depth: number, site: DecodingSite | undefined): unknown {
       return readRecord(first, depth, site);
     case 6:
       from.weight += HEAVY;
-      lastPayload.exclude();
+      lastRead.exclude();
       return readTagged(readArgument(first), depth, site);
     default:
       return readSimple(first);
@@ -183,7 +181,7 @@ function readSimple(first: number): unknown {
       return null;
     case 0xf7:
       from.weight += HEAVY;
-      lastPayload.exclude();
+      lastRead.exclude();
       return undefined;
     case 0xfb:
       return readFloat();
@@ -341,7 +339,7 @@ function readBytes(length: number): Uint8Array {
   if (length > SHORT_BYTES) bytes.set(take(length));
   else for (let i = 0; i < length; i++) bytes[i] = source[position + i] ?? 0;
   from.position = position + length;
-  lastPayload.addBytes(bytes, position);
+  lastRead.addBytes(bytes, position);
   return bytes;
 }
 

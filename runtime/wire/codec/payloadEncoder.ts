@@ -4,7 +4,6 @@
  * A general library does not suffice, because payloads must round-trip exactly (-0, `__proto__`, bigint versus number,
  * absent versus undefined). This encoder also validates plain data in the same pass.
  */
-import { lastPayload } from "./lastPayload.ts";
 import { FEW_PROPERTIES, lastRead } from "./lastRead.ts";
 import { compile, encodedName, LearnedShapes, type Allowance } from "./learnedShapes.ts";
 import { explainRefusal } from "./payloadError.ts";
@@ -199,7 +198,7 @@ function writeObject(value: object, depth: number, site: EncodingSite | undefine
   const received = lastRead.indexOf(value);
   // A record's depth cannot exceed its number of properties.
   if (received >= 0 && depth + FEW_PROPERTIES < MAX_NESTING) return writeReceived(received);
-  const relayed = lastPayload.bytesOf(value, depth);
+  const relayed = lastRead.bytesOf(value, depth);
   if (relayed !== undefined) return writeEncoded(relayed);
   switch (kindOf(value)) {
     case "record":

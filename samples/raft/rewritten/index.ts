@@ -17,6 +17,7 @@ const rewritten: RewrittenSystem = {
     Server: { consensus: ServerConsensus, store: ServerStore },
   },
   roles: [Server],
+  uses: ["promises"],
   routing,
   schema,
   constants,

@@ -16,6 +16,7 @@ const rewritten: RewrittenSystem = {
     RateLimiter: { main: RateLimiterMain },
   },
   roles: [RateLimiter],
+  uses: ["promises"],
   routing,
   schema,
   constants,

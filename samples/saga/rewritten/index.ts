@@ -19,6 +19,7 @@ const rewritten: RewrittenSystem = {
     Agency: { main: AgencyMain },
   },
   roles: [Hotels, Flights, Agency],
+  uses: ["promises"],
   routing,
   schema,
 };

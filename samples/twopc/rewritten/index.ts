@@ -26,6 +26,7 @@ const rewritten: RewrittenSystem = {
     Participant: { voter: ParticipantVoter, acker: ParticipantAcker },
   },
   roles: [Coordinator, Participant],
+  uses: ["journals"],
   routing,
   schema,
 };

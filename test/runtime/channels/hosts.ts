@@ -1,9 +1,10 @@
 /** Hosts for the hub's two components, on a network that the test controls. */
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
+import type { Channels } from "../../../runtime/parts/coordinationPart.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
-import type { HostChannels } from "../../../runtime/host/hostChannels.ts";
 import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
 import type { InternalChannel } from "../../../runtime/routing/routingTable.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
@@ -20,6 +21,7 @@ export class HubComponent {
     const instance = deployment.instances.find((one) => one.component === component && one.role === "Hub");
     if (instance === undefined) throw new Error(`The hub has no ${component}.`);
     this.host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment,
       instance,
       emit: (messages) => this.sent.push(...messages),
@@ -31,7 +33,7 @@ export class HubComponent {
     this.storage.endSync(this.storage.length);
   }
 
-  get channels(): HostChannels {
+  get channels(): Channels {
     if (this.host.channels === undefined) throw new Error("This part has no channels.");
     return this.host.channels;
   }

@@ -2,7 +2,7 @@
 import { component, On, peer, peers, Role, self, type Ref } from "../../../decorators/index.ts";
 import type { HandlerRoute, InternalChannel } from "../../../runtime/routing/routingTable.ts";
 import { instances, system, type RewrittenSystem } from "../../../runtime/system/system.ts";
-import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
+import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/message.ts";
 
 export interface Put {
   readonly id: string;

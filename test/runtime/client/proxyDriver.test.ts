@@ -1,6 +1,7 @@
 import { On, Role } from "../../../decorators/index.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import { deployProxies } from "../../../runtime/client/proxyDriver.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances } from "../../../runtime/system/system.ts";
 
@@ -37,6 +38,6 @@ it("relays for a driver that issues operations with issueOperation", () => {
   });
   const instance = deployment.instances.find(({ role }) => role === "Client") ?? fail();
   const emit = jest.fn();
-  new ComponentHost({ deployment, instance, emit, onFailure: fail, onDeadLetter: fail }).request(0);
+  new ComponentHost({ parts: ALL_PARTS, deployment, instance, emit, onFailure: fail, onDeadLetter: fail }).request(0);
   expect(emit).toHaveBeenCalledWith([expect.objectContaining({ handler: "ping" })], 1);
 });

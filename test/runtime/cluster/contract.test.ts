@@ -1,7 +1,7 @@
 import type { Schema } from "../../../decorators/schema.ts";
 import { objectOf } from "../../../runtime/cluster/clusterFile.ts";
 import { contractOf, findIncompatibility, type Contract } from "../../../runtime/cluster/contract.ts";
-import { declaredMembership, deployMembership } from "../../../runtime/cluster/deployCluster.ts";
+import { declaredMembership, deployMembership } from "../../../runtime/system/membership.ts";
 import rewritten from "../../../samples/voting/rewritten/index.ts";
 import system from "../../../samples/voting/run.ts";
 

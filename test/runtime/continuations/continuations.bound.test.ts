@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { quorum, sink } from "../../../decorators/index.ts";
-import { Inputs } from "../../../runtime/continuations/inputs.ts";
+import { Inputs } from "../../../runtime/scope/inputs.ts";
 import { describeFailure } from "../../../runtime/host/nodeRuntime.ts";
 import { partitionOf, type RoleRoutes } from "../../../runtime/index.ts";
 import { SimulatedInputs } from "../../../tools/simulator/host/simulatedInputs.ts";

@@ -1,4 +1,4 @@
-import { InitialTimers } from "../../../runtime/continuations/initialTimers.ts";
+import { InitialTimers } from "../../../runtime/scope/initialTimers.ts";
 import type { DeployedInstance, DeployedRole } from "../../../runtime/index.ts";
 
 const INTERVAL = { milliseconds: 5, callback: () => undefined };

@@ -2,10 +2,12 @@
 import fc from "fast-check";
 import { quorum } from "../../../decorators/index.ts";
 import { Continuations } from "../../../runtime/continuations/continuations.ts";
-import { HOSTED_GLOBALS } from "../../../runtime/continuations/hostedGlobals.ts";
-import { Inputs, machineInputs } from "../../../runtime/continuations/inputs.ts";
+import { ASYNC_GLOBALS } from "../../../runtime/continuations/hostedTimers.ts";
+import { HostScope } from "../../../runtime/scope/hostScope.ts";
+import { machineInputs } from "../../../runtime/scope/inputs.ts";
 import { bindModule } from "../../../tools/loader/bindModule.ts";
 import { byTier } from "../../support/tier.ts";
+import { fail } from "node:assert";
 
 const SEED = Number(process.env["RIVEN_SEED"] ?? 1);
 
@@ -105,9 +107,9 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
   const texts = fc
     .sample(fc.array(statements, { minLength: 2, maxLength: 4 }), { seed: SEED, numRuns })
     .map(printProgram);
+  const scope = new HostScope(machineInputs(), ASYNC_GLOBALS, () => fail());
   const host = new Continuations({
-    scope: HOSTED_GLOBALS,
-    inputs: new Inputs(machineInputs()),
+    scope,
     clock: undefined,
     observer: undefined,
     save: () => () => undefined,
@@ -124,10 +126,10 @@ it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
     const expected = native.map(start);
     await new Promise(setImmediate);
     batch.forEach((text, index) => {
-      host.enter({ message: "program" });
+      scope.enter({ message: "program" });
       const lines = start(bound[index]);
       host.drain();
-      host.leave();
+      scope.leave();
       expect({ text, lines, unhandled: host.commit() }).toEqual({ text, lines: expected[index], unhandled: [] });
       logged += lines.length;
     });

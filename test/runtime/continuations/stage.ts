@@ -11,6 +11,7 @@ import {
   type RoleRoutes,
   system,
 } from "../../../runtime/index.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { SimulatedClock } from "../../../tools/simulator/host/simulatedClock.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
@@ -111,6 +112,7 @@ export class Stage {
     this.disk = disk;
     this.#isSlow = isSlow === true;
     this.host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment,
       instance: deployment.instances[0] as DeployedInstance,
       clock: this.clock,

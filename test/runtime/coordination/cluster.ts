@@ -1,4 +1,5 @@
 /** Hosts every instance of the register. The test plays the client, and controls the network and the disks. */
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Acknowledgement } from "../../../runtime/wire/stamp.ts";
@@ -181,7 +182,7 @@ export class Cluster {
   #start(members: readonly Member[]): void {
     for (const member of members) {
       member.storage.endSync(member.storage.length);
-      for (const round of member.host.coordination?.repeats ?? []) member.host.coordination?.repeat(round);
+      for (const round of member.host.coordination?.repeats ?? []) member.host.coordination?.repeat?.(round);
       this.#ensureStarted(member);
     }
   }
@@ -211,6 +212,7 @@ export class Cluster {
   #createHost(instance: DeployedInstance, storage: SimulatedStorage<undefined>): Pick<Member, "host" | "object"> {
     this.#constructed = undefined;
     const host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment: this.deployment,
       instance,
       incarnation: this.#incarnation,

@@ -1,5 +1,6 @@
 import { After, Durable, On, Role, timers } from "../../../decorators/index.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
@@ -66,6 +67,7 @@ describe("a round that is repeated after a crash", () => {
     if (instance === undefined) throw new Error("There is no partition.");
     const armed: (string | undefined)[] = [];
     const host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment,
       instance,
       storage: () => new SimulatedStorage<undefined>(undefined),

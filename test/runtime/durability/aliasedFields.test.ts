@@ -1,6 +1,7 @@
 import { Durable, On, Role, type Ref } from "riven";
 import { replayFields } from "../../../runtime/durability/durableReplay.ts";
 import { ComponentHost, type ComponentHostOptions } from "../../../runtime/host/componentHost.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { passiveDriver, type NodeClass } from "../../../runtime/system/system.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
@@ -39,6 +40,7 @@ function hostOf(role: NodeClass, configuration: readonly unknown[], options: Par
   const sent: unknown[] = [];
   const ignore = (): void => undefined;
   const host = new ComponentHost({
+    parts: ALL_PARTS,
     deployment,
     instance: deployment.instances[0] as ComponentHostOptions["instance"],
     emit: (messages) => void sent.push(...messages),

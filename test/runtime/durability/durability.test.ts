@@ -1,11 +1,12 @@
 import { On, Role } from "../../../decorators/index.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { ComponentHost, type ActivationFailure } from "../../../runtime/host/componentHost.ts";
 import { decodeRecord } from "../../../runtime/durability/durableRecord.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
-import type { SnapshotOptions, Storage } from "../../../runtime/storage/storage.ts";
+import type { SnapshotOptions, Storage } from "../../../runtime/parts/durablePart.ts";
 import { Depositor, saving } from "./vault.ts";
 
 /** Storage whose syncs complete on demand, and whose crashes lose all unsynced records. */
@@ -70,6 +71,7 @@ function createHarness(durable: readonly Uint8Array[] = []): Harness {
   const sent: string[] = [];
   const timers: string[] = [];
   const host = new ComponentHost({
+    parts: ALL_PARTS,
     deployment,
     instance,
     storage: () => storage,
@@ -300,6 +302,7 @@ describe("a host", () => {
       const instance = two.instances.find((candidate) => candidate.role === role);
       if (instance === undefined) throw new Error(`The deployment has no ${role}.`);
       return new ComponentHost({
+        parts: ALL_PARTS,
         deployment: two,
         instance,
         emit: () => undefined,

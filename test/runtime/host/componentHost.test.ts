@@ -1,5 +1,5 @@
 import { On, Role, type Ref } from "../../../decorators/index.ts";
-import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
@@ -10,7 +10,7 @@ import {
   type DeadLetter,
 } from "../../../runtime/host/componentHost.ts";
 import { findArrivalProblem } from "../../../runtime/host/validateArrival.ts";
-import type { Incoming, Outgoing } from "../../../runtime/wire/message.ts";
+import { type Incoming, type Outgoing, MAX_PAYLOAD_BYTES } from "../../../runtime/wire/message.ts";
 import { printInstance } from "../../../runtime/wire/address.ts";
 import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
@@ -33,6 +33,7 @@ function host(deployment: Deployment, name: string, options: Partial<ComponentHo
     lost: [] as DeadLetter[],
   };
   const created = new ComponentHost({
+    parts: ALL_PARTS,
     deployment,
     instance,
     emit: (messages) => stage.emitted.push(messages),

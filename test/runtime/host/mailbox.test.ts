@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { Mailbox } from "../../../runtime/host/mailbox.ts";
-import type { Delivery } from "../../../runtime/transport/transport.ts";
+import type { Delivery } from "../../../runtime/wire/transport.ts";
 
 function delivery(to: number): Delivery {
   return { to, handler: "h", from: { role: "R", id: "r" }, payload: new Uint8Array(0) };

@@ -1,12 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import { ProcessClock } from "../../../runtime/host/processClock.ts";
 import { readJournal } from "../../../runtime/durability/readJournal.ts";
 import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
-import { MemoryTransport } from "../../../runtime/transport/memoryTransport.ts";
+import { MemoryTransport } from "../../../runtime/wire/memoryTransport.ts";
 import type { DeployedInstance } from "../../../runtime/wire/address.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
@@ -35,6 +36,7 @@ describe("a process with durable instances", () => {
   it("has opened once the first record of its log is stable", async () => {
     const deployment = deploy(saving);
     const runtime = new NodeRuntime({
+      parts: ALL_PARTS,
       deployment,
       instances: deployment.instances.filter(({ role }) => role === "Vault"),
       data: join(folder, "opened"),
@@ -52,6 +54,7 @@ describe("a process with durable instances", () => {
     expect(
       () =>
         new NodeRuntime({
+          parts: ALL_PARTS,
           deployment,
           instances: deployment.instances,
           transport: (receive) => new MemoryTransport(receive),
@@ -75,6 +78,7 @@ it("begins no round while a partition is disconnected, and then begins those of 
   const sent: Outgoing[] = [];
   let isDown = true;
   const runtime = new NodeRuntime({
+    parts: ALL_PARTS,
     deployment,
     instances,
     log: () => undefined,

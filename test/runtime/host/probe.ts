@@ -3,6 +3,7 @@ import { After, Durable, Every, GrowSet, On, Role, Tally, timers, type Ref } fro
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
 import type { ComponentHostOptions } from "../../../runtime/host/hostOptions.ts";
 import type { OwnershipError } from "../../../runtime/host/ownershipError.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import type { RoleRoutes } from "../../../runtime/routing/routingTable.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
@@ -83,6 +84,7 @@ export class Stage {
     const instance = deployment.instances[partition];
     if (instance === undefined) throw new Error("There is no such partition.");
     this.host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment,
       instance,
       storage: () => ({

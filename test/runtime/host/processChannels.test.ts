@@ -1,6 +1,6 @@
 import { ProcessChannels } from "../../../runtime/host/processChannels.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
-import type { Transport } from "../../../runtime/transport/transport.ts";
+import type { Transport } from "../../../runtime/wire/transport.ts";
 import { createHub, type HubComponent } from "../channels/hosts.ts";
 
 interface Process {

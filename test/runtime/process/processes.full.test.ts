@@ -6,7 +6,7 @@ import { connect as connectTls } from "node:tls";
 import { NotSent, start, type Client } from "riven/runtime";
 import { parseAddress, requireProcess } from "../../../runtime/cluster/clusterFile.ts";
 import { contractOf } from "../../../runtime/cluster/contract.ts";
-import { deployMembership } from "../../../runtime/cluster/deployCluster.ts";
+import { deployMembership } from "../../../runtime/system/membership.ts";
 import { inspectData } from "../../../runtime/durability/inspectData.ts";
 import { readLayout } from "../../../runtime/storage/layout.ts";
 import { initCluster, queryCluster, replaceProcesses } from "../../../runtime/process/operator.ts";

@@ -1,11 +1,12 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
 import { Relay } from "../../../runtime/relay/relay.ts";
 import { BackPressure } from "../../../runtime/relay/backPressure.ts";
-import { MemoryTransport } from "../../../runtime/transport/memoryTransport.ts";
+import { MemoryTransport } from "../../../runtime/wire/memoryTransport.ts";
 import { until } from "../transport/network.ts";
 import voting from "../../../samples/voting/run.ts";
 
@@ -15,6 +16,7 @@ describe("a relay under back-pressure", () => {
   const backPressure = new BackPressure(() => isEngaged);
   const relay = new Relay(deploy(voting, { clients: 1 }), { maxQueueBytes: -1 });
   const runtime = new NodeRuntime({
+    parts: ALL_PARTS,
     deployment: relay.deployment,
     instances: relay.deployment.instances,
     transport: (receive, events) => new MemoryTransport(receive, events),

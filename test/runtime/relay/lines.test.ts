@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { LineReader } from "../../../runtime/relay/lineReader.ts";
-import { fromTaggedJson, toTaggedJson } from "../../../runtime/wire/codec/taggedJson.ts";
+import { fromTaggedJson, toTaggedJson } from "../../../runtime/relay/taggedJson.ts";
 
 const throughJson = (payload: unknown): unknown => fromTaggedJson(JSON.parse(JSON.stringify(toTaggedJson(payload))));
 

@@ -1,10 +1,11 @@
 import { Durable, On, Role } from "../../../decorators/index.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { ComponentHost, type ActivationFailure } from "../../../runtime/host/componentHost.ts";
 import { isImmutable } from "../../../runtime/state/membraneViews.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
-import type { Storage } from "../../../runtime/storage/storage.ts";
+import type { Storage } from "../../../runtime/parts/durablePart.ts";
 
 const freeze = Object.freeze;
 
@@ -72,6 +73,7 @@ it("keeps a received record intact and immutable, even across a crash", () => {
   };
   const start = (): ComponentHost =>
     new ComponentHost({
+      parts: ALL_PARTS,
       deployment,
       instance,
       storage: () => storage,

@@ -1,4 +1,5 @@
 import { Counter, GrowSet, On, peers, Role, timers, type Ref } from "../../../decorators/index.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { ComponentHost } from "../../../runtime/host/componentHost.ts";
@@ -66,6 +67,7 @@ function createKeeper(): { readonly host: ComponentHost; readonly inspect: () =>
   };
   const nothing = (): void => undefined;
   const host = new ComponentHost({
+    parts: ALL_PARTS,
     deployment,
     instance,
     observer,

@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Durable, journal, On, peer, Role, type Ref } from "riven";
-import { instances, readJournal, runInMemory, system, type SystemDefinition } from "riven/runtime";
+import { instances, runInMemory, system, type SystemDefinition } from "riven/runtime";
+import { readJournal } from "../../../runtime/durability/readJournal.ts";
 
 @Role({ external: true })
 abstract class Client {

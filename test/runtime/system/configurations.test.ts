@@ -1,6 +1,6 @@
 import { On, peers, Role, type Ref } from "../../../decorators/index.ts";
 import { checkClusterFile } from "../../../runtime/cluster/clusterFile.ts";
-import { declaredMembership, deployMembership } from "../../../runtime/cluster/deployCluster.ts";
+import { declaredMembership, deployMembership } from "../../../runtime/system/membership.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { instances, system } from "../../../runtime/system/system.ts";
 import { planCluster } from "../../../tools/deploy/planCluster.ts";

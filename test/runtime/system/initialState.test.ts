@@ -2,6 +2,7 @@ import { instances, start, system } from "riven/runtime";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { startingValuesOf } from "../../../runtime/cluster/startingValues.ts";
 import { findDifference, type StartingValue } from "../../../runtime/constants/digests.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import { nodeShapeOf } from "../../../runtime/process/nodeProcess.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
@@ -44,7 +45,7 @@ it("lets two processes find the difference", () => {
   const valuesOfProcess = (): readonly StartingValue[] => {
     const deployment = deploy(definition, { rewritten });
     const node = deployment.nodes[0] as DeployedNode;
-    nodeShapeOf(deployment, [], node);
+    nodeShapeOf({ deployment, parts: ALL_PARTS, placements: [] }, node);
     return startingValuesOf(deployment, node);
   };
   expect(findDifference(valuesOfProcess(), valuesOfProcess())).toContain(DIFFERENCE);

@@ -1,18 +1,19 @@
 /** Simulates the processes of a cluster within this process, on real sockets. */
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import type { Placement } from "../../../runtime/cluster/clusterFile.ts";
 import { contractOf } from "../../../runtime/cluster/contract.ts";
-import type { Placement } from "../../../runtime/cluster/deployCluster.ts";
 import { NodeRuntime } from "../../../runtime/host/nodeRuntime.ts";
+import { ALL_PARTS } from "../../../runtime/loading/allParts.ts";
 import type { Deployment } from "../../../runtime/system/deployment.ts";
 import { listen, type Listener } from "../../../runtime/transport/connection.ts";
 import type { Control } from "../../../runtime/transport/control.ts";
 import { greetingOf, readGreeting } from "../../../runtime/transport/handshake.ts";
 import { appendControl } from "../../../runtime/transport/linkCodec.ts";
 import { TcpTransport, type TcpTransportOptions } from "../../../runtime/transport/tcpTransport.ts";
-import type { ChannelEvents, Delivery } from "../../../runtime/transport/transport.ts";
+import type { ChannelEvents, Delivery } from "../../../runtime/wire/transport.ts";
 import { printInstance, type DeployedInstance } from "../../../runtime/wire/address.ts";
-import { FrameBuffer } from "../../../runtime/wire/codec/frame.ts";
+import { FrameBuffer } from "../../../runtime/transport/frame.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
 import type { Outgoing } from "../../../runtime/wire/message.ts";
 
@@ -78,7 +79,7 @@ export class Network {
         wake: () => void setImmediate(flush),
         ...options,
       });
-    const runtime = options.withHosts && new NodeRuntime({ ...common, transport: create });
+    const runtime = options.withHosts && new NodeRuntime({ parts: ALL_PARTS, ...common, transport: create });
     const transport = (runtime?.transport as TcpTransport | undefined) ?? create();
     const isClient = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
     const listener: Listener | undefined = isClient

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { deploy } from "../../../runtime/system/deployment.ts";
-import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/codec/frame.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { MAX_PAYLOAD_BYTES } from "../../../runtime/wire/message.ts";
 import { banking, rewrittenBanking } from "../host/banking.ts";
 import {
   closed,

@@ -25,7 +25,7 @@ const packages: Plugin = {
   name: "packages",
   resolveId: (id) => {
     if (id === "riven") return join(repository, "decorators", "index.ts");
-    return id === "riven/runtime" ? join(repository, "tools", "cluster", "index.ts") : undefined;
+    return id === "riven/runtime" ? join(repository, "runtime", "entry", "eager.ts") : undefined;
   },
 };
 

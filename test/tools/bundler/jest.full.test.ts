@@ -39,7 +39,7 @@ test("runs the rewritten protocol in CommonJS and ES modules, and maps failures 
     },
     moduleNameMapper: {
       "^riven$": join(repository, "decorators", "index.ts"),
-      "^riven/runtime$": join(repository, "tools", "cluster", "index.ts"),
+      "^riven/runtime$": join(repository, "runtime", "entry", "eager.ts"),
     },
     cacheDirectory: join(folder, "cache"),
   };

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { start } from "../../../runtime/client/start.ts";
+import { start } from "../../../runtime/loading/start.ts";
 import { listPendingForwards, LOGGED, logPath } from "../../../runtime/index.ts";
 import { deploy } from "../../../runtime/system/deployment.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";

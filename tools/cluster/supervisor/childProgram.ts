@@ -16,6 +16,7 @@ import {
   type RewrittenSystem,
   type SystemDefinition,
   type TcpRuntime,
+  ALL_PARTS,
 } from "../../../runtime/index.ts";
 import { ProcessMeter } from "../processMeter.ts";
 import { generateSystem } from "../../workload/generateSystem.ts";
@@ -165,6 +166,7 @@ export class ChildProgram {
   ): Promise<Member> {
     let open = (): void => undefined;
     const process = new NodeProcess({
+      parts: ALL_PARTS,
       ...endpoint,
       placements,
       address: { host: HOST, port: requested },
@@ -229,6 +231,7 @@ function clientMember(created: TcpRuntime, start: Member["start"], stopClients: 
 
 function loadMember(endpoint: ChildEndpoint, { giveUpSeconds, inflight }: RunPlan): Member {
   const created = createTcpRuntime({
+    parts: ALL_PARTS,
     ...endpoint,
     incarnation: 0,
     onResult: (host, result) => pool.complete(host, result),
@@ -247,7 +250,13 @@ function relayMember(endpoint: ChildEndpoint, port: number): Member {
     backPressure.relieve();
     endpoint.onChange();
   };
-  const created: TcpRuntime = createTcpRuntime({ ...endpoint, deployment: relay.deployment, incarnation: 0, onChange });
+  const created: TcpRuntime = createTcpRuntime({
+    parts: ALL_PARTS,
+    ...endpoint,
+    deployment: relay.deployment,
+    incarnation: 0,
+    onChange,
+  });
   return clientMember(
     created,
     () => relay.listen(created.runtime.hosts, backPressure, port),

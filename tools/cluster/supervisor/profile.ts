@@ -6,7 +6,7 @@ import { setTimeout as elapse } from "node:timers/promises";
 
 /** The samples of one source file. Inlined and built-in code is attributed to its caller. */
 export interface ProfileEntry {
-  /** A file with its folder, such as `codec/frame.ts`, or a category such as `(garbage collector)`. */
+  /** A file with its folder, such as `transport/frame.ts`, or a category such as `(garbage collector)`. */
   readonly place: string;
   readonly samples: number;
 }

@@ -23,6 +23,7 @@ import {
   type Outgoing,
   printInstance,
   messageOf,
+  ALL_PARTS,
 } from "../../../runtime/index.ts";
 import { ambient, OPAQUE } from "../../../decorators/ambient.ts";
 import { SimulatedClock, nameOf, type PendingTimer } from "../host/simulatedClock.ts";
@@ -227,6 +228,7 @@ export class LocalHost {
   #boot(): [ComponentHost, SimulatedClock] {
     const clock = new SimulatedClock(() => undefined);
     const host = new ComponentHost({
+      parts: ALL_PARTS,
       deployment: this.#deployment,
       instance: this.instance,
       storage: () => this.#storage,
@@ -282,7 +284,7 @@ export class LocalHost {
     if (coordination?.isStopped === true) return;
     const handlers = this.#unstarted;
     this.#unstarted = [];
-    if (handlers.length > 0) for (const round of [...(coordination?.repeats ?? [])]) coordination?.repeat(round);
+    if (handlers.length > 0) for (const round of [...(coordination?.repeats ?? [])]) coordination?.repeat?.(round);
     for (const handler of handlers) this.#host.fire(handler);
     this.#settle();
   }

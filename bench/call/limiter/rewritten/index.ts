@@ -18,6 +18,7 @@ const rewritten: RewrittenSystem = {
     ExpiringLimiter: { main: ExpiringLimiterMain },
   },
   roles: [Limiter, ExpiringLimiter],
+  uses: ["promises"],
   routing,
   schema,
   constants,

@@ -32,7 +32,7 @@ export class Workspace {
       skipLibCheck: true,
       paths: {
         riven: [join(process.cwd(), "decorators/index.ts")],
-        "riven/runtime": [join(process.cwd(), "tools/cluster/index.ts")],
+        "riven/runtime": [join(process.cwd(), "runtime/entry/index.ts")],
       },
     };
     this.write("tsconfig.json", JSON.stringify({ compilerOptions }));

@@ -13,7 +13,7 @@ import { writeFiles } from "../../../support/writeFiles.ts";
 let root: string;
 beforeEach(() => {
   root = realpathSync(mkdtempSync(join(tmpdir(), "riven-project-")));
-  const exports = { ".": "./decorators/index.ts", "./runtime": "./tools/cluster/index.ts" };
+  const exports = { ".": "./decorators/index.ts", "./runtime": "./runtime/entry/index.ts" };
   writeFiles(root, { "package.json": { type: "module" }, "node_modules/riven/package.json": { exports } });
   for (const name of ["decorators", "runtime", "tools"])
     symlinkSync(join(process.cwd(), name), join(root, "node_modules/riven", name));

@@ -103,7 +103,7 @@ it("does not test the entries that refer to a helper, until the helper is an ent
 it("keeps an entry whose condition throws, and counts the failure", () => {
   const failures: unknown[] = [];
   const membrane = createMembrane(new Board(), {
-    continuations: { fail: (error) => failures.push(error) },
+    onConditionError: (error) => failures.push(error),
   });
   membrane.begin();
   (membrane.view as Board).jobs.set(1, {} as Item);

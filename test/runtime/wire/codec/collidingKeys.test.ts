@@ -1,7 +1,7 @@
 import { predictableHashOf } from "../../../../runtime/wire/codec/collidingKeys.ts";
 import { decodeMessage } from "../../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/wire/codec/payloadEncoder.ts";
-import { fromTaggedJson, toTaggedJson } from "../../../../runtime/wire/codec/taggedJson.ts";
+import { fromTaggedJson, toTaggedJson } from "../../../../runtime/relay/taggedJson.ts";
 
 const KINDS = Object.entries<(n: number) => unknown>({
   integers: (n) => n,

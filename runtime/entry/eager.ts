@@ -1,0 +1,15 @@
+/**
+ * `riven/runtime` for `require` and for bundlers, with everything imported at once. There, `import()` fails in Jest,
+ * gives tsx a second copy of the kernel, and makes Rollup split the bundle.
+ */
+import * as loadGenerator from "../../tools/cluster/runInMemory.ts";
+import "../loading/allParts.ts";
+import * as client from "../process/connect.ts";
+import * as server from "../process/startNode.ts";
+import { DEFERRED } from "./deferred.ts";
+
+DEFERRED.client.module = client;
+DEFERRED.server.module = server;
+DEFERRED.loadGenerator.module = loadGenerator;
+
+export * from "./index.ts";

@@ -1,0 +1,16 @@
+/** Imports every optional part at once, for the tools, which create hosts synchronously and for any system. */
+import * as coordination from "../channels/coordinationPart.ts";
+import * as continuations from "../continuations/asyncPart.ts";
+import * as durable from "../durability/durablePart.ts";
+import type { Parts } from "../parts/parts.ts";
+import { PART_MODULES } from "./loadParts.ts";
+
+PART_MODULES.async.module = continuations;
+PART_MODULES.durable.module = durable;
+PART_MODULES.coordination.module = coordination;
+
+export const ALL_PARTS: Parts = {
+  async: continuations.asyncPart,
+  durable: durable.durablePart,
+  coordination: coordination.coordinationPart,
+};

@@ -1,0 +1,55 @@
+/** Decides which optional parts the hosts of a process need, and imports those. */
+import type { Parts } from "../parts/parts.ts";
+import { sealedReplies } from "../system/coordinationLayout.ts";
+import type { DeployedRole, Deployment } from "../system/deployment.ts";
+import { mayCapture, walkReferences } from "../state/walkReferences.ts";
+import { kindOf } from "../wire/codec/plainData.ts";
+import { OnDemand } from "./onDemand.ts";
+
+export const PART_MODULES = {
+  async: new OnDemand(() => import("../continuations/asyncPart.ts")),
+  durable: new OnDemand(() => import("../durability/durablePart.ts")),
+  coordination: new OnDemand(() => import("../channels/coordinationPart.ts")),
+};
+
+/**
+ * Loads the parts for servers and for the clients of applications. Load drivers and relays may need any part.
+ *
+ * @param only The role that the process hosts. By default it hosts all of them.
+ */
+export async function loadParts(deployment: Deployment, only?: string): Promise<Parts> {
+  const roles = [...deployment.roles.values()].filter(({ name }) => only === undefined || name === only);
+  const servers = roles.filter(({ external }) => !external);
+  const { uses = ["promises", "journals"] } = deployment;
+  const continues = servers.some((role) => uses.includes("promises") || mayContinue(role));
+  const stores = servers.some((role) => uses.includes("journals") || hasLog(role));
+  const coordinates = roles.some(holdsMessages) || sealedReplies(deployment.table) !== undefined;
+  return {
+    ...(continues && { async: (await PART_MODULES.async.load()).asyncPart }),
+    ...(stores && { durable: (await PART_MODULES.durable.load()).durablePart }),
+    ...(coordinates && { coordination: (await PART_MODULES.coordination.load()).coordinationPart }),
+  };
+}
+
+/** An argument such as `{ onReady: async () => {} }` brings code that the compiler has not seen. */
+function mayContinue({ components, configurations }: DeployedRole): boolean {
+  let receivesCode = false as boolean;
+  walkReferences([...configurations.values()], (value) => {
+    receivesCode ||= mayCapture(value) || kindOf(value) === "other";
+  });
+  return receivesCode || components.some(({ continues }) => continues !== false);
+}
+
+function hasLog({ components }: DeployedRole): boolean {
+  return components.some(
+    ({ durable, remembersStart, logsForwardsTo }) =>
+      durable.length > 0 || remembersStart || logsForwardsTo !== undefined,
+  );
+}
+
+/** Barriers and logged forwards count too, because their handlers have channels. */
+function holdsMessages({ handlers }: DeployedRole): boolean {
+  return [...handlers.values()].some(
+    ({ channel, parks, wakes, sealedBy }) => (channel ?? parks ?? wakes ?? sealedBy) !== undefined,
+  );
+}

@@ -1,0 +1,138 @@
+/** Runs a whole system inside the calling process. */
+import type { RoleClass } from "../../decorators/binding.ts";
+import { declaredMembership, deployMembership, serverInstances, type Program } from "../system/membership.ts";
+import { NodeRuntime } from "../host/nodeRuntime.ts";
+import { roleOf } from "../routing/roleHandlers.ts";
+import { defaultIds } from "../system/system.ts";
+import { MemoryTransport } from "../wire/memoryTransport.ts";
+import { deliveryOf, type Delivery, type Log } from "../wire/transport.ts";
+import { printLogical, type DeployedInstance } from "../wire/address.ts";
+import type { Outgoing } from "../wire/message.ts";
+import { ApplicationClient, type Client } from "../client/client.ts";
+import { loadParts, PART_MODULES } from "./loadParts.ts";
+
+/** The options of {@link start}. */
+export interface StartOptions extends Program {
+  /** The directory for durable state. @defaultValue A temporary directory that is removed on `stop`. */
+  readonly data?: string | undefined;
+  /** Overrides the partition count of every partitioned component. */
+  readonly partitions?: number | undefined;
+  /** The ids of each external role that the protocol counts or iterates over. @defaultValue Any id is admitted. */
+  readonly clients?: { readonly [role: string]: readonly string[] } | undefined;
+  /** Receives one line per problem, such as a handler that throws. @defaultValue Writes to standard error. */
+  readonly log?: Log | undefined;
+}
+
+/** A system that runs in this process. */
+export interface EmbeddedSystem {
+  /**
+   * Creates a client, which has the same interface as one that `connect` returns.
+   *
+   * @param options.id The default is the first free id: `client-1`, `client-2` and so on for the role `Client`.
+   * @throws Error when the role is not external, or the id is not admitted or is in use.
+   */
+  connect<C extends object>(role: RoleClass<C>, options?: { readonly id?: string }): Client<C>;
+  /** Closes the clients, stops the timers, and syncs and seals the logs. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Runs a whole system inside the calling process, for development, tests and small services. Messages are encoded,
+ * validated and routed as in a cluster, but there are no sockets and no admission control.
+ *
+ * @throws Error when the data directory is in use or does not fit the system, or a role cannot be constructed.
+ * @example
+ * import system from "./counter/run.js";
+ * import rewritten from "./counter/rewritten/index.js";
+ *
+ * const counter = await start({ system, rewritten });
+ * const client = counter.connect(Client);
+ * const answer = await client.call(Server, "server-1", "increment", { id: "r1", name: "visits" }, { answers: ["counted"], by: "id" });
+ * await counter.stop();
+ */
+export async function start(options: StartOptions): Promise<EmbeddedSystem> {
+  const { partitions, log = (line: string) => void process.stderr.write(`${line}\n`) } = options;
+  const declared = declaredMembership(options);
+  const membership = {
+    ...declared,
+    clients: { ...declared.clients, ...options.clients },
+    ...(partitions !== undefined && { partitions }),
+  };
+  const deployment = deployMembership(options, membership);
+  const parts = await loadParts(deployment);
+  // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.
+  const durable = (parts.durable ?? options.data) === undefined ? undefined : await PART_MODULES.durable.load();
+  const data = await durable?.takeDataDirectory(deployment, options.data);
+  const clients = new Map<string, { readonly receive: (message: Outgoing) => void; close(): Promise<void> }>();
+  let toServers: (delivery: Delivery) => void;
+  let servers: NodeRuntime;
+  try {
+    servers = new NodeRuntime({
+      parts,
+      deployment,
+      instances: serverInstances(deployment),
+      data: data?.path,
+      log,
+      transport: (receive, events) => {
+        toServers = receive;
+        return new MemoryTransport(receive, events, (message) => {
+          if (deployment.roles.get(message.destination.role)?.external !== true) return false;
+          clients.get(printLogical(message.destination))?.receive(message);
+          return true;
+        });
+      },
+    });
+    data?.recordLogs();
+  } catch (error) {
+    data?.release();
+    throw error;
+  }
+  servers.start();
+  let created = 0;
+  let stopping: Promise<void> | undefined;
+  const freeId = (role: string): string => {
+    const listed = membership.clients[role] ?? "any";
+    const ids = listed === "any" ? defaultIds(role, ++created).slice(-1) : listed;
+    return (
+      ids.find((id) => !clients.has(printLogical({ role, id }))) ?? (listed === "any" ? freeId(role) : (ids[0] ?? ""))
+    );
+  };
+  return {
+    connect<C extends object>(role: RoleClass<C>, { id }: { readonly id?: string } = {}): Client<C> {
+      const { name } = roleOf(role);
+      const self = { role: name, id: id ?? freeId(name) };
+      const key = printLogical(self);
+      if (stopping !== undefined) throw new Error(`The system ${deployment.system.name} has been stopped.`);
+      if (clients.has(key)) throw new Error(`${key} is already connected.`);
+      const own = deployMembership(options, membership, [self]);
+      const instances = own.roles.get(name)?.instances.get(self.id)?.flat() ?? [];
+      const instance = instances[0] as DeployedInstance;
+      const client: Client<C> = new ApplicationClient<C>(own, instance, (hooks) => {
+        const runtime = new NodeRuntime({
+          parts,
+          deployment: hooks.deployment,
+          instances,
+          log: () => undefined,
+          transport: (receive) => {
+            const to = instance.number;
+            clients.set(key, {
+              receive: (message) => receive({ ...deliveryOf(message), to }),
+              close: () => client.close(),
+            });
+            return new MemoryTransport(toServers, undefined, (message) => (hooks.onAdmitted(message), false));
+          },
+        });
+        runtime.start();
+        return { runtime, withdraw: () => false, close: () => (clients.delete(key), runtime.stop()) };
+      });
+      return client;
+    },
+    stop: () =>
+      (stopping ??= (async () => {
+        await Promise.all([...clients.values()].map((client) => client.close()));
+        await servers.settle();
+        await servers.stop();
+        data?.release();
+      })()),
+  };
+}

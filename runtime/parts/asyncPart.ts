@@ -1,0 +1,90 @@
+/** The interface to the optional part that runs the promises, timers and requests of handlers. */
+import type { HostScope } from "../scope/hostScope.ts";
+import type { InitialTimers } from "../scope/initialTimers.ts";
+import type { StateTracker } from "../state/membraneTracker.ts";
+import type { StateObserver } from "../state/stateObserver.ts";
+import type { DeployedAsk } from "../system/deployment.ts";
+import type { LogicalAddress } from "../wire/address.ts";
+import type { Incoming } from "../wire/message.ts";
+import type { ContainerLog } from "./durablePart.ts";
+
+export interface AsyncPart {
+  /** The replacements for all globals that loaders bind, including `Promise` and the timers. */
+  readonly globals: object;
+  readonly Scheduler: new (options: SchedulerOptions) => Scheduler;
+}
+
+/** A promise of protocol code. */
+export interface Thenable {
+  then(onFulfilled: (value: unknown) => unknown, onRejected?: (error: unknown) => unknown): unknown;
+}
+
+/** Runs the continuations of one host. */
+export interface Scheduler {
+  /** Defined only during construction. */
+  initial: InitialTimers | undefined;
+  /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */
+  readonly isUsed: boolean;
+  /** True once any activation has. */
+  readonly wasUsed: boolean;
+  /** True once an activation has created a timer, or has left a reaction pending. */
+  readonly wasSuspended: boolean;
+  /** True if the running activation has run a continuation of an earlier one, which cannot be undone. */
+  readonly hasResumed: boolean;
+  /** Runs the callback of an alarm as the start of an activation. */
+  ring(key: string): void;
+  /** Runs the queued reactions, and those that they queue. */
+  drain(): void;
+  /** Decides what outlives the activation. Call it after {@link drain}, and before the membrane concludes. */
+  conclude(): void;
+  /**
+   * Makes the activation's timers and suspensions permanent. Call it before the membrane commits.
+   *
+   * @returns the errors that no code has handled.
+   */
+  commit(): readonly unknown[];
+  rollback(): void;
+  /** Takes the timers out of the next commit, and returns the function that starts them. */
+  postponeTimers(): () => void;
+  /** Begins to track the state that continuations hold. `close` reports their changes to the tracker. */
+  hold(tracker: StateTracker, log: ContainerLog | undefined): { close(): void };
+  isHosted(value: unknown): value is Thenable;
+  /** Tests a promise without handling it. */
+  isRejected(promise: Thenable): boolean;
+  /** Registers a request of the running activation, and returns its id with the promise of its reply. */
+  beginRequest(ask: DeployedAsk, asked: LogicalAddress): readonly [id: string, reply: Thenable];
+  /**
+   * Settles the promise that waits for a reply. A late reply is dropped, as is one from a node that was not asked.
+   *
+   * @param message The name of the handler that replied.
+   */
+  receiveReply(message: string, reply: Incoming): void;
+}
+
+export interface SchedulerOptions {
+  readonly scope: HostScope;
+  readonly clock: TimerClock | undefined;
+  readonly observer: StateObserver | undefined;
+  /** Returns a function that makes the host treat the running code as that of the current activation again. */
+  readonly save: () => () => void;
+  /** Called when an activation leaves a continuation behind, or touches one. */
+  readonly onContinue: () => void;
+  /** Receives a misuse that happened outside any activation. */
+  readonly onStray: (error: Error) => void;
+  /** Receives a warning, at most once for each handler. */
+  readonly onSlow?: ((line: string) => void) | undefined;
+}
+
+/** Fires one-shot timers, in real or simulated time. */
+export interface TimerClock {
+  /** Schedules one call of the host's `expire(handler, key)`, replacing any earlier setting of that timer. */
+  set(handler: string, key: string | undefined, milliseconds: number): void;
+  /** Cancels a timer if it is set. */
+  clear(handler: string, key: string | undefined): void;
+}
+
+/** Explains a native promise in protocol code. */
+export const NATIVE_PROMISE =
+  "The handler uses a native promise, which would resume it outside an activation. If the promise comes from a library, " +
+  "model that service as an external role. If it comes from your own code, load that code through Riven: with the riven " +
+  "command, riven/jest, riven/unplugin, or node --import riven/register.";

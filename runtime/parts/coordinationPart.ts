@@ -1,0 +1,129 @@
+/** The interface to the optional part that implements stateful channels, parking, sealed messages and barriers. */
+import type { InternalChannel } from "../routing/routingTable.ts";
+import type { SealedColumns } from "../system/coordinationLayout.ts";
+import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
+import type { DeployedInstance } from "../wire/address.ts";
+import type { Description, Rank } from "../wire/description.ts";
+import type { Incoming, Outgoing, Emit } from "../wire/message.ts";
+import type { Acknowledgement } from "../wire/stamp.ts";
+import type { CoordinationContext, Participant } from "./participant.ts";
+
+export interface CoordinationPart {
+  /**
+   * Returns undefined unless the instance is a coordinator, a coordinated partition, or an end of a logged channel.
+   *
+   * @param component The index of the instance's component within the role.
+   */
+  createParticipant(context: CoordinationContext, component: number): Participant | undefined;
+  openChannels(options: ChannelsOptions, participant: Participant | undefined): Channels;
+}
+
+/** The ends of one instance's stateful channels, and the messages that wait there. */
+export interface Channels {
+  /** The number of messages held until forwards are applied. */
+  readonly held: number;
+  readonly unacknowledged: number;
+  /** True if the send window is full. The instance then sheds messages, and its timers should not fire. */
+  readonly isFull: boolean;
+  /** The number of forwards that wait for an earlier one. */
+  readonly stashed: number;
+  /** The parked messages, in arrival order. */
+  readonly parked: readonly Incoming[];
+  /** The messages queued at a barrier, in arrival order. */
+  readonly stopped: readonly Incoming[];
+  /** The fragments of incomplete messages. */
+  readonly fragments: readonly Incoming[];
+  /** The activations that have held output or unapplied forwards. */
+  readonly activations: readonly number[];
+  /**
+   * Accepts an arrival and returns the messages to deliver now, in order. The result is empty if the arrival is out of
+   * order, a duplicate, an incomplete fragment, parked, queued at a barrier or shed. It has several elements if the
+   * arrival fills a gap.
+   *
+   * The results are the original objects or their `keep` copies. Only a merged message is new, and its `fragmentsOf`
+   * lists the originals.
+   */
+  accept(message: Incoming): readonly Incoming[];
+  /**
+   * Returns the messages unblocked by a new entry or by the end of a barrier. Call it after every delivery, and deliver
+   * the results immediately, in order.
+   */
+  takeWoken(): readonly Incoming[];
+  /** Returns the acknowledgements that are due. Call it once per mailbox turn. */
+  takeAcknowledgements(): readonly Acknowledgement[];
+  /** @throws Error when the receiver acknowledges a forward that was never sent. */
+  acknowledge(acknowledgement: Acknowledgement): void;
+  /** Returns the sent but unacknowledged forwards. */
+  inFlight(): readonly Outgoing[];
+  /** Returns the streams that made no progress since the last call. */
+  takeOverdue(): readonly Overdue[];
+  /** Stamps a message of the running activation if it uses a channel. Returns undefined if it is suppressed. */
+  stamp(
+    message: Outgoing,
+    route: Pick<DeployedHandler, "channel" | "above" | "logged">,
+    payload: unknown,
+  ): Outgoing | undefined;
+  rollback(): void;
+  commit(activation: number): void;
+  /** Sends or holds the messages of an activation whose records are on stable storage. */
+  readonly pass: Emit;
+  /**
+   * Records that the writes of a forward are on stable storage. On an acknowledged channel, the acknowledgement is held
+   * as long as the messages of the activation that applied it.
+   */
+  applied(forward: Incoming, activation: number): void;
+  /** Unparks the messages whose entries the activation of `message` created, even if it then threw. */
+  wake(message: Incoming): void;
+  /** Describes the state between activations, except the gate, which coordination describes. */
+  describe(rank: Rank): Description;
+}
+
+/** Message counts since the host was created. */
+export interface ChannelCounters {
+  /** The number of fragments received. */
+  fragments: number;
+  /**
+   * The number of fragments dropped because their message stayed incomplete or could not be merged: an omission
+   * failure.
+   */
+  fragmentsDropped: number;
+  /** Outgoing messages held until forwards were applied. */
+  held: number;
+  /** Messages parked until an entry existed. */
+  parked: number;
+  /** Parked messages dropped on overflow. */
+  parkedDropped: number;
+  /** Messages dropped on arrival because too many forwards were unacknowledged. */
+  shed: number;
+  /** Messages queued while their partition was stopped at a barrier. */
+  stopped: number;
+  /** Messages dropped from that queue on overflow. */
+  stoppedDropped: number;
+}
+
+export interface ChannelsOptions {
+  readonly instance: DeployedInstance;
+  readonly role: DeployedRole;
+  /** The columns of the replies that arrive in fragments. */
+  readonly replies?: SealedColumns | undefined;
+  readonly counters: ChannelCounters;
+  readonly emit: Emit;
+  /** Reads a field without recording the access. */
+  readonly peek: (field: string) => unknown;
+  /** Called when acknowledgements are due. The caller should schedule `takeAcknowledgements`. */
+  readonly onDue: () => void;
+  /** Receives a log line for each dropped message. */
+  readonly onDrop: (line: string) => void;
+  /** Copies a message that will be retained. By default the message itself is retained. */
+  readonly keep?: ((message: Incoming) => Incoming) | undefined;
+}
+
+/** A stream that made no progress during a retransmission interval. */
+export interface Overdue {
+  readonly channel: InternalChannel;
+  readonly receiver: number;
+  /** The number of consecutive intervals without progress. */
+  readonly times: number;
+  /** The forwards to retransmit, oldest first. */
+  readonly messages: readonly Outgoing[];
+}

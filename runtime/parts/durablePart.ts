@@ -1,0 +1,161 @@
+/** The interface to the optional part that stores durable fields and journals. */
+import type { FieldDependencies } from "../state/fieldDependencies.ts";
+import type { Journals } from "../state/journals.ts";
+import type { FieldSlot } from "../state/membraneFields.ts";
+import type { StateTracker } from "../state/membraneTracker.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
+import type { InstanceAddress } from "../wire/address.ts";
+import type { Description, Rank } from "../wire/description.ts";
+import type { Emit, Outgoing } from "../wire/message.ts";
+
+export interface DurablePart {
+  /**
+   * @param fields The durable fields of the class.
+   * @param own The runtime's entries in the same log.
+   */
+  readonly Durability: new (
+    fields: readonly string[],
+    storage: Storage,
+    journals: Journals,
+    emit: Emit,
+    own: readonly RuntimeState[],
+  ) => ActivationLog;
+  /** Opens the log of an instance in a data directory. */
+  openLog(data: string, instance: InstanceAddress, events: LogEvents): OpenLog;
+  /** Explains how to repair a log that does not belong with that of a sibling. */
+  describeDisagreement(instance: InstanceAddress, problem: string): string;
+}
+
+/** Logs the activations of one instance, and holds their messages until the records that they depend on are stable. */
+export interface ActivationLog {
+  readonly state: DurableFields;
+  readonly dependencies: FieldDependencies;
+  /** The number of activations whose messages are held back. */
+  readonly held: number;
+  /** The activations that wait for a sync. */
+  readonly activations: readonly number[];
+  /**
+   * Restores the fields from the log, and writes a snapshot as the first record of this incarnation. Every output waits
+   * for that snapshot, because the recovered records may never have been synced.
+   *
+   * @param trim See `DurableState.restore`.
+   * @returns whether an earlier incarnation left any records.
+   * @throws Error when the log is damaged, or does not fit the class.
+   */
+  recover(trim?: (field: string, initial: unknown) => boolean): boolean;
+  begin(): void;
+  /** Records that the running activation handles a one-shot timer. */
+  timerFired(): void;
+  /** Records that the running activation sets or clears a one-shot timer. */
+  timerChanged(): void;
+  /**
+   * Records that the running activation leaves a continuation behind, or resumes one. Its locals may refer to any field,
+   * and carry what its earlier activations read, so it depends on all of them.
+   */
+  continued(): void;
+  /**
+   * Encodes the changes of a handler that has returned.
+   *
+   * @throws TypeError when a value cannot be stored. The caller must then roll the activation back.
+   */
+  prepare(): void;
+  /** Appends the prepared record, and releases the activation's messages once their dependencies are stable. */
+  commit(messages: readonly Outgoing[], activation: number): void;
+  /** Discards the changes of a failed activation. Changes to the runtime's own entries are still logged. */
+  rollback(): void;
+  /** Releases the rejection of an activation that was rolled back, once the state that it read is stable. */
+  release(messages: readonly Outgoing[], activation: number): void;
+  /**
+   * Calls `call` once every record that the latest activation depends on is stable.
+   *
+   * @param activation The number of the latest activation.
+   * @param about Distinguishes this call from others in a description.
+   */
+  whenStable(activation: number, call: () => void, about?: Description): void;
+  /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
+  fence(): void;
+  /**
+   * Describes the state between activations, excluding the log's content. Positions are relative to the last stable
+   * record, because no output waits for an earlier one. The time of the next snapshot is omitted, because a snapshot
+   * changes no value.
+   *
+   * @param fields All fields, durable or not.
+   */
+  describe(fields: Iterable<FieldSlot>, rank: Rank): Description;
+}
+
+/** The durable fields of an instance, as its membrane sees them. */
+export interface DurableFields extends ContainerLog {
+  readonly names: readonly string[];
+  /** Durable fields that have no slot yet. */
+  readonly missing: readonly string[];
+  /** Between two activations, tests whether other code has changed durable state through a view. The log would miss that change. */
+  readonly isChangedFromOutside: boolean;
+  /** Registers the slot of a field, if the field is durable. */
+  adopt(slot: FieldSlot): void;
+  /** Restricts instances to the listed classes and those of the fields' current values, which recovery can find again. */
+  learnClasses(listed: readonly { readonly prototype: unknown }[]): void;
+  /** Tests for a durable field, or a container that one holds. */
+  logs(holder: object): boolean;
+  /** Refuses or revokes the second names that a constructor has given to durable containers. */
+  guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void;
+  /** Takes all further changes from `tracker`. Returns the check for writes through overlapping byte arrays. */
+  watch(tracker: StateTracker, dependencies: FieldDependencies): { check(): void; rollback(): void };
+}
+
+/**
+ * The write-ahead log of one instance. The simulator implements it in memory, so that it can schedule syncs and lose
+ * unsynced records in a crash.
+ */
+export interface Storage {
+  /**
+   * Returns the records of earlier incarnations from the last snapshot on, oldest first: every synced record, and a
+   * prefix of the others. It is called once, before the first append.
+   *
+   * @throws Error when the log is damaged.
+   */
+  recover(): readonly Uint8Array[];
+  /** Returns the retained records that precede those of {@link recover}. */
+  earlier?(): readonly Uint8Array[];
+
+  /** Appends a record. The caller must not change the bytes afterwards. */
+  append(record: Uint8Array): void;
+
+  /** Appends a record that supersedes all earlier ones for {@link recover}. */
+  snapshot(record: Uint8Array, options: SnapshotOptions): void;
+
+  /**
+   * Calls `done` once all records appended so far are on stable storage. Callbacks run asynchronously, in call order.
+   * If the sync fails, `done` is never called; the storage notifies its owner, and the instance must stop.
+   */
+  sync(done: () => void): void;
+}
+
+export interface SnapshotOptions {
+  /** Retains the superseded records, because they may contain journal entries. */
+  readonly keepEarlier: boolean;
+}
+
+export interface LogEvents {
+  /** Is called when a write or sync fails. No further sync completes, and the instance must stop. */
+  readonly onFailure: (error: Error) => void;
+  /** Receives the duration of each sync, in milliseconds. */
+  readonly onSync?: ((milliseconds: number) => void) | undefined;
+}
+
+/** A log on a disk. */
+export interface OpenLog extends Storage {
+  readonly counters: { readonly syncs: number };
+  /** Resolves when no sync is pending. */
+  idle(): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** The part of the durable state that held containers need. */
+export interface ContainerLog {
+  has(container: object): boolean;
+  /** Counts towards the next snapshot, which drops the containers that have left the state, which then need no comparison. */
+  charged: number;
+  /** Receives each container that enters the log. */
+  onAdded: ((container: object) => void) | undefined;
+}

@@ -1,0 +1,108 @@
+/** The interface between a host and the coordination logic of a coordinator or a coordinated partition. */
+import type { DeployedRole } from "../system/deployment.ts";
+import type { Method } from "../system/componentObject.ts";
+import type { Description } from "../wire/description.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { RuntimeState } from "../state/runtimeState.ts";
+import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
+import type { Fragment } from "../wire/fragment.ts";
+import type { InternalChannel } from "../routing/routingTable.ts";
+
+/** The services that a host provides to its {@link Participant}. */
+export interface CoordinationContext {
+  readonly instance: DeployedInstance;
+  readonly role: DeployedRole;
+  /** Returns the node incarnation, on which siblings agree only after their hosts have recovered. */
+  readonly incarnation: () => number;
+  /** Returns undefined for an address outside the system. */
+  readonly find: (address: LogicalAddress) => DeployedNode | undefined;
+  /** Sends a forward from the running activation, by default on an ordered channel. */
+  readonly forward: (message: Outgoing, channel?: InternalChannel) => void;
+  /** Runs `method` as an activation. */
+  readonly run: (handler: string, method: Method) => void;
+  /** Holds the messages of the running activation until all earlier writes of the instance are stable. */
+  readonly awaitLog: () => void;
+  /** Discards the changes that the running activation has made to one-shot timers. */
+  readonly dropTimers: () => void;
+  readonly onDecided: () => void;
+  /** Stops the process, because its log does not belong with that of a sibling. */
+  readonly onDisagreement: (problem: string) => void;
+  /** Returns the running activation's reading of `Date.now()`. */
+  readonly readClock: () => number;
+  /** Sets that reading. */
+  readonly setClock: (reading: number) => void;
+}
+
+/** The way one partition treats a message that its handler sends. */
+export interface Sending {
+  /** False when another partition sends the message instead. */
+  readonly leaves: boolean;
+  readonly fragment?: Fragment | undefined;
+}
+
+/**
+ * The coordination state that a host exposes to its driver, which is the node runtime or the simulator. The driver
+ * must:
+ *
+ * 1. Call {@link HostCoordination.repeat} for each of a coordinator's `repeats`. Each call is an activation that
+ *    retransmits the commit of an earlier incarnation's round, and belongs to the protocol's activation of that round.
+ * 2. Run the start handlers once {@link HostCoordination.isStopped} is false. Durable partitions start frozen. Their
+ *    coordinator releases them from the runtime's start handler `#release …`, which belongs to no activation of the
+ *    protocol. Timers do not fire on a frozen host: a periodic timer may skip a tick, and a one-shot timer fires later.
+ * 3. Pass each arrival through `channels.accept`, and the result to `deliver`. After each delivery, deliver the result
+ *    of `channels.takeWoken` before any other message. A frozen host queues its other arrivals in `channels.stopped`.
+ *
+ * Prepare, vote and commit are internal forwards of the activation whose message or timer reached the coordinator. Each
+ * carries its `round`.
+ *
+ * The ends of a logged channel need the same from their driver. The sender acts as a coordinator whose rounds are its logged
+ * forwards, and the receiver starts frozen like a durable partition.
+ */
+export interface HostCoordination {
+  /** The partitions whose votes a coordinator needs. */
+  readonly voters?: readonly DeployedInstance[];
+  /** True while the partition is frozen, and handles only its coordinator's messages. */
+  readonly isStopped: boolean;
+  /** The rounds of earlier incarnations that a coordinator must retransmit, in order. */
+  readonly repeats: readonly number[];
+  /** Retransmits one of {@link repeats} in a separate activation. */
+  repeat?(round: number): void;
+  /**
+   * The number of rounds that all incarnations of a coordinator have decided. An activation that increments it has
+   * decided the round of that number, and has logged the decision if the component is durable.
+   */
+  readonly decided: number;
+}
+
+export interface Participant extends HostCoordination {
+  /** The handlers that the runtime implements. */
+  readonly methods: ReadonlyMap<string, Method>;
+  /** Start handlers that run before those of the protocol. */
+  readonly startHandlers: readonly string[];
+  /** The runtime's entries in the log. Empty for a component without durable state. */
+  readonly own: readonly RuntimeState[];
+  /** True when protocol messages are relayed without being decoded. */
+  readonly passesOn: boolean;
+
+  /** Resumes from the recovered values in {@link own}. */
+  recover?(): void;
+  /** Returns the reason why this instance must not handle a message, if there is one. */
+  refusalOf?(message: Incoming): string | undefined;
+  /** Is called before a message is handled, and returns the method to run. */
+  begin?(message: Incoming, method: Method): Method;
+  /** Is called after a message was handled, even if the handler failed. */
+  end?(message: Incoming): void;
+  /** Decides how to treat a message that the running activation sends. By default the instance sends it whole. */
+  sendingOf?(role: string, message: string): Sending;
+  /** Decides how to treat the reply of the running activation, or its rejection. By default the instance sends it whole. */
+  replyingOf?(isRejection: boolean): Sending;
+  /**
+   * Drops all further inputs, and calls `done` once every partition has applied and stored every decision. Without
+   * durable state, it calls `done` immediately.
+   */
+  settle(done: () => void): void;
+  /** Must be called between activations. */
+  describe(): Description;
+  /** Is called when the receiver of a forward has applied it, and its writes are on stable storage. */
+  acknowledged?(forward: Outgoing): void;
+}

@@ -1,0 +1,34 @@
+/** The kernel imports no optional part. The creator of a host passes those that its system needs. */
+import { printInstance, type InstanceAddress } from "../wire/address.ts";
+import type { AsyncPart } from "./asyncPart.ts";
+import type { CoordinationPart } from "./coordinationPart.ts";
+import type { DurablePart } from "./durablePart.ts";
+
+export interface Parts {
+  readonly async?: AsyncPart;
+  readonly durable?: DurablePart;
+  readonly coordination?: CoordinationPart;
+}
+
+const FEATURES = {
+  async: "promises, timers or requests",
+  durable: "durable state",
+  coordination: "channels or barriers",
+};
+
+export function missingPart(name: keyof Parts, instance: InstanceAddress): Error {
+  return new Error(
+    `${printInstance(instance)} uses ${FEATURES[name]}, but the runtime's ${name} part is not loaded, because the ` +
+      "build found no such use. Build it again: riven build.",
+  );
+}
+
+export function requirePart<Name extends keyof Parts>(
+  parts: Parts,
+  name: Name,
+  instance: InstanceAddress,
+): NonNullable<Parts[Name]> {
+  const part = parts[name];
+  if (part === undefined) throw missingPart(name, instance);
+  return part;
+}

@@ -1,0 +1,56 @@
+/** The interface that the in-memory and TCP transports implement. */
+import type { Acknowledgement } from "./stamp.ts";
+import type { Incoming, Outgoing } from "./message.ts";
+import type { DeployedInstance, LogicalAddress } from "./address.ts";
+
+/** A message that has arrived for one of the instances of this process. */
+export interface Delivery extends Incoming {
+  /** The destination's instance number. */
+  readonly to: number;
+}
+
+/** Converts an outgoing message for delivery within the same process. */
+export function deliveryOf(message: Outgoing): Delivery {
+  const { destination, handler, from, payload, stamp, round, fragment, trace, ask } = message;
+  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask };
+}
+
+export interface TransportCounters {
+  /** Messages that were omitted, or may have been, because their receiver restarted, stalled or is not connected. */
+  dropped: number;
+  /** Messages that were sent, and the writes that carried them: their ratio is the batch size. */
+  messages: number;
+  writes: number;
+}
+
+/** The transport events that stateful channels need. */
+export interface ChannelEvents {
+  /** Called when an acknowledgement arrives for a local instance. */
+  onAcknowledgement(acknowledgement: Acknowledgement): void;
+}
+
+/** The work that a process has accepted and not finished. */
+export interface Backlog {
+  /** The number of queued messages. */
+  readonly depth: number;
+  /** The number of activations whose output waits for a sync, and of forwards that wait for an acknowledgement. */
+  readonly held: number;
+}
+
+export interface Transport {
+  readonly counters: Readonly<TransportCounters>;
+  /** Queues messages for the next {@link flush}. */
+  send(messages: readonly Outgoing[]): void;
+  /** Queues an acknowledgement for the next {@link flush}. */
+  acknowledge(acknowledgement: Acknowledgement): void;
+  /** Tells an external node in another process that its message was rejected, at the next {@link flush}. */
+  reject?(sender: LogicalAddress, rejection: string): void;
+  /** Tests whether an instance is in another process, to which this one has no connection. */
+  isDisconnected?(instance: DeployedInstance): boolean;
+  /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
+  flush(backlog: Backlog): void;
+  close(): Promise<void>;
+}
+
+/** Receives one line about a non-fatal problem or, with the level `info`, about a normal event. */
+export type Log = (line: string, level?: "info") => void;

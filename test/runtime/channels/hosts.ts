@@ -22,6 +22,7 @@ export class HubComponent {
     if (instance === undefined) throw new Error(`The hub has no ${component}.`);
     this.host = new ComponentHost({
       parts: ALL_PARTS,
+      tracksAll: true,
       deployment,
       instance,
       emit: (messages) => this.sent.push(...messages),

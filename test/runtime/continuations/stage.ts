@@ -113,6 +113,7 @@ export class Stage {
     this.#isSlow = isSlow === true;
     this.host = new ComponentHost({
       parts: ALL_PARTS,
+      tracksAll: true,
       deployment,
       instance: deployment.instances[0] as DeployedInstance,
       clock: this.clock,

@@ -151,7 +151,7 @@ describe("dead letters", () => {
   });
 
   it("exclude oversized forwards, which fail the activation", () => {
-    const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0");
+    const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0", { tracksAll: true });
     main.host.deliver(message("deposit", large));
     expect([main.emitted, main.lost]).toEqual([[], []]);
     expect(main.failures.map(({ error }) => String(error))).toEqual([

@@ -14,7 +14,7 @@ it("blames a shared counter beside a limit on the size", () => {
   expect(refusalsOf(members, PLAN)).toEqual(['RVN301 at "this.seq++"']);
 });
 
-it("does not ask to sort a list whose handler also deletes entries", () => {
+it("asks to sort a list whose handler also deletes entries, which then suffices", () => {
   const members = `${STORE}
     @Ask() put(m: { id: string; at: number }): void { this.jobs.set(m.id, m.at); }
     @Ask() prune(m: { before: number }): string[] {
@@ -22,7 +22,8 @@ it("does not ask to sort a list whose handler also deletes entries", () => {
       for (const [id, at] of this.jobs) if (at < m.before) { this.jobs.delete(id); removed.push(id); }
       return removed;
     }`;
-  expect(refusalsOf(members, PLAN)).toEqual(['RVN337 at "this.jobs.delete(id)"']);
+  expect(refusalsOf(members, PLAN)).toEqual(['RVN335 at "this.jobs"']);
+  expect(refusalsOf(members.replace("return removed", "return removed.sort()"), PLAN)).toEqual([]);
 });
 
 it("reports keys that disagree before a sorted listing with ties, also beside a replicated field", () => {

@@ -141,10 +141,10 @@ module.exports = {
     ),
     forbid(
       "no-circular",
-      "In the product, not even types form a cycle. The membrane and the layout of a deployment still have one.",
+      "In the product, not even types form a cycle. Only the layout of a deployment has one.",
       {
         path: "^(decorators|plugin|runtime|tools)/",
-        pathNot: ["^runtime/state/", "/system/(deployment|coordinationLayout)\\.ts$"],
+        pathNot: ["/system/(deployment|coordinationLayout)\\.ts$"],
       },
       { circular: true },
     ),

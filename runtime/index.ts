@@ -82,7 +82,7 @@ export { roleSchemaOf } from "./schema/inputRules.ts";
 export { isWidening } from "./durability/isWidening.ts";
 export { printMismatch } from "./schema/printMismatch.ts";
 export { withoutUndeclared } from "./schema/withoutUndeclared.ts";
-export { FieldSlot } from "./state/membraneFields.ts";
+export { FieldSlot } from "./state/changes.ts";
 export type { CellAspect, CellPath, CellStep, StateObserver } from "./state/stateObserver.ts";
 export { holdLock, lockDirectory } from "./storage/directoryLock.ts";
 export { type ExchangeOptions, type ExchangeResult, type LogExchange, exchangeLogs } from "./storage/exchange.ts";

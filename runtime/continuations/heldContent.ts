@@ -1,5 +1,6 @@
 /** Finds the changes to a container without a view, by comparing its content. */
-import type { Change, ChangeListener, StateTracker } from "../state/membraneTracker.ts";
+import type { Change, ChangeListener } from "../state/changes.ts";
+import type { StateTracker } from "../state/membraneTracker.ts";
 import type { CellStep } from "../state/stateObserver.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 

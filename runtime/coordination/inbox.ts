@@ -4,7 +4,7 @@
  * its logged forwards, so no message finds an interrupted activation half applied.
  */
 import type { Method } from "../system/componentObject.ts";
-import { FieldSlot } from "../state/membraneFields.ts";
+import { FieldSlot } from "../state/changes.ts";
 import { type RuntimeState, LOGGED, senderName } from "../state/runtimeState.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import { describeMessage, type Description } from "../wire/description.ts";

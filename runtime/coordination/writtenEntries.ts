@@ -1,5 +1,4 @@
-import { FieldSlot } from "../state/membraneFields.ts";
-import type { ChangeListener } from "../state/membraneTracker.ts";
+import { type ChangeListener, FieldSlot } from "../state/changes.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { Description } from "../wire/description.ts";
 

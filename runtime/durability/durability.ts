@@ -9,7 +9,7 @@ import { decodeRecord } from "./durableRecord.ts";
 import { DurableState } from "./durableState.ts";
 import { FieldDependencies } from "../state/fieldDependencies.ts";
 import type { Journals } from "../state/journals.ts";
-import { FieldSlot } from "../state/membraneFields.ts";
+import { FieldSlot } from "../state/changes.ts";
 import type { Outgoing, Emit } from "../wire/message.ts";
 import { OutputGate } from "./outputGate.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";

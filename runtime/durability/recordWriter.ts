@@ -1,11 +1,9 @@
 /** Writes log records, in the format of durableRecord.ts, straight from the state and the undo log. */
 import { contentOf, isLattice } from "../../decorators/lattice.ts";
-import type { FieldSlot } from "../state/membraneFields.ts";
-import type { ChangeListener, StateActivity } from "../state/membraneTracker.ts";
+import type { ChangeListener, FieldSlot, OverlaidCollection, StateActivity } from "../state/changes.ts";
 import { isImmutable, rawOf, viewOf } from "../state/membraneViews.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import { SmallSet } from "../state/smallSet.ts";
-import type { TrackedCollection } from "../state/trackedCollection.ts";
 import { TrackedMap } from "../state/trackedMap.ts";
 import { isOwnAccessor } from "../state/walkReferences.ts";
 import { TrackedSet } from "../state/trackedSet.ts";
@@ -177,7 +175,7 @@ export class RecordWriter implements ChangeListener {
     }
   }
 
-  #overlay({ raw, overlay }: TrackedCollection): void {
+  #overlay({ raw, overlay }: OverlaidCollection): void {
     const number = this.#changed(raw);
     if (number === undefined || overlay === undefined) return;
     for (const key of overlay.removed) this.#keyed(number, OPERATION.remove, key);

@@ -4,7 +4,7 @@
  */
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { memberOf } from "../routing/fieldPaths.ts";
-import type { FieldSlot } from "../state/membraneFields.ts";
+import type { FieldSlot } from "../state/changes.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { childrenOf } from "../state/walkReferences.ts";
 import { printKey } from "./ownershipError.ts";

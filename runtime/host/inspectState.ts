@@ -9,7 +9,7 @@
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
-import type { FieldSlot } from "../state/membraneFields.ts";
+import type { FieldSlot } from "../state/changes.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { rawOf } from "../state/membraneViews.ts";

@@ -1,7 +1,7 @@
 /** The interface to the optional part that stores durable fields and journals. */
 import type { FieldDependencies } from "../state/fieldDependencies.ts";
 import type { Journals } from "../state/journals.ts";
-import type { FieldSlot } from "../state/membraneFields.ts";
+import type { FieldSlot } from "../state/changes.ts";
 import type { StateTracker } from "../state/membraneTracker.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { InstanceAddress } from "../wire/address.ts";

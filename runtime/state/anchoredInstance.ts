@@ -7,9 +7,8 @@ import { isBound } from "../../decorators/binding.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
 import { sink } from "../../decorators/sink.ts";
 import { classOf, isInstance, kindOf, VIEWED } from "../wire/codec/plainData.ts";
-import type { Place } from "./membrane.ts";
-import { declaredPrototypeOf, interceptLateProperties } from "./membraneFields.ts";
-import type { StateTracker } from "./membraneTracker.ts";
+import { declaredPrototypeOf, interceptLateProperties } from "./lateProperties.ts";
+import type { Place, ViewTracker } from "./membrane.ts";
 import { forgetView, originals, rawOf, rememberView } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
@@ -18,7 +17,7 @@ import { dataEntries, reachesMutable } from "./walkReferences.ts";
 
 interface Anchor {
   readonly raw: RawRecord;
-  readonly tracker: StateTracker;
+  readonly tracker: ViewTracker;
   /** Undefined once a second node has the instance, which is then a constant of a module. */
   traps: TrackedRecord | undefined;
 }
@@ -62,7 +61,7 @@ function canAnchor(value: object): boolean {
 }
 
 /** Anchors an instance, and returns the copy that must replace it in the state. */
-export function anchor(instance: object, tracker: StateTracker): RawRecord {
+export function anchor(instance: object, tracker: ViewTracker): RawRecord {
   const properties = Object.getOwnPropertyDescriptors(instance);
   const raw = Object.create(declaredPrototypeOf(instance), properties) as RawRecord;
   const state: Anchor = { raw, tracker, traps: new TrackedRecord(raw, tracker, undefined) };
@@ -97,10 +96,7 @@ export function restrictAnchored(view: object, place: Place): void {
  * Anchors the instances in the initial value of some fields, because a closure that the constructor has created may have
  * captured any of them.
  */
-export function anchorInitial(
-  slots: readonly { readonly name: string; value: unknown }[],
-  tracker: StateTracker,
-): void {
+export function anchorInitial(slots: readonly { readonly name: string; value: unknown }[], tracker: ViewTracker): void {
   const seen = new Set<object>();
   const take = (value: unknown, holder: object, key: CellStep): unknown => {
     if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;

@@ -8,7 +8,7 @@
  * A field represents everything reachable from it. Once a container may be reachable from two fields, that is unsound,
  * and all fields are treated as one.
  */
-import type { FieldSlot } from "./membraneFields.ts";
+import type { FieldSlot } from "./changes.ts";
 
 export class FieldDependencies {
   /** True once a container may be reachable from two fields. */

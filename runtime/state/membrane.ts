@@ -1,5 +1,5 @@
-import type { FieldSlot } from "./membraneFields.ts";
-import type { StateActivity } from "./membraneTracker.ts";
+import type { Change, FieldSlot, OverlaidCollection, StateActivity } from "./changes.ts";
+import type { CellAspect, CellStep, StateObserver } from "./stateObserver.ts";
 
 export type Field = Readonly<Pick<FieldSlot, "name" | "value">>;
 
@@ -61,4 +61,22 @@ export interface Place {
    * @param isName True if the container has converted the key to a string.
    */
   entry(key: unknown, isName: boolean): Place | undefined;
+}
+
+/** The part of `StateTracker` to which views report. */
+export interface ViewTracker {
+  readonly observer: StateObserver | undefined;
+  readonly seesEveryWrite: boolean;
+  readonly hasFixedProperties: boolean;
+  readonly changes: Change[];
+  record(change: Change): void;
+  recordOverlay(collection: OverlaidCollection): void;
+  lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown;
+  adopt(value: unknown, holder: object, key: CellStep): unknown;
+  putsBack(previous: unknown, next: unknown, holder: object, key: CellStep): boolean;
+  noteHolder(value: object, holder: object, key: CellStep): void;
+  noteRead(container: object, key: CellStep, value: unknown): void;
+  noteWrite(container: object, key: CellStep, value: unknown): void;
+  noteReadOf(container: object, aspect: CellAspect, value: unknown): void;
+  noteWriteOf(container: object, aspect: CellAspect, value: unknown, commutes: boolean): void;
 }

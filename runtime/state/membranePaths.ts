@@ -1,6 +1,6 @@
 /** Locates containers in the state, so that accesses can be reported by path. */
 import { contentOf as contentOfLattice, isLattice } from "../../decorators/lattice.ts";
-import { FieldSlot } from "./membraneFields.ts";
+import { FieldSlot } from "./changes.ts";
 import type { CellPath, CellStep } from "./stateObserver.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { rawOf, viewOf } from "./membraneViews.ts";

@@ -6,8 +6,8 @@ import { isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts"
 import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
+import { type Change, FieldSlot, type OverlaidCollection, type RawCollection, type StateActivity } from "./changes.ts";
 import type { Membrane, Place, StateGuard } from "./membrane.ts";
-import { FieldSlot } from "./membraneFields.ts";
 import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
@@ -24,7 +24,6 @@ import {
 import { OpenRecords } from "./openRecords.ts";
 import type { CellAspect, CellPath, CellStep, StateObserver } from "./stateObserver.ts";
 import { TrackedArray } from "./trackedArray.ts";
-import type { RawCollection, TrackedCollection } from "./trackedCollection.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
@@ -32,38 +31,6 @@ import { mayCapture, shareContainers } from "./walkReferences.ts";
 import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
 import { freezeDate, isDate } from "../wire/codec/dates.ts";
 import { OPAQUE } from "../../decorators/ambient.ts";
-
-/** An entry of the undo log. Changes are undone in reverse order. */
-export interface Change {
-  /** @param afterwards Receives work that is needed once for a container, when all changes have been undone. */
-  undo(afterwards: Map<object, () => void>): void;
-  /** Reports the changed location. The listener reads the new value from the state. */
-  report(to: ChangeListener): void;
-}
-
-export interface ChangeListener {
-  field(slot: FieldSlot): void;
-  entry(map: Map<unknown, unknown>, key: unknown): void;
-  member(set: Set<unknown>, member: unknown): void;
-  property(record: Record<string, unknown>, name: string): void;
-  /** Reports a deleted property, entry or member. If it exists, it was re-added at the end. */
-  removal(container: object, key: unknown): void;
-  /**
-   * Reports the elements in `[from, to)`. The length may also have changed.
-   *
-   * @param removed Set if the change has only removed this many elements, so that the others in the range have merely moved.
-   */
-  elements(array: unknown[], from: number, to: number, removed?: number): void;
-}
-
-/** The changes that the running activation has made so far. */
-export interface StateActivity {
-  readonly changes: readonly Change[];
-  /** Collections with pending removals and subsequent insertions. */
-  readonly overlaid: readonly TrackedCollection[];
-  /** Maps each byte array that the activation could modify to its previous content. */
-  readonly bytes: ReadonlyMap<Uint8Array, Uint8Array>;
-}
 
 const FEW_CHANGES = 16;
 
@@ -111,7 +78,7 @@ export class StateTracker implements StateActivity {
   untracked: { isLogged(holder: object): boolean } | undefined = undefined;
   /** The role or component whose state this is. */
   instance: object | undefined = undefined;
-  readonly overlaid: TrackedCollection[] = [];
+  readonly overlaid: OverlaidCollection[] = [];
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   /** Maps each regular expression that the activation has read to a copy, because `compile` changes one in place. */
   private patterns: Map<RegExp, RegExp> | undefined = undefined;
@@ -188,7 +155,7 @@ export class StateTracker implements StateActivity {
   }
 
   /** Registers a collection whose overlay must be applied or dropped when the activation ends. */
-  recordOverlay(collection: TrackedCollection): void {
+  recordOverlay(collection: OverlaidCollection): void {
     this.overlaid.push(collection);
   }
 

@@ -2,7 +2,7 @@
  * A handler receives small records without a proxy. Their content is saved first and compared when the handler returns,
  * which is cheaper than a proxy trap on every property access.
  */
-import type { Change } from "./membraneTracker.ts";
+import type { Change } from "./changes.ts";
 import { isImmutable, rawOf } from "./membraneViews.ts";
 import {
   CANNOT_FREEZE,

@@ -9,7 +9,7 @@ import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { isLattice } from "../../decorators/lattice.ts";
 import { rawOf, viewOf } from "./membraneViews.ts";
-import type { TrackedCollection } from "./trackedCollection.ts";
+import type { OverlaidCollection } from "./changes.ts";
 
 /** An object that the value reaches. */
 interface Part {
@@ -105,7 +105,7 @@ function isCollection(value: object): value is Map<unknown, unknown> | Set<unkno
 /** @param source The object through which the values are read: `raw`, or its view. */
 function contentOf(raw: object, source: object): Part["content"] {
   if (isCollection(raw)) {
-    const view = viewOf(raw) as TrackedCollection | undefined;
+    const view = viewOf(raw) as OverlaidCollection | undefined;
     return source === raw && view !== undefined ? view.currentEntries() : [...(source as typeof raw).entries()];
   }
   Reflect.ownKeys(source); // a view reports this as a read of the order

@@ -1,6 +1,5 @@
 import type { DeployedInstance } from "../wire/address.ts";
-import type { FieldSlot } from "./membraneFields.ts";
-import type { ChangeListener } from "./membraneTracker.ts";
+import type { ChangeListener, FieldSlot } from "./changes.ts";
 
 /**
  * Runtime state that is stored in an instance's write-ahead log like a durable field. Its name begins with `#`, which

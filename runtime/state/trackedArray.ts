@@ -1,7 +1,7 @@
 /** The view of an array in the state. Most Array methods run on it element by element. */
 import { VIEWED } from "../wire/codec/plainData.ts";
-import type { Place } from "./membrane.ts";
-import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
+import type { Change, ChangeListener } from "./changes.ts";
+import type { Place, ViewTracker } from "./membrane.ts";
 import { printable } from "./plainView.ts";
 import { indexOf, REFUSING_TRAPS } from "./trackedRecord.ts";
 
@@ -128,11 +128,11 @@ const STAND_IN = printable<unknown[]>([]);
 export class TrackedArray implements ProxyHandler<unknown[]> {
   constructor(
     private readonly raw: unknown[],
-    private readonly tracker: StateTracker,
+    private readonly tracker: ViewTracker,
     private readonly place: Place | undefined,
   ) {}
 
-  static proxyFor(raw: unknown[], tracker: StateTracker, place?: Place): unknown[] {
+  static proxyFor(raw: unknown[], tracker: ViewTracker, place?: Place): unknown[] {
     return new Proxy(STAND_IN, new TrackedArray(raw, tracker, place));
   }
 

@@ -3,13 +3,11 @@ import { inspect } from "node:util";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
-import type { Place } from "./membrane.ts";
-import type { StateTracker } from "./membraneTracker.ts";
+import type { OverlaidCollection, RawCollection } from "./changes.ts";
+import type { Place, ViewTracker } from "./membrane.ts";
 import { keyOf } from "./membraneViews.ts";
 import { printable, unobservedView } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
-
-export type RawCollection = Map<unknown, unknown> | Set<unknown>;
 
 /**
  * Buffers removals, and the insertions that follow them, until the activation commits. A Map cannot reinsert an entry
@@ -45,15 +43,18 @@ class NativeCollection {
 }
 
 /** {@link impersonate} makes `instanceof` hold. */
-export abstract class TrackedCollection<C extends RawCollection = RawCollection> extends NativeCollection {
+export abstract class TrackedCollection<C extends RawCollection = RawCollection>
+  extends NativeCollection
+  implements OverlaidCollection
+{
   // A collection has no properties of its own, so `JSON.stringify` and `Object.keys` must find none.
   readonly #raw: C;
-  readonly #tracker: StateTracker;
+  readonly #tracker: ViewTracker;
   readonly #isReceived: boolean;
   #overlay: Overlay<C> | undefined = undefined;
   #place: Place | undefined = undefined;
 
-  constructor(raw: C, tracker: StateTracker) {
+  constructor(raw: C, tracker: ViewTracker) {
     super(raw);
     this.#raw = raw;
     this.#tracker = tracker;
@@ -64,7 +65,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     return this.#raw;
   }
 
-  protected get tracker(): StateTracker {
+  protected get tracker(): ViewTracker {
     return this.#tracker;
   }
 

@@ -1,9 +1,9 @@
 /** The view of a Map in the state. */
 import { frozenMap } from "../wire/codec/frozenCollections.ts";
-import type { Change, ChangeListener } from "./membraneTracker.ts";
+import type { Change, ChangeListener } from "./changes.ts";
+import { type CollectionIterator, type Overlay, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "./membraneViews.ts";
 import type { CellStep } from "./stateObserver.ts";
-import { impersonate, TrackedCollection, type CollectionIterator, type Overlay } from "./trackedCollection.ts";
 
 type RawMap = Map<unknown, unknown>;
 

@@ -2,8 +2,8 @@
 import { isNativeError } from "node:util/types";
 import { ownProperty } from "../../decorators/constants.ts";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
-import type { Place } from "./membrane.ts";
-import type { Change, ChangeListener, StateTracker } from "./membraneTracker.ts";
+import type { Change, ChangeListener } from "./changes.ts";
+import type { Place, ViewTracker } from "./membrane.ts";
 import { isStack, printable } from "./plainView.ts";
 import { isOwnAccessor } from "./walkReferences.ts";
 
@@ -235,13 +235,13 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
 
   constructor(
     private readonly raw: RawRecord,
-    private readonly tracker: StateTracker,
+    private readonly tracker: ViewTracker,
     public place: Place | undefined,
   ) {
     this.members = classOf(raw);
   }
 
-  static proxyFor(raw: RawRecord, tracker: StateTracker, place?: Place): RawRecord {
+  static proxyFor(raw: RawRecord, tracker: ViewTracker, place?: Place): RawRecord {
     const prototype = Object.getPrototypeOf(raw) as object | null;
     const standIn =
       prototype === Object.prototype

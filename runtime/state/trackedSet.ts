@@ -1,9 +1,9 @@
 /** The view of a Set in the state. */
 import { frozenSet } from "../wire/codec/frozenCollections.ts";
-import type { Change, ChangeListener } from "./membraneTracker.ts";
+import type { Change, ChangeListener } from "./changes.ts";
+import { type CollectionIterator, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "./membraneViews.ts";
 import type { CellStep } from "./stateObserver.ts";
-import { impersonate, TrackedCollection, type CollectionIterator } from "./trackedCollection.ts";
 
 type RawSet = Set<unknown>;
 

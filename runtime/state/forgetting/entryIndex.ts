@@ -5,7 +5,7 @@
 import { isBound } from "../../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
 import { isOfClass } from "../anchoredInstance.ts";
-import { FieldSlot } from "../membraneFields.ts";
+import { FieldSlot } from "../changes.ts";
 import { isImmutable, rawOf, viewOf } from "../membraneViews.ts";
 import { TrackedMap } from "../trackedMap.ts";
 

@@ -6,7 +6,7 @@ import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../plugin/model/protocol.ts";
 import { DurableState } from "../../../runtime/durability/durableState.ts";
-import { FieldSlot } from "../../../runtime/state/membraneFields.ts";
+import { FieldSlot } from "../../../runtime/state/changes.ts";
 import { plainView } from "../../../runtime/state/plainView.ts";
 import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";

@@ -4,7 +4,7 @@ import { readProtocol } from "../../../../plugin/frontend/read/readProtocol.ts";
 import type { Role } from "../../../../plugin/model/protocol.ts";
 import { guardAliases } from "../../../../runtime/durability/aliases.ts";
 import { DurableState } from "../../../../runtime/durability/durableState.ts";
-import { FieldSlot } from "../../../../runtime/state/membraneFields.ts";
+import { FieldSlot } from "../../../../runtime/state/changes.ts";
 import { continues } from "../continuations.ts";
 import { Instance, type Engine, type Loaded, type Observed, type Step } from "../instance.ts";
 import { fileOf, printMessage, type FuzzedProgram } from "../printProgram.ts";

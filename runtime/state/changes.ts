@@ -1,0 +1,57 @@
+/** The changes of an activation, which the write-ahead log, `@Forget` and the ownership check read. */
+
+/** The storage behind a field's accessor. */
+export class FieldSlot {
+  /** The log record on which the value depends; see `FieldDependencies`. */
+  position = 0;
+  /** The last activation that accessed the field. */
+  touchedBy = 0;
+
+  constructor(
+    readonly name: string,
+    public value: unknown,
+  ) {}
+}
+
+/** An entry of the undo log. Changes are undone in reverse order. */
+export interface Change {
+  /** @param afterwards Receives work that is needed once for a container, when all changes have been undone. */
+  undo(afterwards: Map<object, () => void>): void;
+  /** Reports the changed location. The listener reads the new value from the state. */
+  report(to: ChangeListener): void;
+}
+
+export interface ChangeListener {
+  field(slot: FieldSlot): void;
+  entry(map: Map<unknown, unknown>, key: unknown): void;
+  member(set: Set<unknown>, member: unknown): void;
+  property(record: Record<string, unknown>, name: string): void;
+  /** Reports a deleted property, entry or member. If it exists, it was re-added at the end. */
+  removal(container: object, key: unknown): void;
+  /**
+   * Reports the elements in `[from, to)`. The length may also have changed.
+   *
+   * @param removed Set if the change has only removed this many elements, so that the others in the range have merely moved.
+   */
+  elements(array: unknown[], from: number, to: number, removed?: number): void;
+}
+
+/** The changes that the running activation has made so far. */
+export interface StateActivity {
+  readonly changes: readonly Change[];
+  /** Collections with pending removals and subsequent insertions. */
+  readonly overlaid: readonly OverlaidCollection[];
+  /** Maps each byte array that the activation could modify to its previous content. */
+  readonly bytes: ReadonlyMap<Uint8Array, Uint8Array>;
+}
+
+/** The view of a Map or a Set, which defers removals until the commit. */
+export interface OverlaidCollection {
+  readonly raw: RawCollection;
+  readonly overlay: { readonly removed: Iterable<unknown>; readonly tail: RawCollection } | undefined;
+  currentEntries(): (readonly [unknown, unknown])[];
+  applyOverlay(): void;
+  dropOverlay(): void;
+}
+
+export type RawCollection = Map<unknown, unknown> | Set<unknown>;

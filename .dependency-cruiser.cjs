@@ -17,7 +17,7 @@ const entries = {
   runtime: [
     "runtime/index.ts",
     // `riven build` names handlers in its report, and needs nothing else of the runtime.
-    "runtime/wire/reservedHandlers.ts",
+    "runtime/kernel/wire/reservedHandlers.ts",
   ],
 };
 
@@ -63,29 +63,11 @@ const layers = {
   ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],
-  runtime: [
-    "routing",
-    "wire",
-    "constants",
-    "state",
-    "schema",
-    "system",
-    "scope",
-    "parts",
-    "host",
-    "client",
-    // The layers above form the kernel.
-    "continuations",
-    "coordination",
-    "channels",
-    "storage",
-    "durability",
-    "loading",
-    "cluster",
-    "transport",
-    "relay",
-    "process",
-  ],
+  runtime: ["kernel", "async", "coordination", "durable", "loading", "network"],
+  "runtime/kernel": ["routing", "wire", "constants", "state", "schema", "system", "scope", "parts", "host", "client"],
+  "runtime/coordination": ["barriers", "channels"],
+  "runtime/durable": ["storage", "durability"],
+  "runtime/network": ["cluster", "transport", "relay", "process"],
   tools: [
     "loader",
     "simulator",
@@ -160,6 +142,12 @@ module.exports = {
       "A deployed node loads neither the compiler nor a tool.",
       { path: "^runtime/" },
       { path: ["^(plugin|tools|samples|bench|scripts)/", ...typescript] },
+    ),
+    forbid(
+      "parts-load-separately",
+      "A protocol that needs one optional part must not load another. The parts meet in runtime/kernel/parts.",
+      { path: "^runtime/(async|coordination|durable|network)/" },
+      { path: "^runtime/(async|coordination)/", pathNot: "^runtime/$1/" },
     ),
     forbid(
       "compiler-stands-alone",

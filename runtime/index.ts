@@ -1,8 +1,8 @@
 /** Tools import the runtime only through this file, which loads all of it. `riven/runtime` is entry/index.ts. */
 export { ALL_PARTS } from "./loading/allParts.ts";
-export type { TimerClock } from "./parts/asyncPart.ts";
-export type { HostCoordination } from "./parts/participant.ts";
-export { certifiedId, connect, openClients } from "./process/connect.ts";
+export type { TimerClock } from "./kernel/parts/asyncPart.ts";
+export type { HostCoordination } from "./kernel/parts/participant.ts";
+export { certifiedId, connect, openClients } from "./network/process/connect.ts";
 export {
   checkClusterFile,
   CLUSTER_FILE,
@@ -15,23 +15,23 @@ export {
   requireProcess,
   type Placement,
   placeProcesses,
-} from "./cluster/clusterFile.ts";
-export { type Contract, contractOf, findIncompatibility } from "./cluster/contract.ts";
-export { resetAmbient } from "./scope/hostScope.ts";
-export { LOGGED, senderName } from "./state/runtimeState.ts";
+} from "./network/cluster/clusterFile.ts";
+export { type Contract, contractOf, findIncompatibility } from "./network/cluster/contract.ts";
+export { resetAmbient } from "./kernel/scope/hostScope.ts";
+export { LOGGED, senderName } from "./kernel/state/runtimeState.ts";
 export {
   declaredMembership,
   deployMembership,
   type Membership,
   type Program,
   serverInstances,
-} from "./system/membership.ts";
-export { findAgeProblem, nextGeneration } from "./cluster/history.ts";
-export { mergePayloads } from "./coordination/mergePayloads.ts";
-export { type DataDirectory, takeDataDirectory } from "./durability/dataDirectory.ts";
-export { decodeRecord, encodeRecord } from "./durability/durableRecord.ts";
-export { DurableReplay, replayFields } from "./durability/durableReplay.ts";
-export { DurableState } from "./durability/durableState.ts";
+} from "./kernel/system/membership.ts";
+export { findAgeProblem, nextGeneration } from "./network/cluster/history.ts";
+export { mergePayloads } from "./coordination/barriers/mergePayloads.ts";
+export { type DataDirectory, takeDataDirectory } from "./durable/durability/dataDirectory.ts";
+export { decodeRecord, encodeRecord } from "./durable/durability/durableRecord.ts";
+export { DurableReplay, replayFields } from "./durable/durability/durableReplay.ts";
+export { DurableState } from "./durable/durability/durableState.ts";
 export {
   describeLostLogs,
   describeProblems,
@@ -39,32 +39,32 @@ export {
   listPendingForwards,
   quote,
   readRecords,
-} from "./durability/inspectData.ts";
-export { dependsOnSiblings, GATHER_AND_SCATTER } from "./durability/sharedLogs.ts";
-export type { JournalEntry } from "./state/journals.ts";
-export { ComponentHost, type DeadLetter, type HostCounters } from "./host/componentHost.ts";
-export { createCounters, type Guard } from "./host/hostOptions.ts";
-export { NodeRuntime } from "./host/nodeRuntime.ts";
-export { OutcomeUnknown } from "./system/replies.ts";
-export { INITIAL_PROMISES } from "./continuations/continuations.ts";
-export type { InputKind, InputSource, InputValues } from "./scope/inputs.ts";
-export { OwnershipError } from "./host/ownershipError.ts";
-export { createTcpRuntime, type TcpRuntime } from "./process/tcpRuntime.ts";
-export { NodeProcess, nodeShapeOf } from "./process/nodeProcess.ts";
-export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./process/operator.ts";
+} from "./durable/durability/inspectData.ts";
+export { dependsOnSiblings, GATHER_AND_SCATTER } from "./durable/durability/sharedLogs.ts";
+export type { JournalEntry } from "./kernel/state/journals.ts";
+export { ComponentHost, type DeadLetter, type HostCounters } from "./kernel/host/componentHost.ts";
+export { createCounters, type Guard } from "./kernel/host/hostOptions.ts";
+export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
+export { OutcomeUnknown } from "./kernel/system/replies.ts";
+export { INITIAL_PROMISES } from "./async/continuations.ts";
+export type { InputKind, InputSource, InputValues } from "./kernel/scope/inputs.ts";
+export { OwnershipError } from "./kernel/host/ownershipError.ts";
+export { createTcpRuntime, type TcpRuntime } from "./network/process/tcpRuntime.ts";
+export { NodeProcess, nodeShapeOf } from "./network/process/nodeProcess.ts";
+export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./network/process/operator.ts";
 export {
   findStampProblem,
   type ProcessRecord,
   readProcessRecord,
   testimonyOf,
   writeProcessRecord,
-} from "./process/processDirectory.ts";
-export { jsonLog, startNode, type StartNodeOptions } from "./process/startNode.ts";
-export { BackPressure } from "./relay/backPressure.ts";
-export { Relay } from "./relay/relay.ts";
-export { ownerOf } from "./routing/ownerOf.ts";
-export { partitionOf } from "./routing/partitionOf.ts";
-export { ISSUE_OPERATION, roleOf, triggersOf } from "./routing/roleHandlers.ts";
+} from "./network/process/processDirectory.ts";
+export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
+export { BackPressure } from "./network/relay/backPressure.ts";
+export { Relay } from "./network/relay/relay.ts";
+export { ownerOf } from "./kernel/routing/ownerOf.ts";
+export { partitionOf } from "./kernel/routing/partitionOf.ts";
+export { ISSUE_OPERATION, roleOf, triggersOf } from "./kernel/routing/roleHandlers.ts";
 export type {
   ComponentRoute,
   HandlerRoute,
@@ -74,21 +74,26 @@ export type {
   RoutingTable,
   SealedColumn,
   StateShare,
-} from "./routing/routingTable.ts";
-export { digest } from "./routing/tableVersion.ts";
-export { readBuiltSchema } from "./schema/builtSchema.ts";
-export { createValidator, findMismatch } from "./schema/findMismatch.ts";
-export { roleSchemaOf } from "./schema/inputRules.ts";
-export { isWidening } from "./durability/isWidening.ts";
-export { printMismatch } from "./schema/printMismatch.ts";
-export { withoutUndeclared } from "./schema/withoutUndeclared.ts";
-export { FieldSlot } from "./state/changes.ts";
-export type { CellAspect, CellPath, CellStep, StateObserver } from "./state/stateObserver.ts";
-export { holdLock, lockDirectory } from "./storage/directoryLock.ts";
-export { type ExchangeOptions, type ExchangeResult, type LogExchange, exchangeLogs } from "./storage/exchange.ts";
-export { diskFiles, replaceFile } from "./storage/fileOperations.ts";
-export { readWholeLog } from "./storage/fileLog.ts";
-export { addressOfLog, findLogs, instanceDirectory, logPath } from "./storage/instanceDirectory.ts";
+} from "./kernel/routing/routingTable.ts";
+export { digest } from "./kernel/routing/tableVersion.ts";
+export { readBuiltSchema } from "./kernel/schema/builtSchema.ts";
+export { createValidator, findMismatch } from "./kernel/schema/findMismatch.ts";
+export { roleSchemaOf } from "./kernel/schema/inputRules.ts";
+export { isWidening } from "./durable/durability/isWidening.ts";
+export { printMismatch } from "./kernel/schema/printMismatch.ts";
+export { withoutUndeclared } from "./kernel/schema/withoutUndeclared.ts";
+export { FieldSlot } from "./kernel/state/changes.ts";
+export type { CellAspect, CellPath, CellStep, StateObserver } from "./kernel/state/stateObserver.ts";
+export { holdLock, lockDirectory } from "./durable/storage/directoryLock.ts";
+export {
+  type ExchangeOptions,
+  type ExchangeResult,
+  type LogExchange,
+  exchangeLogs,
+} from "./durable/storage/exchange.ts";
+export { diskFiles, replaceFile } from "./durable/storage/fileOperations.ts";
+export { readWholeLog } from "./durable/storage/fileLog.ts";
+export { addressOfLog, findLogs, instanceDirectory, logPath } from "./durable/storage/instanceDirectory.ts";
 export {
   type ComponentLayout,
   type DataProblem,
@@ -99,18 +104,18 @@ export {
   layoutOf,
   readLayout,
   writeLayout,
-} from "./storage/layout.ts";
-export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./storage/logRecord.ts";
-export { DamagedLogError, SEGMENT_HEAD, type Segment, beginsWithSnapshot, readLog } from "./storage/readLog.ts";
-export type { Storage } from "./parts/durablePart.ts";
-export { type TemporaryDirectory, temporaryDirectory } from "./storage/temporaryDirectory.ts";
+} from "./durable/storage/layout.ts";
+export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./durable/storage/logRecord.ts";
+export { DamagedLogError, SEGMENT_HEAD, type Segment, beginsWithSnapshot, readLog } from "./durable/storage/readLog.ts";
+export type { Storage } from "./kernel/parts/durablePart.ts";
+export { type TemporaryDirectory, temporaryDirectory } from "./durable/storage/temporaryDirectory.ts";
 export {
   type DeployedRole,
   type Deployment,
   type DeploymentOptions,
   deploy,
   issuingInstances,
-} from "./system/deployment.ts";
+} from "./kernel/system/deployment.ts";
 export {
   listStrayEntries,
   type OwnedEntry,
@@ -119,8 +124,8 @@ export {
   isContainer,
   listEntries,
   ownersWithin,
-} from "./system/ownership.ts";
-export { allInvariants, historyInvariants, snapshotInvariants, type Snapshot } from "./system/invariants.ts";
+} from "./kernel/system/ownership.ts";
+export { allInvariants, historyInvariants, snapshotInvariants, type Snapshot } from "./kernel/system/invariants.ts";
 export {
   type Choose,
   type ClientStyle,
@@ -136,15 +141,15 @@ export {
   instances,
   system,
   type SnapshotInvariant,
-} from "./system/system.ts";
-export type { AccessOptions } from "./transport/clusterAccess.ts";
-export { MemoryTransport } from "./wire/memoryTransport.ts";
-export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./transport/security.ts";
-export { listen } from "./transport/connection.ts";
-export { readGreeting, RefusedError } from "./transport/handshake.ts";
-export type { Peer } from "./transport/linkCodec.ts";
-export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./transport/tcpTransport.ts";
-export type { Backlog, ChannelEvents, Delivery, Log } from "./wire/transport.ts";
+} from "./kernel/system/system.ts";
+export type { AccessOptions } from "./network/transport/clusterAccess.ts";
+export { MemoryTransport } from "./kernel/wire/memoryTransport.ts";
+export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./network/transport/security.ts";
+export { listen } from "./network/transport/connection.ts";
+export { readGreeting, RefusedError } from "./network/transport/handshake.ts";
+export type { Peer } from "./network/transport/linkCodec.ts";
+export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./network/transport/tcpTransport.ts";
+export type { Backlog, ChannelEvents, Delivery, Log } from "./kernel/wire/transport.ts";
 export {
   type DeployedInstance,
   type DeployedNode,
@@ -152,26 +157,26 @@ export {
   type LogicalAddress,
   printInstance,
   printLogical,
-} from "./wire/address.ts";
-export { decodePayload } from "./wire/codec/payloadDecoder.ts";
-export { resetEncoder } from "./wire/codec/payloadEncoder.ts";
-export { findNaN } from "./wire/codec/payloadError.ts";
-export { classOf, isInstance, kindOf } from "./wire/codec/plainData.ts";
-export { printInOrder, printPayload } from "./wire/codec/printPayload.ts";
-export { describeMessage } from "./wire/description.ts";
-export type { Incoming, Outgoing, ReplyAddress } from "./wire/message.ts";
+} from "./kernel/wire/address.ts";
+export { decodePayload } from "./kernel/wire/codec/payloadDecoder.ts";
+export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
+export { findNaN } from "./kernel/wire/codec/payloadError.ts";
+export { classOf, isInstance, kindOf } from "./kernel/wire/codec/plainData.ts";
+export { printInOrder, printPayload } from "./kernel/wire/codec/printPayload.ts";
+export { describeMessage } from "./kernel/wire/description.ts";
+export type { Incoming, Outgoing, ReplyAddress } from "./kernel/wire/message.ts";
 export {
   coordinationKind,
   resumptionOf,
   deadlineHandler,
   replyHandler,
   timerHandler,
-} from "./wire/reservedHandlers.ts";
-export type { Acknowledgement, Stamp } from "./wire/stamp.ts";
-export { messageOf } from "./routing/variants.ts";
+} from "./kernel/wire/reservedHandlers.ts";
+export type { Acknowledgement, Stamp } from "./kernel/wire/stamp.ts";
+export { messageOf } from "./kernel/routing/variants.ts";
 
-export { isDate } from "./wire/codec/dates.ts";
-export { memberOf, partOf } from "./routing/fieldPaths.ts";
-export { sendPayload } from "./system/references.ts";
-export { shareContainers, walkReferences } from "./state/walkReferences.ts";
-export { GATHERED, holdsOneProcess, requireWholeSystem } from "./storage/processFile.ts";
+export { isDate } from "./kernel/wire/codec/dates.ts";
+export { memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
+export { sendPayload } from "./kernel/system/references.ts";
+export { shareContainers, walkReferences } from "./kernel/state/walkReferences.ts";
+export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage/processFile.ts";

@@ -2,17 +2,17 @@
 import type { RoleClass } from "../../decorators/binding.ts";
 import type { RunOptions } from "../../tools/cluster/runInMemory.ts";
 import type { RunResult } from "../../tools/cluster/runResult.ts";
-import type { Client } from "../client/client.ts";
+import type { Client } from "../kernel/client/client.ts";
 import { PART_MODULES } from "../loading/loadParts.ts";
 import { OnDemand } from "../loading/onDemand.ts";
-import type { ConnectOptions } from "../process/connect.ts";
-import type { RunningNode, StartNodeOptions } from "../process/startNode.ts";
-import type { SystemDefinition } from "../system/system.ts";
-import type { InstanceAddress } from "../wire/address.ts";
+import type { ConnectOptions } from "../network/process/connect.ts";
+import type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
+import type { SystemDefinition } from "../kernel/system/system.ts";
+import type { InstanceAddress } from "../kernel/wire/address.ts";
 
 export const DEFERRED = {
-  client: new OnDemand(() => import("../process/connect.ts")),
-  server: new OnDemand(() => import("../process/startNode.ts")),
+  client: new OnDemand(() => import("../network/process/connect.ts")),
+  server: new OnDemand(() => import("../network/process/startNode.ts")),
   loadGenerator: new OnDemand(() => import("../../tools/cluster/runInMemory.ts")),
 };
 

@@ -4,8 +4,8 @@
  */
 import * as loadGenerator from "../../tools/cluster/runInMemory.ts";
 import "../loading/allParts.ts";
-import * as client from "../process/connect.ts";
-import * as server from "../process/startNode.ts";
+import * as client from "../network/process/connect.ts";
+import * as server from "../network/process/startNode.ts";
 import { DEFERRED } from "./deferred.ts";
 
 DEFERRED.client.module = client;

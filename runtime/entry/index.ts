@@ -13,17 +13,17 @@ export {
   type Client,
   type Remote,
   type SendOptions,
-} from "../client/client.ts";
-export type { ClusterFile } from "../cluster/clusterFile.ts";
+} from "../kernel/client/client.ts";
+export type { ClusterFile } from "../network/cluster/clusterFile.ts";
 export { start, type EmbeddedSystem, type StartOptions } from "../loading/start.ts";
-export type { ConnectOptions } from "../process/connect.ts";
-export type { RunningNode, StartNodeOptions } from "../process/startNode.ts";
-export { partitionOf } from "../routing/partitionOf.ts";
-export type { Bound, KeyFunction, KeyValue, RoutingTable } from "../routing/routingTable.ts";
-export { InputError } from "../schema/inputRules.ts";
-export { invariantsOf, type NodeSnapshot, type Snapshot } from "../system/invariants.ts";
-export type { Program } from "../system/membership.ts";
-export { OutcomeUnknown } from "../system/replies.ts";
+export type { ConnectOptions } from "../network/process/connect.ts";
+export type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
+export { partitionOf } from "../kernel/routing/partitionOf.ts";
+export type { Bound, KeyFunction, KeyValue, RoutingTable } from "../kernel/routing/routingTable.ts";
+export { InputError } from "../kernel/schema/inputRules.ts";
+export { invariantsOf, type NodeSnapshot, type Snapshot } from "../kernel/system/invariants.ts";
+export type { Program } from "../kernel/system/membership.ts";
+export { OutcomeUnknown } from "../kernel/system/replies.ts";
 export {
   system,
   instances,
@@ -36,8 +36,8 @@ export {
   type RoleInstances,
   type SystemDefinition,
   type SnapshotInvariant,
-} from "../system/system.ts";
-export type { AccessOptions } from "../transport/clusterAccess.ts";
-export type { InstanceAddress } from "../wire/address.ts";
+} from "../kernel/system/system.ts";
+export type { AccessOptions } from "../network/transport/clusterAccess.ts";
+export type { InstanceAddress } from "../kernel/wire/address.ts";
 export { readJournal, connect, startNode, runInMemory } from "./deferred.ts";
 export { runWhenExecuted } from "./runWhenExecuted.ts";

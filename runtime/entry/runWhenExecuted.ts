@@ -1,8 +1,8 @@
 import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { RunOptions } from "../../tools/cluster/runInMemory.ts";
-import { readBuiltSchema } from "../schema/builtSchema.ts";
-import type { SystemDefinition } from "../system/system.ts";
+import { readBuiltSchema } from "../kernel/schema/builtSchema.ts";
+import type { SystemDefinition } from "../kernel/system/system.ts";
 import { DEFERRED } from "./deferred.ts";
 
 /**

@@ -1,8 +1,8 @@
 /** Imports every optional part at once, for the tools, which create hosts synchronously and for any system. */
-import * as coordination from "../channels/coordinationPart.ts";
-import * as continuations from "../continuations/asyncPart.ts";
-import * as durable from "../durability/durablePart.ts";
-import type { Parts } from "../parts/parts.ts";
+import * as coordination from "../coordination/channels/coordinationPart.ts";
+import * as continuations from "../async/asyncPart.ts";
+import * as durable from "../durable/durability/durablePart.ts";
+import type { Parts } from "../kernel/parts/parts.ts";
 import { PART_MODULES } from "./loadParts.ts";
 
 PART_MODULES.async.module = continuations;

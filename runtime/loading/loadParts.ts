@@ -1,15 +1,15 @@
 /** Decides which optional parts the hosts of a process need, and imports those. */
-import type { Parts } from "../parts/parts.ts";
-import { sealedReplies } from "../system/coordinationLayout.ts";
-import type { DeployedRole, Deployment } from "../system/deployment.ts";
-import { mayCapture, walkReferences } from "../state/walkReferences.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import type { Parts } from "../kernel/parts/parts.ts";
+import { sealedReplies } from "../kernel/system/coordinationLayout.ts";
+import type { DeployedRole, Deployment } from "../kernel/system/deployment.ts";
+import { mayCapture, walkReferences } from "../kernel/state/walkReferences.ts";
+import { kindOf } from "../kernel/wire/codec/plainData.ts";
 import { OnDemand } from "./onDemand.ts";
 
 export const PART_MODULES = {
-  async: new OnDemand(() => import("../continuations/asyncPart.ts")),
-  durable: new OnDemand(() => import("../durability/durablePart.ts")),
-  coordination: new OnDemand(() => import("../channels/coordinationPart.ts")),
+  async: new OnDemand(() => import("../async/asyncPart.ts")),
+  durable: new OnDemand(() => import("../durable/durability/durablePart.ts")),
+  coordination: new OnDemand(() => import("../coordination/channels/coordinationPart.ts")),
 };
 
 /**

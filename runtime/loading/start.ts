@@ -1,14 +1,14 @@
 /** Runs a whole system inside the calling process. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import { declaredMembership, deployMembership, serverInstances, type Program } from "../system/membership.ts";
-import { NodeRuntime } from "../host/nodeRuntime.ts";
-import { roleOf } from "../routing/roleHandlers.ts";
-import { defaultIds } from "../system/system.ts";
-import { MemoryTransport } from "../wire/memoryTransport.ts";
-import { deliveryOf, type Delivery, type Log } from "../wire/transport.ts";
-import { printLogical, type DeployedInstance } from "../wire/address.ts";
-import type { Outgoing } from "../wire/message.ts";
-import { ApplicationClient, type Client } from "../client/client.ts";
+import { declaredMembership, deployMembership, serverInstances, type Program } from "../kernel/system/membership.ts";
+import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
+import { roleOf } from "../kernel/routing/roleHandlers.ts";
+import { defaultIds } from "../kernel/system/system.ts";
+import { MemoryTransport } from "../kernel/wire/memoryTransport.ts";
+import { deliveryOf, type Delivery, type Log } from "../kernel/wire/transport.ts";
+import { printLogical, type DeployedInstance } from "../kernel/wire/address.ts";
+import type { Outgoing } from "../kernel/wire/message.ts";
+import { ApplicationClient, type Client } from "../kernel/client/client.ts";
 import { loadParts, PART_MODULES } from "./loadParts.ts";
 
 /** The options of {@link start}. */

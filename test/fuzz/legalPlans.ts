@@ -6,7 +6,7 @@ import { openInMemory } from "../support/openInMemory.ts";
 import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
 import { Random } from "./generate/random.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";

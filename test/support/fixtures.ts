@@ -10,7 +10,7 @@ import { openInMemory } from "./openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
 import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../runtime/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
 import type { ExpectedDiagnostic } from "./expectedDiagnostics.ts";
 import { fixtureFolder, fixtureNames } from "./fixtureFolders.ts";
 import { writeFiles } from "./writeFiles.ts";

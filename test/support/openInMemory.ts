@@ -76,8 +76,8 @@ function createProject(): Project {
 
 /** The runtime declarations that generated components need to type-check. */
 const NAMED_BY_GENERATED_CODE = [
-  "runtime/system/system.ts",
-  "runtime/routing/routingTable.ts",
-  "runtime/routing/roleHandlers.ts",
+  "runtime/kernel/system/system.ts",
+  "runtime/kernel/routing/routingTable.ts",
+  "runtime/kernel/routing/roleHandlers.ts",
 ];
-const RUNTIME = `export type * from "./system/system.ts";\nexport type * from "./routing/routingTable.ts";\nexport type * from "../decorators/schema.ts";\n`;
+const RUNTIME = `export type * from "./kernel/system/system.ts";\nexport type * from "./kernel/routing/routingTable.ts";\nexport type * from "../decorators/schema.ts";\n`;

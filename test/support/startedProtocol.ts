@@ -1,6 +1,6 @@
 /** Loads an accepted fixture as a process does, to see what becomes of a change to its constants. */
-import { freezeConstants } from "../../runtime/constants/freezeConstants.ts";
-import type { RewrittenSystem } from "../../runtime/system/system.ts";
+import { freezeConstants } from "../../runtime/kernel/constants/freezeConstants.ts";
+import type { RewrittenSystem } from "../../runtime/kernel/system/system.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { checkFixture, type CheckedFixture, type Fixture } from "./fixtures.ts";
 

@@ -3,15 +3,15 @@ import * as testing from "riven/testing";
 import { withMutedSinks } from "../../decorators/sink.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
-import { deploy, type Deployment } from "../../runtime/system/deployment.ts";
+import { deploy, type Deployment } from "../../runtime/kernel/system/deployment.ts";
 import {
   instances,
   passiveDriver,
   type NodeClass,
   type RewrittenSystem,
   type SystemDefinition,
-} from "../../runtime/system/system.ts";
-import { encodePayload } from "../../runtime/wire/codec/payloadEncoder.ts";
+} from "../../runtime/kernel/system/system.ts";
+import { encodePayload } from "../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { payloadOf } from "../fuzz/grammar/instance.ts";
 import { CLIENTS, type FuzzedProgram } from "../fuzz/grammar/printProgram.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";

@@ -1,4 +1,4 @@
-import { ComponentHost } from "../../runtime/host/componentHost.ts";
+import { ComponentHost } from "../../runtime/kernel/host/componentHost.ts";
 import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import { ModulesInMemory } from "../fuzz/inMemory.ts";
 import { protocolSubject } from "./differential.ts";

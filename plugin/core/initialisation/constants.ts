@@ -1,6 +1,6 @@
 /**
  * Lists the constants and classes on which an analysis relies. The compiler does not prove that they stay as their modules have
- * left them: runtime/constants freezes them. Both must agree on which parts of a constant that covers.
+ * left them: runtime/kernel/constants freezes them. Both must agree on which parts of a constant that covers.
  */
 import { ANY_KEY } from "../../../decorators/constants.ts";
 import { contains, type Span } from "../../model/span.ts";

@@ -86,7 +86,7 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
   }
 }
 
-/** Tests whether a cell lies outside the entries of a field, as runtime/state/forgetting/entryIndex.ts delimits them. */
+/** Tests whether a cell lies outside the entries of a field, as runtime/kernel/state/forgetting/entryIndex.ts delimits them. */
 function leavesEntry({ heap }: Activation, self: Data, field: string, { field: read, keys }: Cell): boolean {
   let holders = self.objects.flatMap((one) => heap.lookup(one, field).objects);
   const entries = holders.flatMap((one) => heap.lookup(one, undefined).objects);

@@ -4,11 +4,11 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { ambient } from "../../../decorators/ambient.ts";
-import { capturesOf } from "../../../runtime/continuations/captures.ts";
-import { running } from "../../../runtime/continuations/continuations.ts";
-import { isAlive, merge, type Holder } from "../../../runtime/continuations/holders.ts";
+import { capturesOf } from "../../../runtime/async/captures.ts";
+import { running } from "../../../runtime/async/continuations.ts";
+import { isAlive, merge, type Holder } from "../../../runtime/async/holders.ts";
 import { SimulatedStorage } from "../../../tools/simulator/host/simulatedStorage.ts";
-import { Stage, type Actor } from "../../runtime/continuations/stage.ts";
+import { Stage, type Actor } from "../../runtime/async/stage.ts";
 import { fault, FAULT } from "../../support/fault.ts";
 import { Random } from "../generate/random.ts";
 import { createGate, OPERATIONS, printGraph, runSteps, type Step, type World } from "./operations.ts";

@@ -1,9 +1,9 @@
 import { inferMessageFlow } from "../../../plugin/analysis/footprints/inferMessageFlow.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
-import { deploy, receives } from "../../../runtime/system/deployment.ts";
-import { findArrivalProblem } from "../../../runtime/host/validateArrival.ts";
-import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { deploy, receives } from "../../../runtime/kernel/system/deployment.ts";
+import { findArrivalProblem } from "../../../runtime/kernel/host/validateArrival.ts";
+import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 
 const protocol = readProtocol(

@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 import { Durable, Forget, journal, OnStart, Role } from "riven";
 import { instances, start, system, type NodeClass, type Program } from "riven/runtime";
-import { ComponentHost } from "../../../runtime/host/componentHost.ts";
+import { ComponentHost } from "../../../runtime/kernel/host/componentHost.ts";
 import { loadParts } from "../../../runtime/loading/loadParts.ts";
-import { defaultRouting } from "../../../runtime/system/defaultRouting.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
-import type { DeployedInstance } from "../../../runtime/wire/address.ts";
-import hub from "../channels/hub.run.ts";
-import rewrittenHub from "../channels/hub.rewritten.ts";
+import { defaultRouting } from "../../../runtime/kernel/system/defaultRouting.ts";
+import { deploy } from "../../../runtime/kernel/system/deployment.ts";
+import type { DeployedInstance } from "../../../runtime/kernel/wire/address.ts";
+import hub from "../coordination/channels/hub.run.ts";
+import rewrittenHub from "../coordination/channels/hub.rewritten.ts";
 import { ALWAYS_LOADED, loadedFolders } from "./loadedFolders.ts";
 
 @Role()

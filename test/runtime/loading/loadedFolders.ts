@@ -1,20 +1,7 @@
 import { pathToFileURL } from "node:url";
 
 /** The folders that every protocol needs. */
-export const ALWAYS_LOADED = [
-  "client",
-  "constants",
-  "entry",
-  "host",
-  "loading",
-  "parts",
-  "routing",
-  "schema",
-  "scope",
-  "state",
-  "system",
-  "wire",
-].map((folder) => `runtime/${folder}`);
+export const ALWAYS_LOADED = ["runtime/entry", "runtime/kernel", "runtime/loading"];
 
 /** Lists the folders of the runtime, the compiler and the tools in the output of listLoaded.ts. */
 export function loadedFolders(output: string, root: string): readonly string[] {

@@ -1,5 +1,5 @@
 import { heardEvent } from "./recordedEvent.ts";
-import type { ExternalEvent } from "../../../runtime/system/system.ts";
+import type { ExternalEvent } from "../../../runtime/kernel/system/system.ts";
 
 /** The time for which clients may receive nothing before the system is considered stuck. */
 const PATIENCE_MILLISECONDS = 60_000;

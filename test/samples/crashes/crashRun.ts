@@ -3,12 +3,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { historyInvariants } from "../../../runtime/system/invariants.ts";
-import { temporaryDirectory } from "../../../runtime/storage/temporaryDirectory.ts";
+import { historyInvariants } from "../../../runtime/kernel/system/invariants.ts";
+import { temporaryDirectory } from "../../../runtime/durable/storage/temporaryDirectory.ts";
 import { launch } from "../../../tools/cluster/supervisor/launch.ts";
 import { folderOfSample } from "../sampleNames.ts";
 import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
-import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/system/system.ts";
+import type { ExternalEvent, RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
 import { ClientsView } from "./clientsView.ts";
 
 export interface CrashRun {

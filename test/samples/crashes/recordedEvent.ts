@@ -1,8 +1,8 @@
 /** Reports a client process's events to its parent as log lines. */
-import { decodePayload } from "../../../runtime/wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { decodePayload } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import type { FromChild } from "../../../tools/cluster/supervisor/ipc.ts";
-import type { ExternalEvent } from "../../../runtime/system/system.ts";
+import type { ExternalEvent } from "../../../runtime/kernel/system/system.ts";
 
 const MARK = "what a client saw: ";
 

@@ -4,10 +4,10 @@
  * crashes nodes that have just promised or proposed, and changes leaders constantly. Runs are short, so many can be
  * tried.
  */
-import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
-import type { Deployment } from "../../../runtime/system/deployment.ts";
-import type { Outgoing } from "../../../runtime/wire/message.ts";
-import type { DeployedInstance, DeployedNode } from "../../../runtime/wire/address.ts";
+import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import type { Deployment } from "../../../runtime/kernel/system/deployment.ts";
+import type { Outgoing } from "../../../runtime/kernel/wire/message.ts";
+import type { DeployedInstance, DeployedNode } from "../../../runtime/kernel/wire/address.ts";
 import { randomScheduler, SimulatedCluster, withoutHostCalls, type Command } from "../../../tools/simulator/index.ts";
 import { findDisagreementsAmong, type Sent } from "./logInvariants.ts";
 

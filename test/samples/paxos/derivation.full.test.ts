@@ -1,7 +1,7 @@
 /** Checks that Riven derives the paper's hand-made rewrite of Multi-Paxos, and refuses the textbook acceptor. */
 import { join } from "node:path";
 import { compile } from "../../../plugin/pipeline.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/kernel/system/deployment.ts";
 import { loadSample } from "../sampleNames.ts";
 
 const folder = (name: string): string => join(process.cwd(), "samples", name);

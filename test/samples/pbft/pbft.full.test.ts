@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compile, isUneditedPlan } from "../../../plugin/internal.ts";
 import { decodePayload, deploy, type DeployedInstance, type Outgoing } from "../../../runtime/index.ts";
-import { encodePayload } from "../../../runtime/wire/codec/payloadEncoder.ts";
+import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { digestOf, voteText, type Proposal } from "../../../samples/pbft/messages.ts";
 import rewritten from "../../../samples/pbft/rewritten/index.ts";
 import { pbft, SECRET } from "../../../samples/pbft/run.ts";

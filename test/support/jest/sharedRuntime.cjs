@@ -41,7 +41,7 @@ module.exports = class SharedRuntime {
   #levelRealm() {
     const load = (path) => this.requireModule(join(this.#config.rootDir, path));
     // The first host protects the built-ins for good, so every file starts with them protected.
-    load("runtime/host/builtIns.ts").protectBuiltIns();
+    load("runtime/kernel/host/builtIns.ts").protectBuiltIns();
     // The first bound module of this file sets both again.
     const { ambient } = load("decorators/ambient.ts");
     delete ambient.isLoaded;

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { findHierarchy } from "../../../tools/bench/cpuGroups.ts";
 import { readResult } from "../../../tools/bench/resultFiles.ts";
 import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
-import { until } from "../../runtime/transport/network.ts";
+import { until } from "../../runtime/network/transport/network.ts";
 
 let folder: string;
 beforeEach(() => {

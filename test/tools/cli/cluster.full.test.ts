@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readClusterFile } from "../../../runtime/cluster/clusterFile.ts";
-import { freePort, withFreePorts } from "../../runtime/process/localCluster.ts";
-import { ForeignClient } from "../../runtime/relay/foreignClient.ts";
-import { until } from "../../runtime/transport/network.ts";
+import { readClusterFile } from "../../../runtime/network/cluster/clusterFile.ts";
+import { freePort, withFreePorts } from "../../runtime/network/process/localCluster.ts";
+import { ForeignClient } from "../../runtime/network/relay/foreignClient.ts";
+import { until } from "../../runtime/network/transport/network.ts";
 import { typescriptLoaderUrl } from "../../support/loader/typescriptLoader.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 

@@ -1,8 +1,8 @@
 import { transformSync } from "esbuild";
 import { runInThisContext } from "node:vm";
 import { ts } from "ts-morph";
-import { freezeConstants } from "../../../runtime/constants/freezeConstants.ts";
-import type { ModuleConstant } from "../../../runtime/constants/moduleConstant.ts";
+import { freezeConstants } from "../../../runtime/kernel/constants/freezeConstants.ts";
+import type { ModuleConstant } from "../../../runtime/kernel/constants/moduleConstant.ts";
 import { bindModule } from "../../../tools/loader/bindModule.ts";
 
 const SOURCE = "const SIZES = [1]; export const LIMITS = { max: 1 }; export const sizes = () => SIZES;";

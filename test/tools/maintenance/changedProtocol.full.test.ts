@@ -6,9 +6,9 @@ import type { NamedSchema, Schema } from "../../../decorators/schema.ts";
 import { migrate, type Migration, type RoleMigration } from "../../../tools/maintenance/migrate.ts";
 import { MaintenanceRefusal } from "../../../tools/repartition/refusal.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
-import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
+import { partitionOf } from "../../../runtime/kernel/routing/partitionOf.ts";
 import { quickFiles } from "../repartition/library.ts";
-import { contentsOf, killedAt, start } from "../../runtime/storage/dataFiles.ts";
+import { contentsOf, killedAt, start } from "../../runtime/durable/storage/dataFiles.ts";
 import {
   COUNTS,
   deployVersion,

@@ -1,12 +1,17 @@
 /** A partitioned store of counts whose durable field, type and key function vary between versions. */
 import { Durable, On, Role } from "../../../decorators/index.ts";
 import type { Schema } from "../../../decorators/schema.ts";
-import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
+import { deploy, type Deployment } from "../../../runtime/kernel/system/deployment.ts";
 import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
-import type { KeyValue } from "../../../runtime/routing/routingTable.ts";
+import type { KeyValue } from "../../../runtime/kernel/routing/routingTable.ts";
 import { runInMemory } from "../../../tools/cluster/runInMemory.ts";
-import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
-import { instances, system, type RewrittenSystem, type SystemDefinition } from "../../../runtime/system/system.ts";
+import { instanceDirectory } from "../../../runtime/durable/storage/instanceDirectory.ts";
+import {
+  instances,
+  system,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../../runtime/kernel/system/system.ts";
 
 @Role({ external: true })
 abstract class Client {

@@ -2,15 +2,15 @@
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { LOGGED } from "../../../runtime/index.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/kernel/system/deployment.ts";
 import { status } from "../../../tools/deploy/processCommands.ts";
 import { replaceLogs } from "../../../tools/maintenance/replaceLogs.ts";
 import { gather, scatter } from "../../../tools/maintenance/transfer.ts";
 import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
 import { reconcile } from "../../../tools/repartition/reconcile.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
-import { Editor, Register, register, rewrittenRegister } from "../../runtime/coordination/register.ts";
-import { LocalCluster } from "../../runtime/process/localCluster.ts";
+import { Editor, Register, register, rewrittenRegister } from "../../runtime/coordination/barriers/register.ts";
+import { LocalCluster } from "../../runtime/network/process/localCluster.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { overwrite } from "../repartition/library.ts";
 

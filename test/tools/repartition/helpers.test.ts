@@ -1,7 +1,7 @@
-import { replayFields } from "../../../runtime/durability/durableReplay.ts";
-import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
-import type { ComponentRoute } from "../../../runtime/routing/routingTable.ts";
-import { compareComponents, type ComponentLayout } from "../../../runtime/storage/layout.ts";
+import { replayFields } from "../../../runtime/durable/durability/durableReplay.ts";
+import { partitionOf } from "../../../runtime/kernel/routing/partitionOf.ts";
+import type { ComponentRoute } from "../../../runtime/kernel/routing/routingTable.ts";
+import { compareComponents, type ComponentLayout } from "../../../runtime/durable/storage/layout.ts";
 import type { LogExchange } from "../../../runtime/index.ts";
 import { mergeComponent, separatesAliases, stageComponent } from "../../../tools/repartition/componentState.ts";
 import { isSameValue, withPartOf } from "../../../tools/repartition/partitionField.ts";

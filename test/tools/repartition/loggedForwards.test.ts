@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { start } from "../../../runtime/loading/start.ts";
 import { listPendingForwards, LOGGED, logPath } from "../../../runtime/index.ts";
-import { deploy } from "../../../runtime/system/deployment.ts";
+import { deploy } from "../../../runtime/kernel/system/deployment.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
 import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 

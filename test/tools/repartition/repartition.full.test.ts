@@ -1,17 +1,17 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { deploy, type Deployment } from "../../../runtime/system/deployment.ts";
-import { readJournal } from "../../../runtime/durability/readJournal.ts";
+import { deploy, type Deployment } from "../../../runtime/kernel/system/deployment.ts";
+import { readJournal } from "../../../runtime/durable/durability/readJournal.ts";
 import { MaintenanceRefusal } from "../../../tools/repartition/refusal.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
 import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
-import { partitionOf } from "../../../runtime/routing/partitionOf.ts";
-import { takeDataDirectory } from "../../../runtime/durability/dataDirectory.ts";
-import { instanceDirectory } from "../../../runtime/storage/instanceDirectory.ts";
-import { readLayout } from "../../../runtime/storage/layout.ts";
-import { segmentName } from "../../../runtime/storage/logManifest.ts";
-import { contentsOf, killedAt, start } from "../../runtime/storage/dataFiles.ts";
+import { partitionOf } from "../../../runtime/kernel/routing/partitionOf.ts";
+import { takeDataDirectory } from "../../../runtime/durable/durability/dataDirectory.ts";
+import { instanceDirectory } from "../../../runtime/durable/storage/instanceDirectory.ts";
+import { readLayout } from "../../../runtime/durable/storage/layout.ts";
+import { segmentName } from "../../../runtime/durable/storage/logManifest.ts";
+import { contentsOf, killedAt, start } from "../../runtime/durable/storage/dataFiles.ts";
 import {
   coordinatedLibrary,
   deployLibrary,

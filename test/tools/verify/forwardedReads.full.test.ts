@@ -1,5 +1,5 @@
 /** A forward may read a record that is not stable, if its instance then releases nothing until it is. */
-import { Durability } from "../../../runtime/durability/durability.ts";
+import { Durability } from "../../../runtime/durable/durability/durability.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { checkFixture, readFixture, removeScratchFolder } from "../../support/fixtures.ts";
 import { loadGenerated } from "../../support/generatedClients.ts";

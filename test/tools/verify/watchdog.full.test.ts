@@ -4,7 +4,7 @@ import { renderExact } from "../../../tools/cli/verify/renderExact.ts";
 import { hasGaps, renderReach } from "../../../tools/cli/verify/renderReach.ts";
 import { verifyExactly, type ExactOptions } from "../../../tools/verify/exhaustive/verifyExactly.ts";
 import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
-import { instances, system, type NodeClass } from "../../../runtime/system/system.ts";
+import { instances, system, type NodeClass } from "../../../runtime/kernel/system/system.ts";
 
 @Role({ external: true })
 abstract class Caller {

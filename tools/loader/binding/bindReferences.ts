@@ -7,7 +7,7 @@ import { closest, endOf, isVariable, isWritten, keyName, resolverOf, startOf, ty
 
 const OF_COLLECTIONS = ["has", "delete", "clear", "keys", "values", "entries", "forEach"];
 
-/** runtime/scope/hostedGlobals.ts or hostedTimers.ts has a replacement for each of these. */
+/** runtime/kernel/scope/hostedGlobals.ts or hostedTimers.ts has a replacement for each of these. */
 const HOSTED: ReadonlySet<string> = new Set([
   ...SCHEDULERS,
   ...["Date", "Math.random", "performance.now", "crypto.randomUUID"],

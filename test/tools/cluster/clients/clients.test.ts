@@ -1,7 +1,7 @@
 import { LoadMeter, mergeMeasurements } from "../../../../tools/cluster/clients/loadMeter.ts";
 import { printRunResult } from "../../../../tools/cluster/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
-import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
+import { banking, rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
 import { measureProgress } from "../../../support/cluster/measureProgress.ts";
 
 const quick = { clients: 3, inflight: 5, warmUpSeconds: 0.05, seconds: 0.2 };

@@ -1,3 +1,3 @@
-import { rewrittenBanking } from "../../../runtime/host/banking.ts";
+import { rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
 
 export default rewrittenBanking;

@@ -1,3 +1,3 @@
-import { banking } from "../../../runtime/host/banking.ts";
+import { banking } from "../../../runtime/kernel/host/banking.ts";
 
 export default banking;

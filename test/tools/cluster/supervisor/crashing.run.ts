@@ -1,7 +1,7 @@
 /** A role that crashes its process, to test how the supervisor reports failures. */
 import { On, Role } from "../../../../decorators/index.ts";
-import { instances, system } from "../../../../runtime/system/system.ts";
-import { Auditor, Bank, Depositor } from "../../../runtime/host/banking.ts";
+import { instances, system } from "../../../../runtime/kernel/system/system.ts";
+import { Auditor, Bank, Depositor } from "../../../runtime/kernel/host/banking.ts";
 
 @Role()
 class Saboteur {

@@ -1,13 +1,13 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readJournal } from "../../../../runtime/durability/readJournal.ts";
+import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
 import type { RunResult } from "../../../../tools/cluster/runResult.ts";
 import { launch } from "../../../../tools/cluster/supervisor/launch.ts";
 import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
-import { banking, rewrittenBanking } from "../../../runtime/host/banking.ts";
-import { until } from "../../../runtime/transport/network.ts";
-import { partitionedSaving, saving } from "../../../runtime/durability/vault.ts";
+import { banking, rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
+import { until } from "../../../runtime/network/transport/network.ts";
+import { partitionedSaving, saving } from "../../../runtime/durable/durability/vault.ts";
 import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
 
 const folders: string[] = [];

@@ -1,3 +1,3 @@
-import { partitionedSaving } from "../../../runtime/durability/vault.ts";
+import { partitionedSaving } from "../../../runtime/durable/durability/vault.ts";
 
 export default partitionedSaving;

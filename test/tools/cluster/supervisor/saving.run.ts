@@ -1,3 +1,3 @@
-import { saving } from "../../../runtime/durability/vault.ts";
+import { saving } from "../../../runtime/durable/durability/vault.ts";
 
 export default saving;

@@ -1,7 +1,7 @@
 /** State that `describe` cannot read must not merge distinct states, which would give a false "exhausted" verdict. */
 import { On, peer, Role, self, type Ref } from "riven";
 import { modelCheck, type ModelCheckResult } from "../../../../tools/simulator/index.ts";
-import { instances, system, type Invariant } from "../../../../runtime/system/system.ts";
+import { instances, system, type Invariant } from "../../../../runtime/kernel/system/system.ts";
 
 @Role({ external: true })
 abstract class Client {

@@ -1,5 +1,5 @@
 /** Every history of a simulated run must be a path in the model checker's state space. */
-import { deploy, type Deployment } from "../../../../runtime/system/deployment.ts";
+import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import {
   createStateSpace,
   randomScheduler,
@@ -10,7 +10,7 @@ import {
   type StateSpaceOptions,
 } from "../../../../tools/simulator/index.ts";
 import { printEvent } from "../../../../tools/simulator/modelcheck/automaton.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/system/system.ts";
+import type { RewrittenSystem, SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
 import { ballots, heldBackAbove } from "../../../fixtures/verify/ballots.ts";
 import { bank, askedDirectlyAndHeld } from "../../../fixtures/verify/bank.ts";
 import { batcher, flushedInOnePartition } from "../../../fixtures/verify/batcher.ts";

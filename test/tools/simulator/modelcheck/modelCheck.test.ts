@@ -7,14 +7,14 @@ import {
   type ModelCheckOptions,
   type Progress,
 } from "../../../../tools/simulator/index.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import {
   instances,
   system,
   type Invariant,
   type SystemDefinition,
   type SnapshotInvariant,
-} from "../../../../runtime/system/system.ts";
+} from "../../../../runtime/kernel/system/system.ts";
 import { replica, throughProxies } from "../../../fixtures/verify/replica.ts";
 import { bank, relayed } from "../../../fixtures/verify/bank.ts";
 import {

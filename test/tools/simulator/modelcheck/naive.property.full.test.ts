@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { Every, On, OnStart, peers, Role, self, type Ref } from "riven";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { modelCheck } from "../../../../tools/simulator/index.ts";
-import { instances, system, type SystemDefinition } from "../../../../runtime/system/system.ts";
+import { instances, system, type SystemDefinition } from "../../../../runtime/kernel/system/system.ts";
 import { checkNaively } from "./naive.ts";
 
 /** A generated reaction, which a node selects by its state and input. */

@@ -2,9 +2,9 @@
  * A reference model checker. It reaches each state by rerunning the whole system, and identifies states by inspecting
  * the nodes. It supports only original systems with messages, operations and repeated timers.
  */
-import type { Deployment } from "../../../../runtime/system/deployment.ts";
-import type { Outgoing } from "../../../../runtime/wire/message.ts";
-import { printLogical, type DeployedInstance } from "../../../../runtime/wire/address.ts";
+import type { Deployment } from "../../../../runtime/kernel/system/deployment.ts";
+import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { printLogical, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { SimulatedCluster, withoutHostCalls, type Command } from "../../../../tools/simulator/index.ts";
 import { canonicalText } from "../../../../tools/simulator/modelcheck/canonicalText.ts";
 

@@ -1,6 +1,6 @@
 /** Computes the trace hashes of several samples under every scheduler. */
 import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
-import { deploy } from "../../../../runtime/system/deployment.ts";
+import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";
 import { loadSample } from "../../../samples/sampleNames.ts";
 

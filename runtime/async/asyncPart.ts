@@ -1,0 +1,61 @@
+/** Connects the continuations of a host with its promises, its held state and its requests. */
+import type { AsyncPart, Scheduler } from "../kernel/parts/asyncPart.ts";
+import type { ContainerLog } from "../kernel/parts/durablePart.ts";
+import type { StateTracker } from "../kernel/state/membraneTracker.ts";
+import type { DeployedAsk } from "../kernel/system/deployment.ts";
+import { OutcomeUnknown, readReply, type Outcome } from "../kernel/system/replies.ts";
+import { printLogical, type LogicalAddress } from "../kernel/wire/address.ts";
+import type { Incoming } from "../kernel/wire/message.ts";
+import { deadlineHandler } from "../kernel/wire/reservedHandlers.ts";
+import { Continuations, type Alarm } from "./continuations.ts";
+import { HeldState } from "./heldState.ts";
+import { HostedPromise } from "./hostedPromise.ts";
+import { ASYNC_GLOBALS } from "./hostedTimers.ts";
+
+/** The deadline of a request that waits for its reply. */
+interface Pending extends Alarm {
+  readonly ask: DeployedAsk;
+  readonly asked: LogicalAddress;
+  readonly settle: (outcome: Outcome) => void;
+}
+
+class HostScheduler extends Continuations implements Scheduler {
+  hold(tracker: StateTracker, log: ContainerLog | undefined): HeldState {
+    return (this.held = new HeldState(tracker, log));
+  }
+
+  isHosted(value: unknown): value is HostedPromise {
+    return value instanceof HostedPromise;
+  }
+
+  isRejected(promise: HostedPromise): boolean {
+    return HostedPromise.stateOf(promise) === "rejected";
+  }
+
+  beginRequest(ask: DeployedAsk, asked: LogicalAddress): readonly [id: string, reply: HostedPromise] {
+    const { promise, resolve, reject } = HostedPromise.withResolvers();
+    const { deadline: milliseconds, message } = ask;
+    const ring = (): void => {
+      const subject = `${message} to ${printLogical(asked)}`;
+      reject(new OutcomeUnknown(`${subject} was not answered within ${String(milliseconds)} ms.`));
+    };
+    const settle = (outcome: Outcome): void => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value));
+    const handler = deadlineHandler(message);
+    const key = this.inputs.name();
+    const pending: Pending = { handler, key, origin: this.origin, milliseconds, ring, ask, asked, settle };
+    this.arm(pending);
+    return [key, promise];
+  }
+
+  receiveReply(message: string, { from, payload, ask }: Incoming): void {
+    if (ask === undefined) return;
+    const pending = this.find(ask.id) as Partial<Pending> | undefined;
+    const isAsked =
+      pending?.ask?.message === message && pending.asked?.role === from.role && pending.asked.id === from.id;
+    if (pending !== undefined && !isAsked) return;
+    this.disarm({ handler: deadlineHandler(message), key: ask.id });
+    if (pending?.ask !== undefined) pending.settle?.(readReply(pending.ask, from, payload, pending.ask.findProblem));
+  }
+}
+
+export const asyncPart: AsyncPart = { globals: ASYNC_GLOBALS, Scheduler: HostScheduler };

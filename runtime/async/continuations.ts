@@ -1,0 +1,351 @@
+/**
+ * Runs the promise reactions and timer callbacks of one host. An activation is one message, reply or timer, plus every
+ * reaction that follows, so the host drains the queue of reactions before it commits.
+ */
+import type { SchedulerOptions, TimerClock } from "../kernel/parts/asyncPart.ts";
+import { runningScope, type HostScope } from "../kernel/scope/hostScope.ts";
+import { rawOf } from "../kernel/state/membraneViews.ts";
+import type { Captures } from "./captures.ts";
+import type { HeldState } from "./heldState.ts";
+import type { Holder } from "./holders.ts";
+import type { InitialTimers } from "../kernel/scope/initialTimers.ts";
+import type { Inputs } from "../kernel/scope/inputs.ts";
+import type { DrawTest } from "../kernel/scope/drawnKeys.ts";
+
+/** An activation that has created promises or timers. Its continuations run as part of it, under its scope and key. */
+export class Origin implements Holder {
+  pending = 0;
+  /** The number of its timers that have not been cleared. */
+  timers = 0;
+  revival: Holder["revival"];
+  held: Holder["held"] = [];
+  idle: Holder["idle"];
+  taken: Holder["taken"];
+  leader: Holder["leader"];
+  followers: Holder["followers"];
+  isInitial = false;
+  storesCode = false;
+  /** True for the origin of a timer that holds nothing. It never runs, because each firing gets a fork. */
+  isTemplate = false;
+  /** Assigned once a later activation can reach the origin. */
+  name: string | undefined;
+  /** Restores what the host knew about the activation when it last ran. */
+  restore: (() => void) | undefined;
+  /** The last activations that touched the origin's promises, and that ran its code. */
+  visitedIn: number;
+  ranIn = 0;
+
+  constructor(
+    readonly handler: string,
+    readonly bornIn: number,
+    readonly drawTest?: DrawTest,
+  ) {
+    this.visitedIn = bornIn;
+  }
+
+  get mayRevive(): boolean {
+    return this.timers > 0 || this.leader !== undefined || this.followers !== undefined;
+  }
+
+  /** Creates an origin for one pending callback, with the same scope and key but without locals. */
+  fork(isTemplate: boolean): Origin {
+    const fork = new Origin(this.handler, this.bornIn, this.drawTest);
+    return Object.assign(fork, { restore: this.restore, pending: 1, isTemplate });
+  }
+}
+
+/** A timer or a deadline, which the clock knows by `handler` and `key`. */
+export interface Alarm {
+  readonly handler: string;
+  readonly key: string;
+  origin: Origin;
+  readonly milliseconds: number;
+  readonly ring: () => void;
+}
+
+/** The name under which the observer sees continuations. No field can have it. */
+const CELLS = "#continuations";
+/** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
+export const INITIAL_PROMISES = "#constructor";
+const NO_FAILURES: readonly unknown[] = [];
+/** A handler gets a warning once this many of its activations have each compared more containers than `SLOW_WORK`. */
+const SLOW_ACTIVATIONS = 20;
+const SLOW_WORK = 500;
+const SLOW_WARNING =
+  "is slow, because it compares many objects of the state that a timer or a suspended handler may hold. " +
+  'Let the callback of the timer capture only keys, or let a worker end when it is idle. See "The cost of held state" in docs/reference/continuations.md.';
+
+/** @throws Error outside an activation. */
+export function running(): Continuations {
+  return runningScope().scheduler as Continuations;
+}
+
+export class Continuations {
+  readonly inputs: Inputs;
+  /** Undefined during construction, and for a host without a membrane. */
+  held: HeldState | undefined;
+  initial: InitialTimers | undefined;
+  isUsed = false;
+  wasUsed = false;
+  wasSuspended = false;
+  hasResumed = false;
+
+  readonly #options: SchedulerOptions;
+  readonly #alarms = new Map<string, Alarm>();
+  readonly #slowActivations = new Map<string, number>();
+  readonly #scope: HostScope;
+  #origin: Origin | undefined;
+  #ran: Origin[] = [];
+  #jobs: (readonly [Origin, () => void])[] = [];
+  #rejections: (() => { readonly error: unknown } | undefined)[] = [];
+  #failures: unknown[] = [];
+  #undo: (() => unknown)[] = [];
+  /** The new timers whose captured variables are known. */
+  readonly #described: (readonly [Alarm, Captures])[] = [];
+  #clockChanges: ((clock: TimerClock) => void)[] = [];
+
+  constructor(options: SchedulerOptions) {
+    this.#options = options;
+    this.#scope = options.scope;
+    this.inputs = options.scope.inputs;
+    options.scope.scheduler = this;
+  }
+
+  get isRunning(): boolean {
+    return this.#scope.isRunning;
+  }
+
+  /** The origin of the running code. */
+  get origin(): Origin {
+    if (this.#origin !== undefined) return this.#origin;
+    const origin = new Origin(this.#scope.start.message, this.#scope.activation, this.#scope.start.drawTest);
+    origin.isInitial = this.initial !== undefined;
+    // The simulator does not record the names that a constructor draws.
+    if (origin.isInitial) origin.name = origin.handler;
+    this.#noteRun(origin);
+    return (this.#origin = origin);
+  }
+
+  /**
+   * Records an access to the promises or the locals of an origin. The observer sees all of them as one cell.
+   *
+   * @returns true if they are older than the running activation, so that a rollback must restore them.
+   */
+  visit(origin: Origin): boolean {
+    if (origin.visitedIn !== this.#scope.activation) {
+      origin.visitedIn = this.#scope.activation;
+      this.#report(origin);
+    }
+    return origin.bornIn !== this.#scope.activation;
+  }
+
+  /** Counts a reaction or an alarm that will run the code of `origin`. */
+  suspend(origin: Origin): void {
+    origin.pending++;
+  }
+
+  onRollback(undo: () => unknown): void {
+    if (!this.hasResumed) this.#undo.push(undo);
+  }
+
+  /** Queues a job that {@link suspend} has counted. */
+  enqueue(origin: Origin, job: () => void): void {
+    this.isUsed = true;
+    this.#jobs.push([origin, job]);
+  }
+
+  queueMicrotask(job: () => void): void {
+    this.suspend(this.origin);
+    this.enqueue(this.origin, job);
+  }
+
+  /** Registers a rejected promise, which counts as a failure unless it is handled before the activation ends. */
+  watchRejection(findUnhandled: () => { readonly error: unknown } | undefined): void {
+    this.isUsed = true;
+    this.#rejections.push(findUnhandled);
+  }
+
+  /** Counts an error that undoes nothing. */
+  fail(error: unknown): void {
+    this.isUsed = true;
+    this.#failures.push(error);
+  }
+
+  reportStray(error: Error): void {
+    this.#options.onStray(error);
+  }
+
+  /** Reads `then` without the membrane, for which it would be an access to an entry. */
+  thenOf(value: object): unknown {
+    return ((rawOf(value) ?? value) as { readonly then?: unknown }).then;
+  }
+
+  /** Returns what a reaction receives for the value of a promise. */
+  receive(value: unknown, giver: Origin | undefined): unknown {
+    return giver === undefined || this.held === undefined
+      ? value
+      : this.held.receive(value as object, giver, this.origin);
+  }
+
+  /** Sets an alarm, or sets it again. The clock learns of it when the activation commits. */
+  arm(alarm: Alarm, captures?: Captures): void {
+    if (captures !== undefined) this.#described.push([alarm, captures]);
+    if (alarm.origin.pending === 0) alarm.origin.revival = "due";
+    this.#replace(alarm.key, alarm);
+    this.#clockChanges.push((clock) => clock.set(alarm.handler, alarm.key, alarm.milliseconds));
+  }
+
+  /** Cancels an alarm. The clock hears of it even if the alarm has rung, because the order of the two matters. */
+  disarm({ handler, key }: Pick<Alarm, "handler" | "key">): void {
+    this.#replace(key, undefined);
+    this.#clockChanges.push((clock) => clock.clear(handler, key));
+  }
+
+  find(key: string): Alarm | undefined {
+    return this.#alarms.get(key);
+  }
+
+  ring(key: string): void {
+    const alarm = this.#alarms.get(key);
+    if (alarm === undefined) return;
+    this.#alarms.delete(key);
+    this.#run(alarm.origin.isTemplate ? alarm.origin.fork(false) : alarm.origin, alarm.ring);
+  }
+
+  drain(): void {
+    while (this.#jobs.length > 0) {
+      const jobs = this.#jobs;
+      this.#jobs = [];
+      for (const [origin, job] of jobs) this.#run(origin, job);
+    }
+  }
+
+  conclude(): void {
+    if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
+    for (const origin of this.#ran)
+      if (origin.pending > 1 && origin.bornIn === this.#scope.activation) this.#report(origin);
+  }
+
+  commit(): readonly unknown[] {
+    for (const origin of this.#ran) origin.pending--;
+    if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
+    this.#warnIfSlow();
+    if (this.#clockChanges.length > 0) this.postponeTimers()();
+    for (const findUnhandled of this.#rejections) {
+      const unhandled = findUnhandled();
+      if (unhandled !== undefined) this.#failures.push(unhandled.error);
+    }
+    this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
+    this.wasUsed ||= this.isUsed;
+    for (const [alarm, captures] of this.#described) this.#detach(alarm, captures);
+    const failures = this.#failures.length === 0 ? NO_FAILURES : this.#failures;
+    this.#reset();
+    return failures;
+  }
+
+  postponeTimers(): () => void {
+    const { clock } = this.#options;
+    const changes = this.#clockChanges.splice(0);
+    return () => {
+      for (const change of changes.splice(0)) {
+        if (clock === undefined) throw new Error("A handler set a timer, but this host has no clock.");
+        change(clock);
+      }
+    };
+  }
+
+  rollback(): void {
+    for (const origin of this.#ran) origin.pending--;
+    for (const undo of this.#undo.reverse()) undo();
+    this.#reset();
+  }
+
+  /** Separates a timer that holds nothing from its creator. For the creator, that is the same as clearing the timer. */
+  #detach(alarm: Alarm, captures: Captures): void {
+    const { origin, key } = alarm;
+    if (!this.#alarms.has(key) || this.held?.mayDetach(origin, captures) !== true) return;
+    origin.pending--;
+    origin.timers--;
+    alarm.origin = origin.fork(true);
+  }
+
+  #warnIfSlow(): void {
+    const { held } = this;
+    if (held === undefined) return;
+    const isSlow = held.work > SLOW_WORK;
+    held.work = 0;
+    if (!isSlow) return;
+    const { message } = this.#scope.start;
+    const count = (this.#slowActivations.get(message) ?? 0) + 1;
+    this.#slowActivations.set(message, count);
+    if (count === SLOW_ACTIVATIONS) this.#options.onSlow?.(`${message} ${SLOW_WARNING}`);
+  }
+
+  #reset(): void {
+    this.isUsed = this.hasResumed = false;
+    this.#origin = undefined;
+    if (this.#described.length > 0) this.#described.length = 0;
+    [this.#ran, this.#jobs, this.#rejections, this.#failures] = [[], [], [], []];
+    [this.#undo, this.#clockChanges] = [[], []];
+  }
+
+  #run(origin: Origin, job: () => void): void {
+    origin.pending--;
+    if (origin !== this.#origin) this.#switchTo(origin);
+    try {
+      job();
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  #switchTo(origin: Origin): void {
+    if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
+    const previous = this.#origin;
+    this.#origin = origin;
+    this.#scope.drawTest = origin.drawTest;
+    origin.restore?.();
+    this.#options.observer?.onResume?.(origin.bornIn === this.#scope.activation ? undefined : origin.handler);
+    const resumes = origin.ranIn !== this.#scope.activation;
+    if (resumes) {
+      this.hasResumed = true;
+      this.#noteRun(origin);
+      this.visit(origin);
+    }
+    this.held?.switchTo(origin, resumes, previous);
+  }
+
+  #noteRun(origin: Origin): void {
+    this.isUsed = true;
+    origin.ranIn = this.#scope.activation;
+    origin.pending++; // its locals are alive until the activation ends
+    this.#ran.push(origin);
+  }
+
+  #replace(key: string, alarm: Alarm | undefined): void {
+    const previous = this.#alarms.get(key);
+    const put = (removed: Alarm | undefined, added: Alarm | undefined): void => {
+      if (removed !== undefined) removed.origin.pending--;
+      if (added === undefined) return void this.#alarms.delete(key);
+      added.origin.pending++;
+      this.#alarms.set(key, added);
+    };
+    this.isUsed = true;
+    this.#options.onContinue();
+    put(previous, alarm);
+    this.onRollback(() => put(alarm, previous));
+  }
+
+  #report(origin: Origin): void {
+    const { observer, onContinue } = this.#options;
+    this.isUsed = true;
+    onContinue();
+    if (observer === undefined) return;
+    const path = {
+      field: origin.name === origin.handler ? INITIAL_PROMISES : CELLS,
+      keys: [(origin.name ??= this.inputs.name())],
+    };
+    observer.onRead(path, "value", "suspended");
+    observer.onWrite(path, "value", [], false);
+  }
+}

@@ -1,0 +1,108 @@
+/** Finds the changes to a container without a view, by comparing its content. */
+import type { Change, ChangeListener } from "../kernel/state/changes.ts";
+import type { StateTracker } from "../kernel/state/membraneTracker.ts";
+import type { CellStep } from "../kernel/state/stateObserver.ts";
+import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
+
+export type Content = ReadonlyMap<unknown, unknown>;
+
+/** The difference between the earlier content of a container and its content now. */
+export class Replaced implements Change {
+  readonly #removed: readonly unknown[];
+  readonly #written: readonly unknown[];
+  readonly #after: Content;
+  readonly #length: number;
+
+  constructor(
+    private readonly container: object,
+    private readonly before: Content,
+  ) {
+    const after = (this.#after = contentOf(container));
+    const keys = [...after.keys()];
+    const kept = [...before.keys()].filter((key) => after.has(key));
+    const isInOrder = Array.isArray(container) || kept.every((key, index) => Object.is(key, keys[index]));
+    this.#removed = [...before.keys()].filter((key) => !isInOrder || !after.has(key));
+    this.#written = keys.filter((key) => !isInOrder || !before.has(key) || !Object.is(before.get(key), after.get(key)));
+    this.#length = Array.isArray(container) ? Number(before.get("length")) : 0;
+  }
+
+  /** Leaves the entries before the first misplaced one where they are, because a suspended loop would visit them again. */
+  undo(): void {
+    const { container, before } = this;
+    const expected = [...before.keys()];
+    let kept = 0;
+    for (const key of contentOf(container).keys()) {
+      if (kept < expected.length && Object.is(key, expected[kept])) kept++;
+      else if (isCollection(container)) container.delete(key);
+      else Reflect.deleteProperty(container, key as PropertyKey);
+    }
+    for (const [key, value] of before) put(container, key, value);
+  }
+
+  report(to: ChangeListener): void {
+    const { container } = this;
+    if (Array.isArray(container)) {
+      to.elements(container, this.#length, this.#length);
+      for (const key of [...this.#removed, ...this.#written])
+        if (typeof key === "number") to.elements(container, key, key + 1);
+      return;
+    }
+    const record = container as Record<string, unknown>;
+    for (const key of this.#removed) to.removal(container, key);
+    for (const key of this.#written) {
+      if (container instanceof Map) to.entry(container, key);
+      else if (container instanceof Set) to.member(container, key);
+      else to.property(record, key as string);
+    }
+  }
+
+  /** Reports the writes as the container's view would have. */
+  observe(tracker: StateTracker): void {
+    const { container, before } = this;
+    const isArray = Array.isArray(container);
+    for (const key of new Set([...this.#removed, ...this.#written])) {
+      if (isArray && key === "length") {
+        tracker.noteWriteOf(container, "size", container.length, false);
+        continue;
+      }
+      tracker.noteWrite(container, key as CellStep, this.#after.get(key));
+      if (isArray || (before.has(key) && !this.#removed.includes(key))) continue;
+      tracker.noteWriteOf(container, "size", this.#after.size, true);
+      tracker.noteWriteOf(container, "order", key, false);
+    }
+  }
+}
+
+export function isCollection(container: object): container is Map<unknown, unknown> | Set<unknown> {
+  return container instanceof Map || container instanceof Set;
+}
+
+export function contentOf(container: object): Content {
+  const content = new Map<unknown, unknown>();
+  forEachEntry(container, (value, key) => content.set(key, value));
+  return content;
+}
+
+/** Visits the entries of a container. An array has its length among them. */
+export function forEachEntry(container: object, visit: (value: unknown, key: unknown) => unknown): void {
+  if (container instanceof Map) container.forEach(visit);
+  else if (container instanceof Set) for (const member of container) visit(true, member);
+  else if (Array.isArray(container)) {
+    container.forEach(visit);
+    visit(container.length, "length");
+  } else if (!ArrayBuffer.isView(container)) {
+    for (const name of Object.getOwnPropertyNames(container)) {
+      // Reading an error's stack formats it, and a getter is the author's code.
+      if (name === "stack" && container instanceof Error) continue;
+      const property = Object.getOwnPropertyDescriptor(container, name);
+      if (property !== undefined && "value" in property) visit(property.value, name);
+    }
+  }
+}
+
+export function put(container: object, key: unknown, value: unknown): void {
+  if (isFrozenCollection(container)) return;
+  if (container instanceof Map) container.set(key, value);
+  else if (container instanceof Set) container.add(key);
+  else Reflect.set(container, key as PropertyKey, value);
+}

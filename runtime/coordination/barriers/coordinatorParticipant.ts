@@ -1,0 +1,191 @@
+/** Connects a {@link Coordinator} to its host: handles inputs and votes, sends forwards, and logs decisions. */
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import type { Method } from "../../kernel/system/componentObject.ts";
+import type { Description } from "../../kernel/wire/description.ts";
+import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message.ts";
+import type { RuntimeState, WrittenInput } from "../../kernel/state/runtimeState.ts";
+import { NodeReference } from "../../kernel/system/references.ts";
+import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
+import type { CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
+import { Coordinator, type Decided } from "./coordinator.ts";
+import { Decisions } from "./decisions.ts";
+import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
+import { WrittenEntries } from "./writtenEntries.ts";
+
+/** A message to a replicated handler, or the firing of a replicated timer, whose payload is `undefined`. */
+interface Input {
+  readonly handler: string;
+  readonly from: DeployedNode;
+  readonly payload: Uint8Array;
+  /** Present on a request. The log omits it, so a round that is repeated after a crash does not reply twice. */
+  readonly ask?: ReplyAddress | undefined;
+  /** The time of the decision, if the handler reads the clock. */
+  readonly clock?: number | undefined;
+}
+
+export class CoordinatorParticipant implements Participant {
+  readonly methods: ReadonlyMap<string, Method>;
+  readonly startHandlers: readonly string[];
+  readonly own: readonly RuntimeState[];
+  readonly passesOn = true;
+  readonly isStopped = false;
+  readonly #context: CoordinationContext;
+  readonly voters: readonly DeployedInstance[];
+  /** The name of the coordinated component. */
+  readonly #component: string;
+  readonly #written = new WrittenEntries<WrittenInput>("#decisions", "#round");
+  #coordinator: Coordinator<Input>;
+  #decisions: Decisions<Input>;
+  #repeats: readonly number[] = [];
+  /** Set once the coordinator has stopped accepting inputs. */
+  #onSettled: (() => void) | undefined;
+
+  /** @param component The index of the coordinated component within the role. */
+  constructor(context: CoordinationContext, component: number) {
+    const { role, instance } = context;
+    this.#context = context;
+    const { name, durable } = role.components[component] ?? fail(instance, "the coordinated component does not exist");
+    this.#component = name;
+    this.voters = role.instances.get(instance.id)?.[component] ?? [];
+    this.#coordinator = new Coordinator(this.voters.length);
+    this.#decisions = new Decisions(this.voters.length);
+    const inputs = [...role.handlers.values()].filter(({ replicated }) => replicated?.component === component);
+    const release = coordinationHandler("release", name);
+    this.methods = new Map<string, Method>([
+      ...inputs.map(({ name: handler }): [string, Method] => [handler, this.#input(handler)]),
+      [coordinationHandler("vote", name), (payload) => this.#vote(payload as Vote)],
+      [release, () => this.#broadcast(release, encodePayload({ round: this.decided }), undefined)],
+    ]);
+    const isDurable = durable.length > 0;
+    this.own = isDurable ? this.#written.states : [];
+    this.startHandlers = isDurable ? [release] : [];
+  }
+
+  get decided(): number {
+    return this.#coordinator.decided;
+  }
+
+  get repeats(): readonly number[] {
+    return this.#repeats;
+  }
+
+  recover(): void {
+    const partitions = this.voters.length;
+    const earlier = new Map<number, Input>();
+    for (const [round, [handler, role, id, payload, clock]] of this.#written.entries) {
+      const from = this.#context.find({ role, id });
+      // `inspectData` has checked that every partition has applied a decision whose sender or handler is gone.
+      if (from === undefined || !this.methods.has(handler)) this.#written.drop(round);
+      else earlier.set(round, { handler, from, payload, clock });
+    }
+    this.#decisions = new Decisions(partitions, earlier);
+    this.#repeats = this.#decisions.rounds;
+    this.#coordinator = new Coordinator(partitions, this.#written.last);
+  }
+
+  repeat(round: number): void {
+    const input =
+      this.#decisions.inputOf(round) ?? fail(this.#context.instance, `round ${String(round)} is no longer stored`);
+    this.#context.run(input.handler, () => this.#commit({ round, input }));
+  }
+
+  acknowledged({ handler, round, destination }: Outgoing): void {
+    if (round === undefined || this.own.length === 0 || coordinationKind(handler) !== undefined) return;
+    for (const dropped of this.#decisions.acknowledge(destination.partition, round)) this.#written.drop(dropped);
+    this.#checkSettled();
+  }
+
+  settle(done: () => void): void {
+    this.#onSettled = done;
+    this.#checkSettled();
+  }
+
+  describe(): Description {
+    return [
+      this.#coordinator.describe(describeInput),
+      this.#decisions.describe(describeInput),
+      this.#written.describe(),
+      this.#repeats,
+      this.#onSettled !== undefined,
+    ];
+  }
+
+  #checkSettled(): void {
+    const done = this.#onSettled;
+    if (done === undefined) return;
+    if (this.own.length > 0 && this.#coordinator.inFlight + this.#decisions.rounds.length > 0) return;
+    this.#onSettled = () => undefined;
+    // Removals normally share the record of the next decision. None will follow, so an empty activation writes them.
+    if (this.#written.flush()) this.#context.run(coordinationHandler("release", this.#component), () => undefined);
+    done();
+  }
+
+  begin({ handler, ask }: Incoming, method: Method): Method {
+    return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
+  }
+
+  #input(handler: string, ask?: ReplyAddress): Method {
+    return (payload, from) => {
+      if (this.#onSettled !== undefined) return;
+      const sender = from === undefined ? this.#context.instance.node : NodeReference.targetOf(from).node;
+      const input: Input = {
+        handler,
+        from: sender ?? this.#context.instance.node,
+        payload: payload instanceof Uint8Array ? payload.slice() : encodePayload(undefined),
+        ask,
+      };
+      const round = this.#coordinator.begin(input);
+      this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
+    };
+  }
+
+  #vote({ round, partition }: Vote): void {
+    const decided = this.#coordinator.vote(round, partition);
+    if (decided === undefined) return;
+    const { handler, from, payload } = decided.input;
+    const readsClock = this.#context.role.handlers.get(handler)?.replicated?.readsClock === true;
+    const clock = readsClock ? this.#context.readClock() : undefined;
+    const input = { ...decided.input, clock };
+    if (this.own.length > 0) {
+      this.#decisions.add(round, input);
+      this.#written.add(
+        round,
+        clock === undefined ? [handler, from.role, from.id, payload] : [handler, from.role, from.id, payload, clock],
+      );
+    }
+    this.#context.onDecided();
+    this.#commit({ round, input });
+  }
+
+  #commit({ round, input: { handler, from, payload, clock, ask } }: Decided<Input>): void {
+    if (clock !== undefined && this.#context.role.handlers.get(handler)?.replicated?.readsClock === true)
+      this.#broadcast(coordinationHandler("clock", this.#component), encodePayload({ clock }), round);
+    this.#broadcast(handler, payload, round, from, ask);
+  }
+
+  #broadcast(
+    handler: string,
+    payload: Uint8Array,
+    round: number | undefined,
+    from: DeployedNode = this.#context.instance.node,
+    ask?: ReplyAddress,
+  ): void {
+    for (const destination of this.voters) {
+      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
+    }
+  }
+}
+
+export interface Vote {
+  readonly round: number;
+  readonly partition: number;
+}
+
+function describeInput({ handler, from, payload, ask }: Input): Description {
+  const address = ask === undefined ? [] : [ask.component, ask.partition, ask.id];
+  return [handler, printLogical(from), Buffer.from(payload).toString("latin1"), ...address];
+}
+
+function fail(instance: DeployedInstance, reason: string): never {
+  throw new Error(`${printInstance(instance)}: ${reason}.`);
+}

@@ -1,0 +1,88 @@
+/** Collects fragments at the receiving instance until their message is complete. It never reads payloads. */
+import type { Description } from "../../kernel/wire/description.ts";
+import type { LogicalAddress } from "../../kernel/wire/address.ts";
+import type { Fragment } from "../../kernel/wire/fragment.ts";
+
+/** The maximum number of incomplete messages per instance. Beyond it the oldest is dropped: an omission failure. */
+const INCOMPLETE_LIMIT = 4_096;
+
+/** The fields that identify the message to which a fragment belongs. */
+export interface FragmentHeader {
+  readonly handler: string;
+  readonly from: LogicalAddress;
+  readonly fragment?: Fragment | undefined;
+}
+
+export interface Collected<M> {
+  /** All fragments of a message in partition order, if the added one completed it. */
+  readonly whole?: readonly M[];
+  /** The fragments of an evicted message, or a late fragment of such a message. */
+  readonly dropped?: readonly M[];
+}
+
+export class Fragments<M extends FragmentHeader> {
+  readonly #limit: number;
+  /** Fragments by message, oldest first, and then by partition. */
+  readonly #incomplete = new Map<string, Map<number, M>>();
+  /** The most recently completed or evicted messages. A further fragment of one is a duplicate or is late. */
+  readonly #done = new Map<string, "complete" | "evicted">();
+
+  constructor(limit = INCOMPLETE_LIMIT) {
+    this.#limit = limit;
+  }
+
+  /** The fragments of incomplete messages, oldest message first. */
+  get waiting(): readonly M[] {
+    return [...this.#incomplete.values()].flatMap((received) => [...received.values()]);
+  }
+
+  /** The number of incomplete messages. */
+  get size(): number {
+    return this.#incomplete.size;
+  }
+
+  add(message: M, fragment: Fragment): Collected<M> {
+    const name = nameOf(message, fragment);
+    const end = this.#done.get(name);
+    if (end !== undefined) return end === "complete" ? {} : { dropped: [message] };
+    const received = this.#incomplete.get(name) ?? new Map<number, M>();
+    this.#incomplete.set(name, received);
+    if (!received.has(fragment.partition)) received.set(fragment.partition, message);
+    if (received.size === fragment.partitions) {
+      this.#finish(name, "complete");
+      return { whole: [...received].sort(([a], [b]) => a - b).map(([, one]) => one) };
+    }
+    return this.#incomplete.size > this.#limit ? this.#dropOldest() : {};
+  }
+
+  /** Sorts the finished messages, because their order matters only when the oldest is forgotten. */
+  describe(describeMessage: (message: M) => string): Description {
+    return [
+      [...this.#incomplete.values()].map((received) => [...received.values()].map(describeMessage)),
+      [...this.#done].map(([name, end]) => `${name} ${end}`).sort(),
+    ];
+  }
+
+  #dropOldest(): Collected<M> {
+    for (const [name, received] of this.#incomplete) {
+      this.#finish(name, "evicted");
+      return { dropped: [...received.values()] };
+    }
+    return {};
+  }
+
+  #finish(name: string, end: "complete" | "evicted"): void {
+    this.#incomplete.delete(name);
+    this.#done.set(name, end);
+    if (this.#done.size <= this.#limit) return;
+    for (const oldest of this.#done.keys()) {
+      this.#done.delete(oldest);
+      return;
+    }
+  }
+}
+
+/** Includes the sending handler, because each component of a node numbers its own rounds. */
+function nameOf({ handler, from }: FragmentHeader, { epoch, round, ordinal, partitions, by }: Fragment): string {
+  return JSON.stringify([from.role, from.id, by, handler, epoch, round, ordinal, partitions]);
+}

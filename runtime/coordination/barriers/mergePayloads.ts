@@ -1,0 +1,74 @@
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import { kindOf } from "../../kernel/wire/codec/plainData.ts";
+import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
+
+/**
+ * Merges the payloads of a sealed message. In each sealed column, arrays are concatenated in partition order, and Maps,
+ * Sets and records are united; the result is sorted if the column has an order. Counts are added. All other columns must be equal.
+ *
+ * @param fragments At least one encoded payload, in partition order.
+ * @throws Error when the payloads are incompatible.
+ */
+export function mergePayloads(fragments: readonly Uint8Array[], columns: readonly SealedColumn[]): Uint8Array {
+  const payloads = fragments.map((bytes) => decodePayload(bytes));
+  const merged = columns.reduce((payload, column) => {
+    const pieces = payloads.map((one) => valueAt(one, column.path));
+    const all = unite(pieces, column);
+    return all === undefined ? payload : withValueAt(payload, column.path, all);
+  }, payloads[0]);
+  const skeleton = payloads.map((payload) => skeletonOf(payload, columns));
+  if (skeleton.some((other) => !isSame(other, skeleton[0]))) {
+    throw new Error("The fragments of a message differ outside their sealed columns.");
+  }
+  return encodePayload(merged);
+}
+
+function unite(pieces: readonly unknown[], { path, order }: SealedColumn): unknown {
+  const [first] = pieces;
+  if (pieces.every((piece) => piece === undefined)) return undefined;
+  if (pieces.every((piece) => typeof piece === "number")) return pieces.reduce((sum, count) => sum + count);
+  const sorted = <T>(all: T[]): T[] => (order === undefined ? all : all.sort(order as (a: T, b: T) => number));
+  if (pieces.every((piece): piece is readonly unknown[] => Array.isArray(piece))) return sorted(pieces.flat());
+  if (pieces.every((piece): piece is Map<unknown, unknown> => piece instanceof Map))
+    return new Map(sorted(pieces.flatMap((piece) => [...piece])));
+  if (pieces.every((piece): piece is Set<unknown> => piece instanceof Set))
+    return new Set(sorted(pieces.flatMap((piece) => [...piece])));
+  if (isRecord(first) && pieces.every(isRecord)) {
+    return Object.fromEntries(sorted(pieces.flatMap((piece) => Object.entries(piece))));
+  }
+  throw new Error(`The fragments of a message do not hold collections of one kind in ${path.join(".")}.`);
+}
+
+/** Encodes a payload with null in place of its sealed columns. */
+function skeletonOf(payload: unknown, columns: readonly SealedColumn[]): Uint8Array {
+  const skeleton = columns.reduce(
+    (rest, { path }) => (valueAt(payload, path) === undefined ? rest : withValueAt(rest, path, null)),
+    payload,
+  );
+  return encodePayload(skeleton);
+}
+
+function valueAt(payload: unknown, path: readonly string[]): unknown {
+  return path.reduce(
+    (value, name) => (isRecord(value) && Object.hasOwn(value, name) ? value[name] : undefined),
+    payload,
+  );
+}
+
+function withValueAt(payload: unknown, [name, ...rest]: readonly string[], value: unknown): unknown {
+  if (name === undefined) return value;
+  if (!isRecord(payload)) throw new Error(`A fragment of a message has no column ${name}.`);
+  const inner = Object.hasOwn(payload, name) ? payload[name] : undefined;
+  const changed = withValueAt(inner, rest, value);
+  const entries = Object.entries(payload).map(([key, old]): [string, unknown] => [key, key === name ? changed : old]);
+  return Object.fromEntries(Object.hasOwn(payload, name) ? entries : [...entries, [name, changed]]);
+}
+
+function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && kindOf(value) === "record";
+}
+
+function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
+  return b !== undefined && Buffer.compare(a, b) === 0;
+}

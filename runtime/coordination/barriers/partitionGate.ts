@@ -1,0 +1,107 @@
+/**
+ * The barrier that freezes a partition between its vote and the matching commit. This is a pure state machine: it sees
+ * every arrival in order, admits those that may be handled now, and queues the others.
+ *
+ * A frozen partition answers a further prepare immediately if its queue is empty, so that rounds overlap. Otherwise the
+ * prepare joins the queue, so that a stream of replicated messages cannot starve other messages.
+ */
+
+import type { Description } from "../../kernel/wire/description.ts";
+
+/** The maximum queue length. Beyond it the oldest ordinary message is dropped: an omission failure. */
+const STOPPED_LIMIT = 65_536;
+
+export type Arrival =
+  /** A request to vote. */
+  | "prepare"
+  /** A commit from the coordinator, or its release after a start. */
+  | "order"
+  /** A forward, which is delivered at least once and must not be dropped here. */
+  | "forward"
+  /** Any other message. */
+  | "message";
+
+export interface PartitionGateOptions<M> {
+  readonly kindOf: (message: M) => Arrival;
+  /** Freezes the partition from the start until {@link PartitionGate.release}. */
+  readonly stopped: boolean;
+  readonly limit?: number;
+}
+
+export class PartitionGate<M> {
+  readonly #kindOf: (message: M) => Arrival;
+  readonly #limit: number;
+  #queue: M[] = [];
+  /** The number of admitted prepares whose commits have not been applied. */
+  #open = 0;
+  #released: boolean;
+
+  constructor({ kindOf, stopped, limit = STOPPED_LIMIT }: PartitionGateOptions<M>) {
+    this.#kindOf = kindOf;
+    this.#limit = limit;
+    this.#released = !stopped;
+  }
+
+  /** True while the partition handles only its coordinator's messages. */
+  get isStopped(): boolean {
+    return this.#open > 0 || !this.#released;
+  }
+
+  /** False while the coordinator may still repeat the decisions of earlier incarnations. */
+  get isReleased(): boolean {
+    return this.#released;
+  }
+
+  /** The queued messages, in arrival order. */
+  get queued(): readonly M[] {
+    return this.#queue;
+  }
+
+  /**
+   * Admits a message for handling now, or queues it. `dropped` is the message that was evicted to make room, which is
+   * never a forward.
+   *
+   * @param keep Copies a message so that it can be queued.
+   */
+  admit(
+    message: M,
+    keep: (message: M) => M = (same) => same,
+  ): { readonly now: boolean; readonly dropped?: M | undefined } {
+    const kind = this.#kindOf(message);
+    if (kind === "order") return { now: true };
+    if (this.#queue.length === 0 && (kind === "prepare" ? this.#released : !this.isStopped)) {
+      if (kind === "prepare") this.#open++;
+      return { now: true };
+    }
+    this.#queue.push(keep(message));
+    return { now: false, dropped: this.#queue.length > this.#limit ? this.#dropOldest() : undefined };
+  }
+
+  /** Records that the commit of a round was handled. */
+  applied(): void {
+    if (this.#open > 0) this.#open--;
+  }
+
+  /** Records that the coordinator has retransmitted all decisions of earlier incarnations. */
+  release(): void {
+    this.#released = true;
+  }
+
+  /** Dequeues the messages that may now be handled, up to and including the next prepare. */
+  takeReady(): readonly M[] {
+    if (this.isStopped || this.#queue.length === 0) return [];
+    const next = this.#queue.findIndex((message) => this.#kindOf(message) === "prepare");
+    const ready = this.#queue.splice(0, next < 0 ? this.#queue.length : next + 1);
+    if (next >= 0) this.#open++;
+    return ready;
+  }
+
+  describe(describeMessage: (message: M) => string): Description {
+    return [this.#queue.map(describeMessage), this.#open, this.#released];
+  }
+
+  #dropOldest(): M | undefined {
+    const oldest = this.#queue.findIndex((message) => this.#kindOf(message) === "message");
+    return oldest < 0 ? undefined : this.#queue.splice(oldest, 1)[0];
+  }
+}

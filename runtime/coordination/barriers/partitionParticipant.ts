@@ -1,0 +1,185 @@
+/** Connects a partition of a coordinated component to its host. */
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import type { DeployedComponent, DeployedHandler } from "../../kernel/system/deployment.ts";
+import type { Method } from "../../kernel/system/componentObject.ts";
+import { describeMessage, type Description } from "../../kernel/wire/description.ts";
+import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
+import type { Incoming } from "../../kernel/wire/message.ts";
+import type { ReplicatedSend } from "../../kernel/routing/routingTable.ts";
+import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
+import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
+import type { CoordinationContext, Participant, Sending } from "../../kernel/parts/participant.ts";
+import type { Vote } from "./coordinatorParticipant.ts";
+import { PartitionGate, type Arrival } from "./partitionGate.ts";
+import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
+
+interface Running {
+  readonly round: number;
+  readonly handler: DeployedHandler;
+  /** The number of sealed messages that the activation has sent. */
+  sealedMessages: number;
+}
+
+/** The sending instance sends the whole message. */
+const SEND_WHOLE: Sending = { leaves: true };
+const nothing: Method = () => undefined;
+
+export class PartitionParticipant implements Participant {
+  readonly gate: PartitionGate<Incoming>;
+  readonly methods: ReadonlyMap<string, Method>;
+  readonly own: readonly RuntimeState[];
+  readonly startHandlers: readonly string[] = [];
+  readonly passesOn = false;
+  readonly repeats: readonly number[] = [];
+  readonly decided = 0;
+  readonly #context: CoordinationContext;
+  readonly #partitions: number;
+  /** The last applied round. It is logged in the same record as that round's writes. */
+  readonly #round = new FieldSlot("#round", 0);
+  #writtenRound = 0;
+  #running: Running | undefined;
+  /** The reading for the next commit. Both arrive on one ordered channel. */
+  #clock: number | undefined;
+
+  /** @param coordinator The index of the coordinator's component within the role. */
+  constructor(context: CoordinationContext, component: DeployedComponent, coordinator: number) {
+    const { name, durable, partitions } = component;
+    const { role, instance } = context;
+    const destination = role.instances.get(instance.id)?.[coordinator]?.[0];
+    if (destination === undefined) throw new Error(`${printInstance(instance)} has no coordinator.`);
+    this.#context = context;
+    this.#partitions = partitions;
+    const isDurable = durable.length > 0;
+    this.gate = new PartitionGate({ kindOf: arrivalOf, stopped: isDurable });
+    this.own = isDurable ? [this.#ownRound] : [];
+    const vote = coordinationHandler("vote", name);
+    this.methods = new Map<string, Method>([
+      [coordinationHandler("prepare", name), (payload) => this.#vote(payload as { round: number }, vote, destination)],
+      [
+        coordinationHandler("clock", name),
+        (payload) => {
+          this.#clock = (payload as { clock: number }).clock;
+        },
+      ],
+      [coordinationHandler("release", name), (payload) => this.#release(payload as { round: number })],
+    ]);
+  }
+
+  get isStopped(): boolean {
+    return this.gate.isStopped;
+  }
+
+  refusalOf(message: Incoming): string | undefined {
+    const { instance } = this.#context;
+    const isDirect = message.round === undefined && this.#replicatedHandler(message) !== undefined;
+    return isDirect ? `${printInstance(instance)} accepts it only from its coordinator` : undefined;
+  }
+
+  /**
+   * Skips a commit that an earlier incarnation has applied. A handler that fails does so on every partition, so its
+   * round still counts as applied, and is logged.
+   */
+  begin(message: Incoming, method: Method): Method {
+    const handler = this.#replicatedHandler(message);
+    const { round } = message;
+    if (handler === undefined || round === undefined) return method;
+    const clock = this.#clock;
+    this.#clock = undefined;
+    if (round <= this.#last) return nothing;
+    // A log that lacks earlier rounds must stay behind, so that the release exposes it.
+    if (this.own.length > 0 && round > this.#last + 1) return nothing;
+    this.#running = { round, handler, sealedMessages: 0 };
+    this.#round.value = round;
+    const isRepeat = !this.gate.isReleased;
+    const { setClock, dropTimers } = this.#context;
+    return function (this: object, ...args) {
+      if (clock !== undefined) setClock(clock);
+      try {
+        return method.apply(this, args);
+      } finally {
+        // The round took effect before the crash, in which the original has lost its timers.
+        if (isRepeat) dropTimers();
+      }
+    };
+  }
+
+  end(message: Incoming): void {
+    if (message.round === undefined || this.#replicatedHandler(message) === undefined) return;
+    this.#running = undefined;
+    this.gate.applied();
+  }
+
+  sendingOf(role: string, message: string): Sending {
+    return this.#sending(this.#running?.handler.replicated?.sends[`${role}.${message}`]);
+  }
+
+  replyingOf(isRejection: boolean): Sending {
+    return this.#sending(isRejection ? undefined : this.#running?.handler.replicated?.sends["reply"]);
+  }
+
+  #sending(send: ReplicatedSend | undefined): Sending {
+    const running = this.#running;
+    if (running === undefined || this.#partitions === 1) return SEND_WHOLE;
+    const { handler, round } = running;
+    const { partition } = this.#context.instance;
+    if (send === undefined) return { leaves: partition === 0 };
+    if (send === "each") return SEND_WHOLE;
+    const ordinal = ++running.sealedMessages;
+    const of = this.#partitions;
+    const epoch = this.#context.incarnation();
+    return { leaves: true, fragment: { epoch, round, ordinal, partition, partitions: of, by: handler.name } };
+  }
+
+  describe(): Description {
+    return [this.gate.describe(describeMessage), this.#last, this.#writtenRound, this.#clock];
+  }
+
+  /** Returns immediately, because the coordinator tracks the pending rounds. */
+  settle(done: () => void): void {
+    done();
+  }
+
+  #replicatedHandler({ handler }: Incoming): DeployedHandler | undefined {
+    const deployed = this.#context.role.handlers.get(handler);
+    return deployed?.replicated === undefined ? undefined : deployed;
+  }
+
+  #vote({ round }: { readonly round: number }, handler: string, destination: DeployedInstance): void {
+    const { instance, forward, awaitLog } = this.#context;
+    // A round that is repeated after a crash must find the entries that it found the first time.
+    awaitLog();
+    const vote: Vote = { round, partition: instance.partition };
+    forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
+  }
+
+  /** Serves only at the coordinator's round. At any other, the replicated fields could differ from those of the other partitions. */
+  #release({ round }: { readonly round: number }): void {
+    if (this.#last === round) this.gate.release();
+    else {
+      this.#context.onDisagreement(
+        `has applied ${String(this.#last)} rounds, but its coordinator has decided ${String(round)}`,
+      );
+    }
+  }
+
+  get #last(): number {
+    return this.#round.value as number;
+  }
+
+  readonly #ownRound: RuntimeState = {
+    slot: this.#round,
+    report: (to: ChangeListener) => {
+      if (this.#last !== this.#writtenRound) to.field(this.#round);
+    },
+    written: () => {
+      this.#writtenRound = this.#last;
+    },
+  };
+}
+
+function arrivalOf({ handler, round, stamp }: Incoming): Arrival {
+  const kind = coordinationKind(handler);
+  if (kind === "prepare") return "prepare";
+  if (kind !== undefined || round !== undefined) return "order";
+  return stamp === undefined ? "message" : "forward";
+}

@@ -1,0 +1,214 @@
+/**
+ * The sending side of an instance's stateful channels. It numbers forwards, buffers them until they are acknowledged,
+ * and holds other output until the forwards on acknowledged channels have been applied.
+ *
+ * It uses no clock and no network. The caller decides when to retransmit.
+ */
+import type { Overdue } from "../../kernel/parts/coordinationPart.ts";
+import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
+import type { Outgoing, Emit } from "../../kernel/wire/message.ts";
+import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
+import { copyBound } from "./bound.ts";
+import { SendingStream, type Unacknowledged } from "./sendingStream.ts";
+import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
+
+/**
+ * Maximum unacknowledged forwards per instance. At the limit the instance sheds incoming messages, which is equivalent
+ * to network loss. It cannot drop forwards, because each is a state change that the downstream component must make.
+ */
+export const WINDOW_LIMIT = 65_536;
+
+/** The routing properties of a forward's handler. */
+export interface ForwardRoute {
+  readonly channel: InternalChannel;
+  readonly above?: ((payload: never) => Bound) | undefined;
+}
+
+interface Held {
+  readonly messages: readonly Outgoing[];
+  readonly activation: number;
+  /** A callback to run on release, and its description for model checking. */
+  readonly call?: () => void;
+  readonly about?: Description;
+}
+
+export class ChannelSender {
+  readonly #sender: number;
+  readonly #emit: Emit;
+  readonly #onAcknowledged: (forward: Outgoing) => void;
+  readonly #streams: SendingStream[] = [];
+  /** The forwards of the running activation. */
+  #pending: { readonly stream: SendingStream; readonly forward: Unacknowledged }[] = [];
+  #held: Held[] = [];
+  #heldMessages = 0;
+  #unacknowledged = 0;
+  /** The oldest activation with an unapplied forward on an acknowledged channel. Output from it onwards is held. */
+  #oldest = Number.POSITIVE_INFINITY;
+
+  /**
+   * @param sender The instance number.
+   * @param emit Receives the messages that may be sent.
+   * @param onAcknowledged Called for each applied forward, in stream order.
+   */
+  constructor(sender: number, emit: Emit, onAcknowledged: (forward: Outgoing) => void = () => undefined) {
+    this.#sender = sender;
+    this.#emit = emit;
+    this.#onAcknowledged = onAcknowledged;
+  }
+
+  /** The number of messages held until forwards are applied. */
+  get held(): number {
+    return this.#heldMessages;
+  }
+
+  get unacknowledged(): number {
+    return this.#unacknowledged;
+  }
+
+  /** True if the window is full, so that the instance must accept no input that could cause more forwards. */
+  get isFull(): boolean {
+    return this.#unacknowledged >= WINDOW_LIMIT;
+  }
+
+  /**
+   * Assigns a sequence number to a forward of the running activation.
+   *
+   * @param payload The argument of `above`.
+   * @returns undefined if the forward is suppressed, because its bound does not exceed one known to be applied.
+   */
+  stamp(message: Outgoing, { channel, above }: ForwardRoute, payload: unknown): Outgoing | undefined {
+    const stream = this.#streamTo(message.destination.number, channel);
+    const bound = above === undefined ? undefined : copyBound(above(payload as never));
+    if (bound !== undefined && stream.isCovered(message.handler, bound)) return undefined;
+    const stamped = { ...message, stamp: { channel, sender: this.#sender, sequence: stream.next } };
+    const forward: Unacknowledged = { message: stamped, bound, activation: 0, isSent: false };
+    stream.add(forward);
+    this.#unacknowledged++;
+    this.#pending.push({ stream, forward });
+    return stamped;
+  }
+
+  /** Discards the forwards of an activation that is rolled back. */
+  rollback(): void {
+    for (const { stream } of this.#pending) stream.removeLast();
+    this.#unacknowledged -= this.#pending.length;
+    this.#pending = [];
+  }
+
+  /** Commits the forwards of the running activation. Its other output now waits for them. */
+  commit(activation: number): void {
+    if (this.#pending.length === 0) return;
+    for (const { stream, forward } of this.#pending) {
+      forward.activation = activation;
+      if (stream.channel === "acknowledged" && activation < this.#oldest) this.#oldest = activation;
+    }
+    this.#pending = [];
+  }
+
+  /**
+   * Sends the messages of a committed activation whose records are on stable storage. Forwards on acknowledged channels
+   * are sent at once. Other messages are held until all such forwards of this and earlier activations are applied.
+   */
+  pass(messages: readonly Outgoing[], activation: number): void {
+    if (activation < this.#oldest) {
+      this.#transmit(messages, activation);
+      return;
+    }
+    const forwards = messages.filter(isAcknowledgedForward);
+    if (forwards.length > 0) this.#transmit(forwards, activation);
+    if (forwards.length === messages.length) return;
+    const waiting = messages.filter((message) => !isAcknowledgedForward(message));
+    this.#held.push({ messages: waiting, activation });
+    this.#heldMessages += waiting.length;
+  }
+
+  /**
+   * Runs `call` when the activation's messages may be sent. An acknowledgement reveals that a forward was applied, so
+   * it must wait like any other output. This cannot deadlock, because acknowledged channels between components run in
+   * one direction.
+   *
+   * @param about Distinguishes the callback in state descriptions.
+   */
+  whenApplied(activation: number, call: () => void, about?: Description): void {
+    if (activation < this.#oldest) call();
+    else this.#held.push({ messages: [], activation, call, about });
+  }
+
+  /**
+   * Processes an acknowledgement and releases the output that waited for it.
+   *
+   * @throws Error when it acknowledges a forward that was never sent.
+   */
+  acknowledge({ receiver, channel, sequence }: Acknowledgement): void {
+    const done = this.#streamTo(receiver, channel).acknowledge(sequence);
+    this.#unacknowledged -= done.length;
+    for (const { message } of done) this.#onAcknowledged(message);
+    if (channel !== "acknowledged") return;
+    this.#oldest = this.#findOldest();
+    // The log passes activations out of order. A message that stayed behind a later one could be overtaken by its successor.
+    const held = this.#held;
+    const released = held.filter(({ activation }) => activation < this.#oldest);
+    if (released.length > 0) this.#held = held.filter(({ activation }) => activation >= this.#oldest);
+    for (const { messages, activation, call } of released) {
+      this.#heldMessages -= messages.length;
+      if (messages.length > 0) this.#transmit(messages, activation);
+      call?.();
+    }
+  }
+
+  /** Returns the sent but unacknowledged forwards. */
+  inFlight(): readonly Outgoing[] {
+    return this.#streams.flatMap((stream) => stream.inFlight);
+  }
+
+  /** Returns the streams that made no progress since the last call. Call it once per retransmission interval. */
+  takeOverdue(): readonly Overdue[] {
+    return this.#streams.flatMap((stream) => stream.takeOverdue() ?? []);
+  }
+
+  /** The activations that have held output or unapplied forwards. */
+  get activations(): readonly number[] {
+    return [
+      ...this.#held.map(({ activation }) => activation),
+      ...this.#streams.flatMap(({ activations }) => activations),
+    ];
+  }
+
+  /** Describes the state between activations. Streams are independent, so they are sorted into a canonical order. */
+  describe(rank: Rank): Description {
+    const streams = [...this.#streams].sort((a, b) => a.receiver - b.receiver || (a.channel < b.channel ? -1 : 1));
+    return [
+      streams.map((stream) => stream.describe(rank)),
+      this.#held.map(({ messages, activation, about }) => [messages.map(describeMessage), rank(activation), about]),
+    ];
+  }
+
+  #transmit(messages: readonly Outgoing[], activation: number): void {
+    for (const { stamp, destination } of messages) {
+      if (stamp !== undefined) this.#streamTo(destination.number, stamp.channel).markSent(stamp.sequence);
+    }
+    this.#emit(messages, activation);
+  }
+
+  #findOldest(): number {
+    let oldest = Number.POSITIVE_INFINITY;
+    for (const { channel, oldestActivation } of this.#streams) {
+      if (channel === "acknowledged" && oldestActivation !== undefined) oldest = Math.min(oldest, oldestActivation);
+    }
+    return oldest;
+  }
+
+  /** Finds or creates a stream. A linear search suffices, because an instance forwards to few others. */
+  #streamTo(receiver: number, channel: InternalChannel): SendingStream {
+    for (const stream of this.#streams) {
+      if (stream.receiver === receiver && stream.channel === channel) return stream;
+    }
+    const created = new SendingStream(channel, receiver);
+    this.#streams.push(created);
+    return created;
+  }
+}
+
+function isAcknowledgedForward({ stamp }: Outgoing): boolean {
+  return stamp?.channel === "acknowledged";
+}

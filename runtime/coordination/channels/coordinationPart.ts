@@ -1,0 +1,32 @@
+import type { ChannelsOptions, CoordinationPart } from "../../kernel/parts/coordinationPart.ts";
+import type { CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
+import { CoordinatorParticipant } from "../barriers/coordinatorParticipant.ts";
+import { PartitionParticipant } from "../barriers/partitionParticipant.ts";
+import { Inbox } from "../barriers/inbox.ts";
+import { Outbox } from "../barriers/outbox.ts";
+import { HostChannels } from "./hostChannels.ts";
+
+export const coordinationPart: CoordinationPart = { createParticipant, openChannels };
+
+function openChannels(options: ChannelsOptions, participant: Participant | undefined): HostChannels {
+  return new HostChannels({
+    ...options,
+    gate: participant instanceof PartitionParticipant || participant instanceof Inbox ? participant.gate : undefined,
+    outbox: participant instanceof Outbox ? participant : undefined,
+    onAcknowledged: (forward) => participant?.acknowledged?.(forward),
+  });
+}
+
+function createParticipant(context: CoordinationContext, component: number): Participant | undefined {
+  const { role, instance } = context;
+  const deployed = role.components[component];
+  if (deployed?.logsForwardsTo !== undefined) return new Outbox(context, deployed.logsForwardsTo);
+  const senders = (role.instances.get(instance.id) ?? []).filter(
+    (_, i) => role.components[i]?.logsForwardsTo === component,
+  );
+  if (senders.length > 0) return new Inbox(context, senders.flat());
+  if (deployed?.coordinates !== undefined) return new CoordinatorParticipant(context, deployed.coordinates);
+  return deployed?.coordinator === undefined
+    ? undefined
+    : new PartitionParticipant(context, deployed, deployed.coordinator);
+}

@@ -1,0 +1,251 @@
+/** Combines an instance's channel sender, channel receiver, parking and fragment intake for its host. */
+import type { ChannelsOptions, Channels, Overdue } from "../../kernel/parts/coordinationPart.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { FragmentIntake } from "../barriers/fragmentIntake.ts";
+import type { PartitionGate } from "../barriers/partitionGate.ts";
+import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
+import type { DeployedHandler } from "../../kernel/system/deployment.ts";
+import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
+import type { Incoming, Outgoing, Emit } from "../../kernel/wire/message.ts";
+import { printInstance } from "../../kernel/wire/address.ts";
+import type { KeyFunction, KeyValue } from "../../kernel/routing/routingTable.ts";
+import { ChannelReceiver } from "./channelReceiver.ts";
+import { ChannelSender } from "./channelSender.ts";
+import { Parking } from "./parking.ts";
+import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
+import type { Outbox } from "../barriers/outbox.ts";
+
+interface HostChannelsOptions extends ChannelsOptions {
+  /** Queues messages during a barrier. Present on partitions that have a coordinator. */
+  readonly gate?: PartitionGate<Incoming> | undefined;
+  /** Present on the sender of a logged channel. */
+  readonly outbox?: Outbox | undefined;
+  /** Called when a forward has been applied downstream. */
+  readonly onAcknowledged?: ((forward: Outgoing) => void) | undefined;
+}
+
+export class HostChannels implements Channels {
+  readonly #options: HostChannelsOptions;
+  readonly #sender: ChannelSender;
+  readonly #receiver: ChannelReceiver;
+  readonly #parking = new Parking<Incoming>();
+  readonly #intake: FragmentIntake;
+  #woken: Incoming[] = [];
+
+  constructor(options: HostChannelsOptions) {
+    const { instance, emit, onAcknowledged, onDrop, keep } = options;
+    this.#options = options;
+    this.#intake = new FragmentIntake(options);
+    this.#sender = new ChannelSender(instance.number, emit, onAcknowledged);
+    this.#receiver = new ChannelReceiver(instance.number, {
+      keep,
+      onOverflow: ({ sender, sequence }) => {
+        onDrop(
+          `${printInstance(instance)}: dropped out-of-order forward ${String(sequence)} from instance ${String(sender)}, because the reorder buffer is full. The sender will retransmit it.`,
+        );
+      },
+    });
+  }
+
+  get held(): number {
+    return this.#sender.held;
+  }
+
+  get unacknowledged(): number {
+    return this.#sender.unacknowledged;
+  }
+
+  get isFull(): boolean {
+    return this.#sender.isFull;
+  }
+
+  get stashed(): number {
+    return this.#receiver.stashed;
+  }
+
+  get parked(): readonly Incoming[] {
+    return this.#parking.messages;
+  }
+
+  get stopped(): readonly Incoming[] {
+    return this.#options.gate?.queued ?? [];
+  }
+
+  get fragments(): readonly Incoming[] {
+    return this.#intake.waiting;
+  }
+
+  accept(message: Incoming): readonly Incoming[] {
+    if (this.#sender.isFull && !isCoordination(message)) return this.#shed(message);
+    if (isStamped(message)) return this.#receiver.accept(message).filter((forward) => this.#passesGate(forward));
+    const whole = this.#intake.accept(message);
+    return whole !== undefined && this.#passesGate(whole) && this.#hasEntryOrPark(whole) ? [whole] : [];
+  }
+
+  /** Tests whether a message may pass the barrier gate now, and queues it otherwise. */
+  #passesGate(message: Incoming): boolean {
+    const { instance, gate, counters, keep, onDrop } = this.#options;
+    if (gate === undefined) return true;
+    const { now, dropped } = gate.admit(message, keep);
+    if (!now) counters.stopped++;
+    if (dropped !== undefined) {
+      counters.stoppedDropped++;
+      onDrop(
+        `${printInstance(instance)}: dropped message ${dropped.handler}, because too many messages are queued at a barrier.`,
+      );
+    }
+    return now;
+  }
+
+  /** Tests whether a message has the entry that it needs, if any, and parks it otherwise. */
+  #hasEntryOrPark(message: Incoming): boolean {
+    const { instance, role, counters, peek, keep, onDrop } = this.#options;
+    const parks = role.handlers.get(message.handler)?.parks;
+    if (parks === undefined || message.stamp !== undefined) return true;
+    const found = tryKeyOf(parks.key, message);
+    if (found === undefined) return true; // the activation will fail and report the error
+    const { key } = found;
+    if (typeof key === "object" && key !== null) return true; // no entry has such a key
+    if (hasEntry(peek(parks.field), key) || this.#parking.hasArrived(parks.field, key)) return true;
+    counters.parked++;
+    const dropped = this.#parking.park(parks.field, key, keep?.(message) ?? message);
+    if (dropped !== undefined) {
+      counters.parkedDropped++;
+      onDrop(
+        `${printInstance(instance)}: dropped message ${dropped.handler}, which was waiting for an entry of ${parks.field}, because too many messages are parked.`,
+      );
+    }
+    return false;
+  }
+
+  /** Drops an arrival. A forward will be retransmitted; any other message is lost. */
+  #shed({ handler }: Incoming): readonly Incoming[] {
+    const { instance, counters, onDrop } = this.#options;
+    counters.shed++;
+    onDrop(
+      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.#sender.unacknowledged)} forwards are unacknowledged.`,
+    );
+    return [];
+  }
+
+  takeWoken(): readonly Incoming[] {
+    const { gate } = this.#options;
+    const woken = this.#woken;
+    if (woken.length > 0) this.#woken = [];
+    if (gate === undefined || (woken.length === 0 && gate.queued.length === 0)) return woken;
+    const passing = woken.filter((message) => this.#passesGate(message));
+    return [...passing, ...gate.takeReady().filter((message) => this.#hasEntryOrPark(message))];
+  }
+
+  takeAcknowledgements(): readonly Acknowledgement[] {
+    return this.#receiver.takeAcknowledgements();
+  }
+
+  acknowledge(acknowledgement: Acknowledgement): void {
+    this.#sender.acknowledge(acknowledgement);
+  }
+
+  inFlight(): readonly Outgoing[] {
+    return this.#sender.inFlight();
+  }
+
+  takeOverdue(): readonly Overdue[] {
+    return this.#sender.takeOverdue();
+  }
+
+  stamp(
+    message: Outgoing,
+    { channel, above, logged }: Pick<DeployedHandler, "channel" | "above" | "logged">,
+    payload: unknown,
+  ): Outgoing | undefined {
+    if (channel === undefined) return message;
+    if (logged === undefined) return this.#sender.stamp(message, { channel, above }, payload);
+    const { outbox, instance } = this.#options;
+    if (outbox === undefined) throw new Error(`${printInstance(instance)} has no outbox for ${message.handler}.`);
+    return outbox.log(message, logged, (numbered) => this.#sender.stamp(numbered, { channel, above }, payload));
+  }
+
+  rollback(): void {
+    this.#sender.rollback();
+    this.#options.outbox?.rollback();
+  }
+
+  commit(activation: number): void {
+    this.#sender.commit(activation);
+    this.#options.outbox?.commit();
+  }
+
+  readonly pass: Emit = (messages, activation) => {
+    const before = this.#sender.held;
+    this.#sender.pass(messages, activation);
+    this.#options.counters.held += Math.max(0, this.#sender.held - before);
+  };
+
+  applied({ stamp }: Incoming, activation: number): void {
+    if (stamp === undefined) return;
+    const acknowledge = (): void => {
+      this.#receiver.applied(stamp);
+      this.#options.onDue();
+    };
+    if (stamp.channel === "acknowledged")
+      this.#sender.whenApplied(activation, acknowledge, [stamp.sender, stamp.sequence]);
+    else acknowledge();
+  }
+
+  get activations(): readonly number[] {
+    return this.#sender.activations;
+  }
+
+  describe(rank: Rank): Description {
+    return [
+      this.#sender.describe(rank),
+      this.#receiver.describe(),
+      this.#parking.describe(describeMessage),
+      this.#intake.describe(),
+      this.#woken.map(describeMessage),
+    ];
+  }
+
+  wake(message: Incoming): void {
+    // Only an entry that arrives exactly once may be deleted afterwards.
+    const isHandedOver = message.stamp?.channel === "ordered";
+    if (this.#parking.size === 0 && !isHandedOver) return;
+    const wakes = this.#options.role.handlers.get(message.handler)?.wakes;
+    if (wakes === undefined) return;
+    for (const { field, key } of wakes) {
+      // A test in the forwarded code may protect the key. No entry was created under a key that throws.
+      const found = tryKeyOf(key, message);
+      if (found === undefined || !hasEntry(this.#options.peek(field), found.key)) continue;
+      if (isHandedOver) this.#parking.recordArrival(field, found.key);
+      this.#woken.push(...this.#parking.wake(field, found.key));
+    }
+  }
+}
+
+/** Tests whether a message belongs to the barrier protocol. Progress depends on these, so they are never shed. */
+function isCoordination({ handler, round }: Incoming): boolean {
+  return round !== undefined || coordinationKind(handler) !== undefined;
+}
+
+function isStamped(message: Incoming): message is Incoming & { readonly stamp: NonNullable<Incoming["stamp"]> } {
+  return message.stamp !== undefined;
+}
+
+/** Returns undefined when the payload is malformed or the key function throws, which must not end the process. */
+function tryKeyOf(key: KeyFunction, message: Incoming): { readonly key: KeyValue } | undefined {
+  try {
+    return { key: key(decodePayload(message.payload) as never, message.from) };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Tests whether a Map, Set, lattice container or plain record has an entry for `key`. */
+function hasEntry(container: unknown, key: KeyValue): boolean {
+  if (typeof container !== "object" || container === null) return false;
+  return hasMethod(container) ? container.has(key) : Object.hasOwn(container, String(key));
+}
+
+function hasMethod(container: object): container is { has(key: unknown): boolean } {
+  return typeof (container as { readonly has?: unknown }).has === "function";
+}

@@ -1,0 +1,124 @@
+import type { Overdue } from "../../kernel/parts/coordinationPart.ts";
+import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
+import type { Outgoing } from "../../kernel/wire/message.ts";
+import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
+import { exceeds } from "./bound.ts";
+
+export interface Unacknowledged {
+  readonly message: Outgoing;
+  readonly bound: Bound | undefined;
+  /** The ordinal of the activation that forwarded it. */
+  activation: number;
+  /** True once the transport has the forward. A forward that waits for stable storage must not be retransmitted. */
+  isSent: boolean;
+}
+
+/** The sending end of one stream. */
+export class SendingStream {
+  readonly channel: InternalChannel;
+  readonly receiver: number;
+  /** Ordered by sequence number, without gaps. */
+  readonly #unacknowledged: Unacknowledged[] = [];
+  #last = 0;
+  #acknowledged = 0;
+  /** The sequence number of the oldest forward in flight at the last call of {@link takeOverdue}, or 0. */
+  #oldestBefore = 0;
+  #overdueTimes = 0;
+  /** The highest bound known to be applied, by handler. */
+  readonly #bounds = new Map<string, Bound>();
+
+  constructor(channel: InternalChannel, receiver: number) {
+    this.channel = channel;
+    this.receiver = receiver;
+  }
+
+  /** The sequence number of the next forward. */
+  get next(): number {
+    return this.#last + 1;
+  }
+
+  /** The activation of the oldest unacknowledged forward, if any. */
+  get oldestActivation(): number | undefined {
+    return this.#unacknowledged[0]?.activation;
+  }
+
+  /** Tests whether a forward with this bound would have no effect at the receiver. */
+  isCovered(handler: string, bound: Bound): boolean {
+    const applied = this.#bounds.get(handler);
+    return applied !== undefined && !exceeds(bound, applied);
+  }
+
+  add(forward: Unacknowledged): void {
+    this.#last++;
+    this.#unacknowledged.push(forward);
+  }
+
+  /** Removes the last forward, whose activation is rolled back. */
+  removeLast(): void {
+    this.#last--;
+    this.#unacknowledged.pop();
+  }
+
+  markSent(sequence: number): void {
+    const forward = this.#unacknowledged[sequence - this.#acknowledged - 1];
+    if (forward !== undefined) forward.isSent = true;
+  }
+
+  /**
+   * Applies a cumulative acknowledgement and returns the newly acknowledged forwards, in order.
+   *
+   * @throws Error when it acknowledges a forward that was never sent.
+   */
+  acknowledge(sequence: number): readonly Unacknowledged[] {
+    if (sequence <= this.#acknowledged) return []; // a stale acknowledgement
+    if (sequence > this.#last) {
+      throw new Error(
+        `Instance ${String(this.receiver)} acknowledged forward ${String(sequence)}, but only ${String(this.#last)} were sent.`,
+      );
+    }
+    const done = this.#unacknowledged.splice(0, sequence - this.#acknowledged);
+    for (const { message, bound } of done) {
+      if (bound !== undefined && !this.isCovered(message.handler, bound)) this.#bounds.set(message.handler, bound);
+    }
+    this.#acknowledged = sequence;
+    return done;
+  }
+
+  /** The sent but unacknowledged forwards, oldest first. */
+  get inFlight(): readonly Outgoing[] {
+    return this.#unacknowledged.filter(({ isSent: left }) => left).map(({ message }) => message);
+  }
+
+  /** The activations with unacknowledged forwards. Their order matters only on acknowledged channels. */
+  get activations(): readonly number[] {
+    return this.channel === "acknowledged" ? this.#unacknowledged.map(({ activation }) => activation) : [];
+  }
+
+  /** Describes the stream without its retransmission timing, which the simulator does not model. */
+  describe(rank: Rank): Description {
+    const place = ({ activation }: Unacknowledged): number => (this.channel === "acknowledged" ? rank(activation) : 0);
+    return [
+      this.channel,
+      this.receiver,
+      this.#last,
+      this.#acknowledged,
+      this.#unacknowledged.map((forward) => [
+        describeMessage(forward.message),
+        forward.bound,
+        place(forward),
+        forward.isSent,
+      ]),
+      [...this.#bounds].sort(([a], [b]) => (a < b ? -1 : 1)),
+    ];
+  }
+
+  /** Reports the stream if a forward was in flight at the last call and none has been acknowledged since. */
+  takeOverdue(): Overdue | undefined {
+    const before = this.#oldestBefore;
+    this.#oldestBefore = this.#unacknowledged[0]?.isSent === true ? this.#acknowledged + 1 : 0;
+    const isOverdue = before !== 0 && before === this.#oldestBefore;
+    this.#overdueTimes = isOverdue ? this.#overdueTimes + 1 : 0;
+    if (!isOverdue) return undefined;
+    return { channel: this.channel, receiver: this.receiver, times: this.#overdueTimes, messages: this.inFlight };
+  }
+}

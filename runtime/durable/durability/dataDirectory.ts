@@ -1,0 +1,138 @@
+/** The directory that holds a deployment's write-ahead logs: one for each instance that stores anything. */
+import type { Server } from "node:net";
+import { resolve } from "node:path";
+import type { Deployment } from "../../kernel/system/deployment.ts";
+import { findOpaque } from "./findOpaque.ts";
+import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
+import { finishExchange } from "../storage/exchange.ts";
+import { diskFiles } from "../storage/fileOperations.ts";
+import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
+import { checkLogPaths, logPath } from "../storage/instanceDirectory.ts";
+import { layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
+import { identifyLog, markLogs } from "../storage/logMark.ts";
+import { DamagedLogError } from "../storage/readLog.ts";
+import type { InstanceAddress } from "../../kernel/wire/address.ts";
+import { temporaryDirectory } from "../storage/temporaryDirectory.ts";
+import { requireWholeSystem } from "../storage/processFile.ts";
+
+export interface DataDirectory {
+  readonly path: string;
+  /** The lock, which every other process that writes here must also hold. A temporary directory has none. */
+  readonly lock: Server | undefined;
+  /**
+   * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the instances
+   * have opened their logs, and before they handle anything.
+   *
+   * @param starting True while other instances may still be opening their logs.
+   * @param stamp Replaces {@link Layout.stamp}.
+   */
+  recordLogs(starting?: boolean, stamp?: string): void;
+  /**
+   * Must be called before instances open their logs again during a run.
+   *
+   * @throws Error when one of these instances had a log, and would now start with an empty or a different one.
+   */
+  requireLogs(instances: readonly InstanceAddress[]): void;
+  /** Unlocks the directory, or removes it if it is temporary. */
+  release(): void;
+}
+
+/**
+ * Locks and checks a data directory for a run. Without a path, it creates a temporary one.
+ *
+ * @param held The directory's lock, if the caller has it already. The caller then releases it after a failure.
+ * @throws Error when another run uses the directory, a log is missing or damaged, or the data does not fit the
+ *   deployment. The data is then unchanged.
+ */
+export async function takeDataDirectory(
+  deployment: Deployment,
+  path: string | undefined,
+  held?: DirectoryLock,
+): Promise<DataDirectory> {
+  if (path === undefined) {
+    const isDurable = ({ role }: InstanceAddress): boolean =>
+      deployment.roles.get(role)?.components.some(({ durable }) => durable.length > 0) === true;
+    checkLogPaths(deployment.instances.filter(isDurable));
+    const nothing = (): void => undefined;
+    return { ...temporaryDirectory("riven-data-"), lock: undefined, recordLogs: nothing, requireLogs: nothing };
+  }
+  requireComparableTypes(deployment);
+  const directory = resolve(path);
+  if (held === undefined) requireWholeSystem(directory);
+  diskFiles.makeDirectory(directory);
+  const lock = held ?? (await lockDirectory(directory));
+  try {
+    finishExchange(diskFiles, directory);
+    const { recordEnds, ...claim } = claimLayout(deployment, directory);
+    let isHeld = true;
+    const release = (): void => {
+      if (isHeld) recordEnds();
+      isHeld = false;
+      lock.release();
+    };
+    return { path: directory, lock: lock.server, ...claim, release };
+  } catch (error) {
+    if (held === undefined) lock.release();
+    throw error;
+  }
+}
+
+/** A later start could not notice a change to a type that the layout omits, or of which it records only the name. */
+function requireComparableTypes(deployment: Deployment): void {
+  for (const [role, { fields, definitions }] of Object.entries(layoutOf(deployment).types)) {
+    const stored = Object.values(deployment.table.roles[role]?.components ?? {}).flatMap(({ durable = [] }) => durable);
+    const unlisted = stored.find((field) => !Object.hasOwn(fields, field));
+    if (unlisted !== undefined) {
+      throw new Error(
+        `The schema has no type for the durable field ${role}.${unlisted}. Declare the field in the role's own class, and run riven build.`,
+      );
+    }
+    for (const [field, schema] of Object.entries(fields)) {
+      const opaque = findOpaque(schema, definitions);
+      if (opaque === undefined) continue;
+      throw new Error(
+        `The type of the durable field ${role}.${field} contains ${opaque}, which Riven cannot describe, so it could not ` +
+          "detect a change to that type. Use an interface of plain data, and make sure that all of its imports resolve.",
+      );
+    }
+  }
+}
+
+interface Claim extends Pick<DataDirectory, "recordLogs" | "requireLogs"> {
+  /** Records where each log ends, so that a later start refuses a copy that was made during this run. */
+  readonly recordEnds: () => void;
+}
+
+function claimLayout(deployment: Deployment, directory: string): Claim {
+  const stored = readLayout(directory);
+  const refusal = stored && describeProblems(inspectData(deployment, directory, stored), deployment, directory);
+  if (refusal !== undefined) throw new Error(refusal);
+  let layout = stored ?? layoutOf(deployment);
+  const record = (next: Layout): void => {
+    writeLayout(diskFiles, directory, next);
+    layout = next;
+  };
+  // A manifest remembers one earlier id only, so the current ids must be recorded before any log is opened.
+  const announceStart = (): void => record({ ...markLogs(directory, layout), starting: true });
+  announceStart();
+  return {
+    recordLogs: (starting = false, stamp = layout.stamp) =>
+      record({ ...layoutOf(deployment, markLogs(directory, layout)), starting, stamp }),
+    requireLogs: (instances) => {
+      const lost = instances.flatMap((instance) => {
+        const path = logPath(instance);
+        const found = layout.logs.includes(path) ? identifyLog(directory, layout, path) : undefined;
+        return found instanceof DamagedLogError ? [{ instance, text: found.message }] : [];
+      });
+      if (lost.length > 0) throw new Error(describeLostLogs(lost, directory));
+      announceStart();
+    },
+    recordEnds: () => {
+      try {
+        record(markLogs(directory, layout));
+      } catch {
+        // The earlier marks remain valid, as they do after a crash, and the lock must still be released.
+      }
+    },
+  };
+}

@@ -1,0 +1,84 @@
+/**
+ * The format of a component's log records, which are encoded as payloads. Primitives are written as they are. Every
+ * mutable container (Map, Set, array, record, bytes) has a number, so that a change can name its target at any depth.
+ * Writer and reader both number containers from 1 in the order of writing, a container before its content. Number 0 is
+ * the component, whose entries are its fields. A snapshot restarts the numbering. Immutable values have no number.
+ *
+ * State may be nested to any depth, and payloads may not. A deeply nested container is therefore written empty, and a
+ * `fill` at the end of the same record supplies its content.
+ */
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import type { JournalEntry } from "../../kernel/state/journals.ts";
+
+/** The tag of a written container. `known` refers to one by its number, and `unchanging` is an immutable value. */
+export const CONTAINER = {
+  known: 0,
+  map: 1,
+  set: 2,
+  array: 3,
+  record: 4,
+  bytes: 5,
+  unchanging: 6,
+  /** A record without a prototype. */
+  dictionary: 7,
+  buffer: 8,
+  /** An array with holes: its length, then alternating indexes and elements. */
+  sparse: 9,
+  /** An instance of a class: alternating names and values, then the name of the class. */
+  instance: 10,
+} as const;
+
+export const OPERATION = { set: 0, remove: 1, add: 2, elements: 3, bytes: 4, fill: 5 } as const;
+
+/** The number of the component itself. */
+export const FIELDS = 0;
+
+/** A primitive, or an array that begins with one of {@link CONTAINER}. */
+export type WrittenValue = unknown;
+/** The number of a container, one of {@link OPERATION}, and its operands. */
+export type WrittenChange = readonly [container: number, operation: number, ...operands: readonly unknown[]];
+
+export type DurableRecord =
+  | {
+      readonly kind: "snapshot";
+      readonly fields: readonly (readonly [name: string, value: WrittenValue])[];
+      readonly fills: readonly WrittenChange[];
+    }
+  | {
+      readonly kind: "changes";
+      readonly changes: readonly WrittenChange[];
+      readonly journals: readonly JournalEntry[];
+    };
+
+export const SNAPSHOT = 0;
+export const CHANGES = 1;
+
+/**
+ * Encodes a record that exists as data. A component writes the same format directly; see `RecordWriter`.
+ *
+ * @throws PayloadError when a value is not plain data.
+ */
+export function encodeRecord(record: DurableRecord): Uint8Array {
+  switch (record.kind) {
+    case "snapshot":
+      return encodePayload([SNAPSHOT, record.fields, record.fills]);
+    case "changes":
+      return encodePayload([CHANGES, record.changes, record.journals.map((entry) => [entry.journal, entry.record])]);
+  }
+}
+
+/** @throws Error when the bytes are not a record. */
+export function decodeRecord(bytes: Uint8Array): DurableRecord {
+  const [kind, first, second] = decodePayload(bytes) as readonly [number, readonly never[], readonly never[]];
+  switch (kind) {
+    case SNAPSHOT:
+      return { kind: "snapshot", fields: first, fills: second };
+    case CHANGES: {
+      const journals: readonly (readonly [string, Uint8Array])[] = second;
+      return { kind: "changes", changes: first, journals: journals.map(([journal, record]) => ({ journal, record })) };
+    }
+    default:
+      throw new Error(`The log has a record of unknown kind ${String(kind)}.`);
+  }
+}

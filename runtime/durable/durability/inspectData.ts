@@ -1,0 +1,272 @@
+/** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
+import { join } from "node:path";
+import { LOGGED, senderName, type WrittenForward, type WrittenInput } from "../../kernel/state/runtimeState.ts";
+import type { Deployment } from "../../kernel/system/deployment.ts";
+import { replayFields } from "./durableReplay.ts";
+import { dependsOnSiblings, GATHER_AND_SCATTER } from "./sharedLogs.ts";
+import { printInstance, type InstanceAddress } from "../../kernel/wire/address.ts";
+import { listStrayEntries } from "../../kernel/system/ownership.ts";
+import { findMismatch } from "../../kernel/schema/findMismatch.ts";
+import { isWidening, type ClosedSchema } from "./isWidening.ts";
+import { printMismatch } from "../../kernel/schema/printMismatch.ts";
+import { inspectLog } from "../storage/fileLog.ts";
+import { addressOfLog, logPath } from "../storage/instanceDirectory.ts";
+import {
+  compareComponents,
+  compareKeyCode,
+  compareMembers,
+  componentName,
+  type DataProblem,
+  type Layout,
+  layoutOf,
+  readLayout,
+} from "../storage/layout.ts";
+import { identifyLog } from "../storage/logMark.ts";
+import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
+import { holdsOneProcess } from "../storage/processFile.ts";
+
+/** The order in which problems must be resolved. */
+const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
+
+/** Returns the problems, the most urgent first. */
+export function inspectData(deployment: Deployment, directory: string, stored: Layout): readonly DataProblem[] {
+  const expected = layoutOf(deployment);
+  const members = compareMembers(stored, expected, deployment);
+  if (members.some(({ kind }) => kind === "foreign")) return members.filter(({ kind }) => kind === "foreign");
+  const problems = [...members, ...compareTypes(stored, expected)];
+  const compareEach = (compare: typeof compareComponents): readonly DataProblem[] =>
+    Object.entries(stored.components).flatMap(([component, before]) => {
+      const now = expected.components[component];
+      const text = now === undefined ? undefined : compare(component, before, now);
+      return text === undefined ? [] : [{ kind: "misplaced", text, component }];
+    });
+  problems.push(...compareEach(compareComponents));
+  const fieldsByLog = new Map<string, ReadonlyMap<string, unknown>>();
+  for (const path of stored.logs) {
+    const instance = addressOfLog(path);
+    const records = readRecords(directory, stored, path);
+    if (records instanceof DamagedLogError) problems.push({ kind: "lost", text: records.message, instance });
+    else {
+      const fields = replayFields(records);
+      fieldsByLog.set(path, new Map([...fields].filter(([field]) => field.startsWith("#"))));
+      for (const [field, value] of fields) {
+        const problem =
+          inspectType(deployment, stored, expected, instance, field, value) ??
+          inspectPlaces(deployment, instance, field, value);
+        if (problem !== undefined) problems.push(problem);
+      }
+    }
+  }
+  problems.push(...compareEach(compareKeyCode)); // after the stray entries, which say more
+  problems.push(...inspectDecisions(deployment, stored, fieldsByLog), ...inspectOutboxes(deployment, fieldsByLog));
+  return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
+}
+
+/** Returns the records that recovery would read, or the reason why it could not. */
+export function readRecords(directory: string, stored: Layout, path: string): readonly Uint8Array[] | DamagedLogError {
+  const manifest = identifyLog(directory, stored, path);
+  return manifest instanceof DamagedLogError ? manifest : catchDamage(() => inspectLog(join(directory, path)));
+}
+
+/**
+ * Finds the stored decisions that some partition has not applied, and that the coordinator could not send again unchanged.
+ * Skipping one, or sending it in another node's name, would make the replicated fields diverge.
+ *
+ * @param fieldsByLog The runtime's own fields in each readable log.
+ */
+function inspectDecisions(deployment: Deployment, stored: Layout, fieldsByLog: FieldsByLog): readonly DataProblem[] {
+  return stored.logs.map(addressOfLog).flatMap((instance) => {
+    const { coordinator } = stored.components[componentName(instance)] ?? {};
+    if (coordinator === undefined) return [];
+    const applied = Number(fieldsByLog.get(logPath(instance))?.get("#round") ?? 0);
+    const log = fieldsByLog.get(logPath({ ...instance, component: coordinator, partition: 0 }));
+    const decisions = (log?.get("#decisions") ?? {}) as Readonly<Record<string, WrittenInput>>;
+    return Object.entries(decisions).flatMap(([round, input]): readonly DataProblem[] => {
+      const reason = Number(round) > applied ? findDeliveryProblem(deployment, instance, input) : undefined;
+      if (reason === undefined) return [];
+      return [{ kind: "pending", text: `${printInstance(instance)} has yet to apply round ${round}, but ${reason}` }];
+    });
+  });
+}
+
+/** Finds the logged forwards that their receiver has not applied, and that this version could not deliver. */
+function inspectOutboxes({ roles }: Deployment, fieldsByLog: FieldsByLog): readonly DataProblem[] {
+  return listPendingForwards(fieldsByLog).flatMap(([instance, [name, senderRole, senderId, , type]]) => {
+    const [role, sender] = [roles.get(instance.role), roles.get(senderRole)];
+    const hasOutbox = role?.components.some(
+      (one) => one.name === instance.component && one.logsForwardsTo !== undefined,
+    );
+    const reason =
+      hasOutbox !== true || role?.handlers.get(name)?.logged !== type
+        ? "this version has no such forward"
+        : sender === undefined || !(sender.isOpen || sender.instances.has(senderId))
+          ? `its sender ${senderRole}/${senderId} is not part of this run`
+          : undefined;
+    const text = `${printInstance(instance)} has yet to deliver the forward ${name}, but ${reason ?? ""}`;
+    return reason === undefined ? [] : [{ kind: "pending", text } as const];
+  });
+}
+
+/** The runtime's own fields in each log, by its path. */
+type FieldsByLog = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
+
+/** Lists the logged forwards that no log of their node records as applied, with their senders. */
+export function listPendingForwards(fieldsByLog: FieldsByLog): readonly (readonly [InstanceAddress, WrittenForward])[] {
+  const logs = [...fieldsByLog].map(([path, fields]) => ({ instance: addressOfLog(path), fields }));
+  return logs.flatMap(({ instance, fields }) => {
+    const applied = logs
+      .filter((other) => other.instance.role === instance.role && other.instance.id === instance.id)
+      .map((other) => ((other.fields.get(LOGGED.applied) ?? {}) as Record<string, number>)[senderName(instance)] ?? 0);
+    return Object.entries((fields.get(LOGGED.forwards) ?? {}) as Record<string, WrittenForward>)
+      .filter(([number]) => Number(number) > Math.max(...applied))
+      .map(([, forward]) => [instance, forward] as const);
+  });
+}
+
+function findDeliveryProblem(
+  { roles }: Deployment,
+  instance: InstanceAddress,
+  [name, senderRole, senderId, payload, clock]: WrittenInput,
+): string | undefined {
+  const role = roles.get(instance.role);
+  const handler = role?.handlers.get(name);
+  if (role?.components[handler?.replicated?.component ?? -1]?.name !== instance.component) {
+    return `${instance.role}.${name} is no longer a replicated handler of ${instance.component}`;
+  }
+  if (handler?.replicated?.readsClock === true && clock === undefined)
+    return `${instance.role}.${name} now reads the clock`;
+  const sender = roles.get(senderRole);
+  if (sender === undefined || !(sender.isOpen || sender.instances.has(senderId)))
+    return `its sender ${senderRole}/${senderId} is not part of this run`;
+  const problem = sender.external ? handler?.input?.read(senderRole, payload).problem : undefined;
+  return problem && `${instance.role}.${name} no longer accepts its message (${problem})`;
+}
+
+function typeOf({ types }: Layout, role: string, field: string): ClosedSchema | undefined {
+  const { fields = {}, definitions = {} } = types[role] ?? {};
+  const schema = Object.hasOwn(fields, field) ? fields[field] : undefined;
+  return schema === undefined ? undefined : { schema, definitions };
+}
+
+function compareTypes(stored: Layout, expected: Layout): readonly DataProblem[] {
+  return Object.entries(stored.types).flatMap(([role, { fields }]) =>
+    Object.keys(fields).flatMap((field): readonly DataProblem[] => {
+      const [before, now] = [typeOf(stored, role, field), typeOf(expected, role, field)];
+      if (before === undefined || now === undefined || isWidening(before, now)) return [];
+      return [{ kind: "changed", role, text: `the type of the durable field ${role}.${field} has changed` }];
+    }),
+  );
+}
+
+/**
+ * Checks a stored value against a type that it was not written under. A widened type still needs this: an object may have
+ * properties that its old type did not name.
+ */
+function inspectType(
+  { table }: Deployment,
+  stored: Layout,
+  expected: Layout,
+  { role, component }: InstanceAddress,
+  field: string,
+  value: unknown,
+): DataProblem | undefined {
+  if (field.startsWith("#")) return undefined; // the runtime's own state
+  if (table.roles[role]?.components[component]?.durable?.includes(field) !== true) {
+    const text = `it holds ${role}.${field}, and the component ${component} has no durable field of that name now`;
+    return { kind: "changed", role, text };
+  }
+  const [before, now] = [typeOf(stored, role, field), typeOf(expected, role, field)];
+  if (now === undefined) return undefined;
+  // An equivalent type needs no check, and `compareTypes` has reported a type that is not a widening.
+  if (before !== undefined && (isWidening(now, before) || !isWidening(before, now))) return undefined;
+  const mismatch = findMismatch(now.schema, value, now.definitions);
+  if (mismatch === undefined) return undefined;
+  const text = `a stored value of ${role}.${field} does not have its current type (${printMismatch(field, mismatch)})`;
+  return { kind: "changed", role, text };
+}
+
+/** Checks the key functions by their results, which also covers what no digest can, such as the environment. */
+function inspectPlaces(
+  { table }: Deployment,
+  instance: InstanceAddress,
+  field: string,
+  value: unknown,
+): DataProblem | undefined {
+  const [stray] = listStrayEntries(table, instance, field, value);
+  if (stray === undefined) return undefined;
+  const text =
+    `${printInstance(instance)} holds the entry ${stray.keys.map(String).join(", ")} of ${field}, which now belongs to ` +
+    `partition ${stray.partitions.join(" or ")}: a key function, or something that it uses, has changed`;
+  return { kind: "misplaced", text, component: componentName(instance) };
+}
+
+/** Describes the most urgent problem, and names the command that resolves it. */
+export function describeProblems(
+  problems: readonly DataProblem[],
+  deployment: Deployment,
+  directory: string,
+): string | undefined {
+  const [first] = problems;
+  if (first === undefined) return undefined;
+  // One migration must cover every changed field, so all are named.
+  const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
+  const reasons = [...new Set(texts.map(({ text }) => text))].join("; ");
+  const refusal = `The data in ${directory} does not fit this run: ${reasons}. Nothing was changed.`;
+  const isPart = holdsOneProcess(directory);
+  const gathering = isPart ? " stop all processes, and between riven cluster gather and riven cluster scatter" : "";
+  const misfit = `${refusal} Run the version that wrote it, or${gathering}`;
+  const options = `<folder of the protocol> --data ${isPart ? "<gathered directory>" : quote(directory)}${partitionsOption(deployment)}`;
+  const hint = isPart
+    ? "\nOmit --with if the stored values fit. If an upgrade has reached only some processes, first start all of them once on the newer version."
+    : "";
+  switch (first.kind) {
+    case "foreign":
+      return (
+        `${refusal} No command renames or removes a system, a role or a node. ` +
+        "Restore the name or the node in the source or the cluster file, or start without the state in an empty directory."
+      );
+    case "lost":
+      return describeLostLogs(
+        problems.filter((problem) => problem.kind === "lost"),
+        directory,
+      );
+    case "pending":
+      return `${refusal} Start the system once with the previous code and number of clients, and stop it cleanly.`;
+    case "changed":
+      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>${hint}`;
+    case "misplaced":
+      return `${misfit} move the state: riven repartition ${options}${deployment.rewritten ? "" : " --partitions 1"}`;
+  }
+}
+
+export function describeLostLogs(
+  lost: readonly { readonly instance: InstanceAddress; readonly text: string }[],
+  directory: string,
+): string {
+  const names = lost.map(({ instance }) => quote(printInstance(instance))).join(" ");
+  const layout = holdsOneProcess(directory) ? readLayout(directory) : undefined;
+  const needsSiblings = layout !== undefined && lost.some(({ instance }) => dependsOnSiblings(layout, instance));
+  return [
+    ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
+    "Nothing was changed. Restore these files, restore the whole directory from a backup, or discard these logs: " +
+      (needsSiblings
+        ? `${GATHER_AND_SCATTER}.`
+        : `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`),
+  ].join("\n");
+}
+
+function partitionsOption({ table }: Deployment): string {
+  const counts = new Set(
+    Object.values(table.roles).flatMap(({ components }) =>
+      Object.values(components).flatMap(({ partitioned, partitions }) => (partitioned ? [partitions] : [])),
+    ),
+  );
+  // Counts that differ come from the routing table, which the commands use by default.
+  const [only, ...others] = counts;
+  return only === undefined || others.length > 0 ? "" : ` --partitions ${String(only)}`;
+}
+
+/** Quotes a word for a shell, if necessary. */
+export function quote(word: string): string {
+  return /^[\w/.#@:+-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+}

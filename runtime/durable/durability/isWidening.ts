@@ -1,0 +1,115 @@
+/** Decides whether values that were stored under one type mean the same under another. */
+import type { Definitions, NamedSchema, ObjectSchema, Schema, TupleSchema } from "../../../decorators/schema.ts";
+import { findMismatch } from "../../kernel/schema/findMismatch.ts";
+
+/** A schema with the recursive types that it refers to. */
+export interface ClosedSchema {
+  readonly schema: Schema;
+  readonly definitions: Definitions;
+}
+
+type Widens = (before: Schema, after: Schema) => boolean;
+
+/**
+ * Tests whether every value of `before` is a value of `after` and has no property that `after` no longer declares.
+ * Removing a property is therefore not a widening: it may be an optional property that was renamed.
+ */
+export function isWidening(before: ClosedSchema, after: ClosedSchema): boolean {
+  /** The comparisons in progress. Meeting one again closes a cycle of recursive types. */
+  const assumed: (readonly [Schema, Schema])[] = [];
+  const widens: Widens = (a, b) => {
+    if (a.kind !== "reference" && b.kind !== "reference") return widensResolved(a, b, widens);
+    const left = a.kind === "reference" ? before.definitions[a.name] : a;
+    const right = b.kind === "reference" ? after.definitions[b.name] : b;
+    if (left === undefined || right === undefined) return false;
+    if (assumed.some(([one, other]) => one === left && other === right)) return true;
+    assumed.push([left, right]);
+    const holds = widens(left, right);
+    assumed.pop();
+    return holds;
+  };
+  return widens(before.schema, after.schema);
+}
+
+function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, widens: Widens): boolean {
+  if (b.kind === "unknown") return true;
+  if (a.kind === "literal" && changesEnumMember(a, b)) return false;
+  if (a.kind !== "union" && b.kind === "union") return b.members.some((member) => widens(a, member));
+  switch (a.kind) {
+    case "union":
+      return a.members.every((member) => widens(member, b));
+    case "unknown":
+    case "string":
+    case "number":
+    case "bigint":
+    case "boolean":
+    case "null":
+    case "undefined":
+    case "date":
+      return a.kind === b.kind;
+    case "literal":
+      return b.kind !== "opaque" && findMismatch(b, a.value) === undefined;
+    case "bigintLiteral":
+      return b.kind !== "opaque" && findMismatch(b, BigInt(a.digits)) === undefined;
+    case "template":
+      return b.kind === "string" || JSON.stringify(a) === JSON.stringify(b);
+    case "typedArray":
+      return (
+        b.kind === a.kind &&
+        (b.length ?? a.length) === a.length &&
+        (a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array"))
+      );
+    case "opaque":
+      return b.kind === a.kind && a.type === b.type;
+    case "array":
+    case "set":
+      return b.kind === a.kind && widens(a.element, b.element);
+    case "map":
+      return b.kind === a.kind && widens(a.key, b.key) && widens(a.value, b.value);
+    case "lattice":
+      return b.kind === a.kind && a.name === b.name && widens(a.content, b.content);
+    case "tuple":
+      return b.kind === a.kind && widensTuple(a, b, widens);
+    case "object":
+      return b.kind === a.kind && a.class === b.class && widensObject(a, b, widens);
+  }
+}
+
+/** Tests whether the name of an enum member now has another value, or its value another name. */
+function changesEnumMember({ member, value }: Extract<Schema, { kind: "literal" }>, after: Schema): boolean {
+  if (member === undefined) return false;
+  const related = (after.kind === "union" ? after.members : [after])
+    .filter((one) => one.kind === "literal")
+    .filter((one) => one.member !== undefined && (one.member === member || one.value === value));
+  return related.length > 0 && !related.some((one) => one.member === member && one.value === value);
+}
+
+function widensTuple(a: TupleSchema, b: TupleSchema, widens: Widens): boolean {
+  const each = (left: readonly Schema[], right: readonly Schema[]): boolean =>
+    left.every((element, index) => right[index] !== undefined && widens(element, right[index]));
+  if (b.required > a.required || !each(a.elements, b.elements)) return false;
+  if (a.rest === undefined || b.rest === undefined) return a.rest === b.rest;
+  return (
+    a.elements.length === b.elements.length &&
+    a.rest.trailing.length === b.rest.trailing.length &&
+    each([a.rest.element, ...a.rest.trailing], [b.rest.element, ...b.rest.trailing])
+  );
+}
+
+const UNDEFINED: Schema = { kind: "undefined" };
+
+function widensObject(a: ObjectSchema, b: ObjectSchema, widens: Widens): boolean {
+  const typeOf = ({ schema, optional }: NamedSchema): Schema =>
+    optional === true ? { kind: "union", members: [schema, UNDEFINED] } : schema;
+  const propertyOf = ({ properties }: ObjectSchema, name: string): NamedSchema | undefined =>
+    properties.find((property) => property.name === name);
+  const keepsProperties = a.properties.every(({ name }) => propertyOf(b, name) !== undefined);
+  const keepsIndex =
+    a.index === undefined ||
+    (b.index !== undefined && widens(a.index.key, b.index.key) && widens(a.index.value, b.index.value));
+  const fitsProperties = b.properties.every((property) => {
+    const unlisted = { name: property.name, schema: a.index?.value ?? UNDEFINED, optional: true } as const;
+    return widens(typeOf(propertyOf(a, property.name) ?? unlisted), typeOf(property));
+  });
+  return keepsProperties && keepsIndex && fitsProperties;
+}

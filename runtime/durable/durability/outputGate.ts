@@ -1,0 +1,124 @@
+import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
+import type { Outgoing, Emit } from "../../kernel/wire/message.ts";
+
+interface Held {
+  readonly position: number;
+  readonly messages: readonly Outgoing[];
+  readonly activation: number;
+}
+
+interface Callback {
+  readonly position: number;
+  readonly activation: number;
+  readonly call: () => void;
+  readonly about: Description;
+}
+
+/**
+ * Holds an activation's messages back until the records that it depends on are on stable storage. Messages to one
+ * instance leave in activation order, so a message without dependencies never overtakes a held one to the same
+ * destination.
+ */
+export class OutputGate {
+  readonly #emit: Emit;
+  /**
+   * Entries before {@link #released} have been sent. They are removed in bulk, to avoid shifting the array at every
+   * sync.
+   */
+  #held: Held[] = [];
+  #released = 0;
+  /** The number of held messages, by destination instance. */
+  readonly #destinations: (number | undefined)[] = [];
+  #durable = 0;
+  #callbacks: Callback[] = [];
+
+  constructor(emit: Emit) {
+    this.#emit = emit;
+  }
+
+  /** The number of activations whose messages are held. */
+  get depth(): number {
+    return this.#held.length - this.#released;
+  }
+
+  /** @param position The record that the messages wait for, or 0 for none. */
+  pass(position: number, messages: readonly Outgoing[], activation: number): void {
+    if (messages.length === 0) return;
+    if (position <= this.#durable && !this.#followsHeld(messages)) {
+      this.#emit(messages, activation);
+      return;
+    }
+    this.#held.push({ position, messages, activation });
+    this.#count(messages, 1);
+  }
+
+  /**
+   * Calls `call` once the records up to `position` are durable, which may be immediately.
+   *
+   * @param activation The activation on whose behalf the call waits.
+   * @param about Distinguishes this call from others in a description.
+   */
+  whenDurable(position: number, activation: number, call: () => void, about?: Description): void {
+    if (position <= this.#durable) call();
+    else this.#callbacks.push({ position, activation, call, about });
+  }
+
+  /**
+   * Records that all records up to `position` are durable, and releases the messages and calls that waited for them.
+   */
+  advance(position: number): void {
+    this.#durable = position;
+    for (let next = this.#held[this.#released]; next !== undefined; next = this.#held[this.#released]) {
+      if (next.position > position) break;
+      this.#released++;
+      this.#count(next.messages, -1);
+      this.#emit(next.messages, next.activation);
+    }
+    if (2 * this.#released > this.#held.length) {
+      this.#held = this.#waiting;
+      this.#released = 0;
+    }
+    if (this.#callbacks.length > 0) this.#callBack();
+  }
+
+  /** Returns how far a record is ahead of the last durable one, or 0 if it is durable. */
+  distanceTo(position: number): number {
+    return Math.max(0, position - this.#durable);
+  }
+
+  /** The activations that wait for a sync. */
+  get activations(): readonly number[] {
+    return [...this.#waiting, ...this.#callbacks].map(({ activation }) => activation);
+  }
+
+  describe(rank: Rank): Description {
+    return [
+      this.#waiting.map(({ position, messages, activation }) => [
+        this.distanceTo(position),
+        messages.map(describeMessage),
+        rank(activation),
+      ]),
+      this.#callbacks.map(({ position, activation, about }) => [this.distanceTo(position), rank(activation), about]),
+    ];
+  }
+
+  get #waiting(): Held[] {
+    return this.#held.slice(this.#released);
+  }
+
+  #callBack(): void {
+    const callbacks = this.#callbacks;
+    this.#callbacks = callbacks.filter(({ position }) => position > this.#durable);
+    for (const { position, call } of callbacks) if (position <= this.#durable) call();
+  }
+
+  #followsHeld(messages: readonly Outgoing[]): boolean {
+    return this.depth > 0 && messages.some(({ destination }) => (this.#destinations[destination.number] ?? 0) > 0);
+  }
+
+  #count(messages: readonly Outgoing[], by: 1 | -1): void {
+    for (const { destination } of messages) {
+      this.#destinations[destination.number] = (this.#destinations[destination.number] ?? 0) + by;
+    }
+  }
+}

@@ -1,0 +1,467 @@
+/** The typed client through which an application sends messages as one node of an external role. */
+import { randomBytes } from "node:crypto";
+import { setMaxListeners } from "node:events";
+import type { RoleClass } from "../../../decorators/binding.ts";
+import type { Arguments } from "../../../decorators/references.ts";
+import type { NodeRuntime } from "../host/nodeRuntime.ts";
+import { ProcessClock, LONGEST_TIMEOUT } from "../host/processClock.ts";
+import { roleOf } from "../routing/roleHandlers.ts";
+import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
+import { ClientOutbox } from "./clientOutbox.ts";
+import { PendingCall, type Completion } from "./pendingCall.ts";
+import { deployProxies } from "./proxyDriver.ts";
+import { OutcomeUnknown, readReply, replyTo, type Outcome } from "../system/replies.ts";
+import { payloadOf, targetOf } from "../system/references.ts";
+import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { resumptionOf } from "../wire/reservedHandlers.ts";
+
+/**
+ * The message did not leave the client, so it had no effect and is safe to send again. It was invalid, or its
+ * destination was unreachable or overloaded until the deadline.
+ *
+ * @example
+ * client.call(Server, "server-1", "increment", payload, options).catch((error) => {
+ *   if (error instanceof NotSent) response.writeHead(503).end();
+ * });
+ */
+export class NotSent extends Error {
+  override readonly name = "NotSent";
+}
+
+/** The names of a role's methods. */
+export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
+  string];
+
+/** The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class. */
+type Receiver<R> = RoleClass<R> & { readonly name: string };
+
+/** The payload type of a handler, or the list of its arguments if it takes several. */
+export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer P) => unknown
+  ? OneOrAll<Arguments<P>>
+  : never;
+
+type OneOrAll<P extends readonly unknown[]> = P extends readonly [unknown?] ? P[0] : P;
+
+/** A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise. */
+export type Remote<R> = {
+  readonly [H in HandlerOf<R>]: R[H] extends (...parameters: infer P) => infer Result
+    ? (...values: Arguments<P>) => Promise<Awaited<Result>>
+    : never;
+};
+
+/** The value with which a handler replies. */
+export type ReplyOf<R, H extends keyof R> = R[H] extends (...args: never[]) => infer Result ? Awaited<Result> : never;
+
+/** A message to a client of role `C`. `kind` is the name of its handler, and narrows the payload. */
+export type Answer<C, A extends keyof C> = {
+  [K in A]: { readonly kind: K; readonly payload: PayloadOf<C, K>; readonly from: LogicalAddress };
+}[A];
+
+/** Limits how long a client waits. */
+export interface SendOptions {
+  /** In milliseconds. @defaultValue The deadline of an `@Ask` handler, and otherwise 10000. */
+  readonly deadline?: number | undefined;
+  /** Ends the wait early. The error's `cause` is then the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Describes the answer that a call waits for. */
+export interface CallOptions<A extends string, Key extends PropertyKey> extends SendOptions {
+  /** The messages that can answer the call. The first match resolves it. */
+  readonly answers: readonly A[];
+  /** The property, or properties, that an answer has in common with the payload. Pending calls must differ in it. */
+  readonly by: Key | readonly Key[];
+  /**
+   * Sends the message again at this interval, in milliseconds. Set it only if the protocol recognises a repeated
+   * message, because each copy is a separate input.
+   */
+  readonly resend?: number | undefined;
+}
+
+/**
+ * One node of the external role `C`. The classes of the protocol supply all types.
+ *
+ * @example
+ * const options = { answers: ["counted"], by: "id", deadline: 2000 } as const;
+ * const { payload } = await client.call(Server, "server-1", "increment", { id: "r1", name: "visits" }, options);
+ */
+export interface Client<C> {
+  /** The id that handlers see as `from.id`. */
+  readonly id: string;
+  /** Lists the ids of a role's nodes. */
+  nodes(role: RoleClass): readonly string[];
+  /**
+   * Returns an object with the handlers of a node as methods. One with `@Ask` acts like {@link ask}, and one with `@On` like {@link send}.
+   *
+   * @param options Applies to every call.
+   * @example
+   * const locks = client.at(Locks, "locks");
+   * if (await locks.lock("printer", 30)) await locks.unlock("printer");
+   */
+  at<R extends object>(role: Receiver<R>, id: string, options?: SendOptions): Remote<R>;
+  /**
+   * Calls an `@Ask` handler, and waits for its reply.
+   *
+   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message`, `code`, `status` and `statusCode`.
+   * @example
+   * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
+   */
+  ask<R extends object, H extends HandlerOf<R>>(
+    role: Receiver<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options?: SendOptions,
+  ): Promise<ReplyOf<R, H>>;
+  /**
+   * Answers the requests to one of the `asks` of this client's role. `reply` is ordinary application code, and may await
+   * anything. Without it, requests are rejected. Returns a function that removes it.
+   *
+   * @example
+   * bank.answer("charge", async ({ account, cents }) => ({ ok: await gateway.charge(account, cents) }));
+   */
+  answer<A extends HandlerOf<C>>(
+    kind: A,
+    reply: (payload: PayloadOf<C, A>, from: LogicalAddress) => ReplyOf<C, A> | Promise<ReplyOf<C, A>>,
+  ): () => void;
+  /**
+   * Sends a message and waits for another message that answers it.
+   *
+   * @throws NotSent or OutcomeUnknown
+   */
+  call<R extends object, H extends HandlerOf<R>, A extends HandlerOf<C>>(
+    role: Receiver<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options: CallOptions<A, keyof PayloadOf<R, H> & keyof PayloadOf<C, NoInference<A>>>,
+  ): Promise<Answer<C, A>>;
+  /**
+   * Sends a message, and resolves when it has received credit. Awaiting the result keeps a producer from outrunning the
+   * system; it does not show that the message was handled.
+   *
+   * @throws NotSent
+   */
+  send<R extends object, H extends HandlerOf<R>>(
+    role: Receiver<R>,
+    id: string,
+    handler: H,
+    payload: PayloadOf<R, H>,
+    options?: SendOptions,
+  ): Promise<void>;
+  /** Calls `listener` for every message of one kind, including answers to calls. Returns a function that removes it. */
+  on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
+  /** Rejects the pending calls, and disconnects. */
+  close(): Promise<void>;
+}
+
+/** `NoInfer`, for TypeScript before 5.4. */
+type NoInference<T> = [T][T extends unknown ? 0 : never];
+
+/** A client's runtime, on a transport that may hold messages back. */
+export interface Carrier {
+  readonly runtime: NodeRuntime;
+  /** Removes a message that has not received credit. Returns false if it has. */
+  withdraw(message: Outgoing): boolean;
+  close(): Promise<void>;
+}
+
+/** The means by which a carrier's transport cooperates with its client. */
+export interface CarrierHooks {
+  /** The deployment with which the runtime must be created. */
+  readonly deployment: Deployment;
+  /** Must be called when a message can no longer be withdrawn. */
+  readonly onAdmitted: (message: Outgoing) => void;
+}
+
+interface Received {
+  readonly kind: string;
+  readonly payload: unknown;
+  readonly from: LogicalAddress;
+}
+
+type Listener = (payload: never, from: LogicalAddress) => unknown;
+type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
+/** The calls that wait for one kind of answer, by the values of the properties `by`. */
+type CallTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
+type Place = readonly [calls: CallTable["calls"], key: string];
+
+const DEADLINE_MILLISECONDS = 10_000;
+/** The clock knows the deadline of a call by this name and the call's id. */
+const DEADLINE = "deadline";
+
+export class ApplicationClient<C> implements Client<C> {
+  readonly id: string;
+  readonly #self: DeployedInstance;
+  readonly #deployment: Deployment;
+  readonly #carrier: Carrier;
+  readonly #outbox: ClientOutbox;
+  readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #repliers = new Map<string, Listener>();
+  /** Begins the id of each call. A reply may still be on its way to an earlier client with this client's id. */
+  readonly #prefix = randomBytes(6).toString("base64url");
+  #called = 0;
+  /** By id. */
+  readonly #pending = new Map<string, PendingCall>();
+  /** By the kind of answer, then by the names of the `by` properties. */
+  readonly #tables = new Map<string, Map<string, CallTable>>();
+  readonly #deadlines = new ProcessClock((_, id = "") => {
+    const call = this.#pending.get(id);
+    if (call !== undefined) this.#fail(call, `the deadline of ${String(call.deadline)} ms passed`);
+    return true;
+  });
+  #closing: Promise<void> | undefined;
+
+  /** @param self The only instance of the client's node. */
+  constructor(deployment: Deployment, self: DeployedInstance, createCarrier: (hooks: CarrierHooks) => Carrier) {
+    this.id = self.id;
+    this.#self = self;
+    this.#deployment = deployment;
+    this.#outbox = new ClientOutbox(deployment, self);
+    this.#carrier = createCarrier({
+      deployment: deployProxies({
+        deployment,
+        // Listeners must run outside the activation, because they may send.
+        onMessage: (_, kind, payload, from) => queueMicrotask(() => this.#receive({ kind, payload, from })),
+      }),
+      onAdmitted: (message) => {
+        if (message instanceof PendingCall) this.#admit(message);
+      },
+    });
+    this.#carrier.runtime.onAsk = (message) => {
+      if (resumptionOf(message.handler) === undefined) void this.#reply(message);
+      else this.#receiveReply(message);
+    };
+  }
+
+  nodes(role: RoleClass): readonly string[] {
+    return this.#deployment.roles.get(roleOf(role).name)?.nodes.map(({ id }) => id) ?? [];
+  }
+
+  at<R extends object>(role: RoleClass, id: string, options: SendOptions = {}): Remote<R> {
+    const to = { role: roleOf(role).name, id };
+    const handlers = [...(this.#deployment.roles.get(to.role)?.handlers.values() ?? [])];
+    const methods = handlers
+      .filter(({ internal }) => !internal)
+      .map(({ message, ask, parameters }) => {
+        const completion = ask === undefined ? "credit" : "reply";
+        const call = (...values: readonly unknown[]): Promise<unknown> =>
+          this.#request(to, message, takesSeveral(parameters) ? values : values[0], completion, options);
+        return [message, call] as const;
+      });
+    return Object.fromEntries(methods) as Remote<R>;
+  }
+
+  ask<T>(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<T> {
+    return this.#request({ role, id }, handler, payload, "reply", options) as Promise<T>;
+  }
+
+  answer(kind: string, reply: Listener): () => void {
+    if (this.#askOf(this.#self.role, kind) === undefined)
+      throw new Error(
+        `${kind} is not among the asks of ${this.#self.role}: @Role({ external: true, asks: ["${kind}"] }).`,
+      );
+    this.#repliers.set(kind, reply);
+    return () => {
+      if (this.#repliers.get(kind) === reply) this.#repliers.delete(kind);
+    };
+  }
+
+  call<A extends HandlerOf<C>>(
+    role: RoleClass,
+    id: string,
+    handler: string,
+    payload: unknown,
+    options: CallOptions<A, PropertyKey>,
+  ): Promise<Answer<C, A>> {
+    return this.#request({ role, id }, handler, payload, "answer", options) as Promise<Answer<C, A>>;
+  }
+
+  send(role: RoleClass, id: string, handler: string, payload: unknown, options: SendOptions = {}): Promise<void> {
+    return this.#request({ role, id }, handler, payload, "credit", options) as Promise<void>;
+  }
+
+  on(kind: string, listener: Listener): () => void {
+    const listeners = this.#listeners.get(kind) ?? new Set();
+    this.#listeners.set(kind, listeners.add(listener));
+    return () => void listeners.delete(listener);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= Promise.resolve().then(() => this.#carrier.close());
+    for (const call of this.#pending.values()) this.#fail(call, "the client was closed");
+    return this.#closing;
+  }
+
+  #request(
+    { role, id }: { readonly role: RoleClass | string; readonly id: string },
+    handler: string,
+    given: unknown,
+    completion: Completion,
+    options: AnyOptions,
+  ): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const { signal } = options;
+      const to = { role: typeof role === "string" ? role : roleOf(role).name, id };
+      if (signal?.aborted === true) throw notSent(handler, to, "it was aborted", signal.reason);
+      const payload = this.#payloadOf(to.role, handler, given);
+      const routed = this.#findProblem(options) ?? this.#outbox.route(to, handler, payload);
+      if (typeof routed === "string") throw notSent(handler, to, routed);
+      const ask = completion === "reply" ? routed.handler.ask : undefined;
+      if (completion === "reply" && ask === undefined) throw notSent(handler, to, "the handler is not marked @Ask()");
+      const places = completion === "answer" ? this.#placesOf(options, payload) : undefined;
+      if (typeof places === "string") throw notSent(handler, to, places);
+
+      const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
+      const callId = this.#prefix + (this.#called++).toString(36);
+      const call = new PendingCall(callId, this.#self.node, routed, completion, deadline, resolve, reject);
+      this.#pending.set(callId, call);
+      this.#deadlines.set(DEADLINE, callId, deadline);
+      if (signal !== undefined) this.#abortOn(signal, call);
+      if (places !== undefined) this.#awaitAnswer(call, places, options.resend);
+      this.#transmit(call);
+    });
+  }
+
+  #payloadOf(role: string, handler: string, given: unknown): unknown {
+    const parameters = this.#deployment.roles.get(role)?.handlers.get(handler)?.parameters;
+    if (parameters === undefined) return given;
+    return payloadOf(parameters, takesSeveral(parameters) && Array.isArray(given) ? given : [given]);
+  }
+
+  #findProblem({ deadline, resend }: AnyOptions): string | undefined {
+    if (this.#closing !== undefined) return "the client is closed";
+    return findDurationProblem("deadline", deadline) ?? findDurationProblem("resend", resend);
+  }
+
+  #abortOn(signal: AbortSignal, call: PendingCall): void {
+    const abort = (): void => this.#fail(call, "it was aborted", signal.reason);
+    // Many calls may share one signal, and Node would report a leak from the eleventh on.
+    if (signal instanceof EventTarget) setMaxListeners(0, signal);
+    signal.addEventListener("abort", abort);
+    call.onSettled(() => signal.removeEventListener("abort", abort));
+  }
+
+  #awaitAnswer(call: PendingCall, places: readonly Place[], resend: number | undefined): void {
+    for (const [calls, key] of places) {
+      calls.set(key, call);
+      call.onSettled(() => calls.delete(key));
+    }
+    if (resend === undefined) return;
+    const repeater = setInterval(() => this.#transmit(call), Math.min(resend, LONGEST_TIMEOUT));
+    call.onSettled(() => clearInterval(repeater));
+  }
+
+  #transmit(call: PendingCall): void {
+    if (call.awaitsCredit) return;
+    call.awaitsCredit = true;
+    this.#send(call);
+  }
+
+  #send(message: Outgoing): void {
+    const { runtime } = this.#carrier;
+    runtime.transport.send([message]);
+    runtime.wake();
+  }
+
+  #admit(call: PendingCall): void {
+    call.awaitsCredit = false;
+    call.hasLeft = true;
+    if (call.completion === "credit") this.#settle(call, { value: undefined });
+  }
+
+  /** Ignores a late reply, and one from a node that was not asked. */
+  #receiveReply({ ask: address, from, payload }: Incoming): void {
+    const call = this.#pending.get(address?.id ?? "");
+    if (call?.completion !== "reply" || call.route.ask === undefined) return;
+    if (from.role !== call.destination.role || from.id !== call.destination.id) return;
+    // No analysis relies on the types in an application, so it receives what a direct call would return, such as a missing entry.
+    this.#settle(call, readReply(call.route.ask, from, payload));
+  }
+
+  #settle(call: PendingCall, outcome: Outcome): void {
+    if (!this.#pending.delete(call.id)) return;
+    this.#deadlines.clear(DEADLINE, call.id);
+    if (call.awaitsCredit) this.#carrier.withdraw(call);
+    call.settle(outcome);
+  }
+
+  #fail(call: PendingCall, reason: string, cause?: unknown): void {
+    const { hasLeft, route, destination } = call;
+    const subject = `${route.message} to ${printLogical(destination)}`;
+    const error = hasLeft
+      ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
+      : notSent(route.message, destination, `${reason} while the node was unreachable or busy`, cause);
+    this.#settle(call, { error });
+  }
+
+  #askOf(role: string, handler: string): DeployedAsk | undefined {
+    return this.#deployment.roles.get(role)?.handlers.get(handler)?.ask;
+  }
+
+  async #reply({ handler, from, payload, ask: address }: Incoming): Promise<void> {
+    const ask = this.#askOf(this.#self.role, handler);
+    const role = this.#deployment.roles.get(from.role);
+    const self = this.#self.node;
+    if (ask === undefined || address === undefined || role === undefined) return;
+    const request = { ask, asker: targetOf(role, from.id), address };
+    let reply: Outgoing | undefined;
+    try {
+      const replier = this.#repliers.get(handler);
+      if (replier === undefined) throw new Error(`${printLogical(self)} does not answer ${handler}.`);
+      const value = await replier(decodePayload(payload) as never, { role: from.role, id: from.id });
+      reply = replyTo(request, self, { value });
+    } catch (error) {
+      reply = replyTo(request, self, { error });
+    }
+    if (reply !== undefined && this.#closing === undefined) this.#send(reply);
+  }
+
+  /** Finds the entries under which a call waits for each of its answers, or returns the reason why it cannot wait. */
+  #placesOf({ answers = [], by: properties = [] }: AnyOptions, payload: unknown): readonly Place[] | string {
+    const by = [properties].flat();
+    const [names, key] = [by.map(String).join(), keyOf(by, payload)];
+    if (answers.length === 0) return "the call lists no answers";
+    const places: Place[] = [];
+    for (const kind of answers) {
+      if (this.#deployment.roles.get(this.#self.role)?.handlers.has(kind) !== true)
+        return `${this.#self.role} has no message ${kind}`;
+      const tables = this.#tables.get(kind) ?? new Map<string, CallTable>();
+      const table = tables.get(names) ?? { by, calls: new Map<string, PendingCall>() };
+      this.#tables.set(kind, tables.set(names, table));
+      if (table.calls.has(key)) return `another call with the same ${names} is waiting for ${kind}`;
+      places.push([table.calls, key]);
+    }
+    return places;
+  }
+
+  #receive(received: Received): void {
+    const { kind, payload, from } = received;
+    for (const { by, calls } of this.#tables.get(kind)?.values() ?? []) {
+      const call = calls.get(keyOf(by, payload));
+      if (call !== undefined) this.#settle(call, { value: received });
+    }
+    for (const listener of this.#listeners.get(kind) ?? []) listener(payload as never, from);
+  }
+}
+
+function notSent(handler: string, to: LogicalAddress, reason: string, cause?: unknown): NotSent {
+  return new NotSent(`${handler} to ${printLogical(to)} was not sent: ${reason.replace(/\.$/, "")}.`, { cause });
+}
+
+function findDurationProblem(option: string, value: number | undefined): string | undefined {
+  return value === undefined || value >= 0 ? undefined : `its ${option} is ${String(value)}, but must be at least 0`;
+}
+
+function keyOf(by: readonly PropertyKey[], payload: unknown): string {
+  const values = by.map((name): unknown => Reflect.get(Object(payload) as object, name));
+  return Buffer.from(encodePayload(values)).toString("latin1");
+}
+
+/** Tests whether `ask` and `send` take a list of arguments. A sole argument stands alone, because it may itself be a list. */
+function takesSeveral(parameters: readonly string[] = []): boolean {
+  return parameters.length > 1;
+}

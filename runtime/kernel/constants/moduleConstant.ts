@@ -1,0 +1,69 @@
+/** Finds the constants on which a rewrite relies, and their parts. plugin/core/initialisation/constants.ts selects them. */
+import { ambient } from "../../../decorators/ambient.ts";
+import { ANY_KEY, type LoadedModules } from "../../../decorators/constants.ts";
+
+/** An entry of the generated `constants.ts`: a top-level constant or class. */
+export interface ModuleConstant {
+  /** For a member of a namespace, the names are joined by dots. */
+  readonly name: string;
+  readonly file: string;
+  /** The value of the top-level name, if its module exports it. */
+  readonly value?: unknown;
+  /** Otherwise any exported object of that module, by which the loader finds the module's variables. */
+  readonly beside?: unknown;
+  /** The paths of the parts that may change, such as an object of a package. */
+  readonly except?: readonly (readonly string[])[];
+  /** The static fields of this class may change. */
+  readonly onlyMethods?: boolean;
+  /** Not even its own module may change the methods of this class. */
+  readonly isAsWritten?: boolean;
+}
+
+/** @throws Error when the loader has not seen the constant. */
+export function findConstant(constant: ModuleConstant): { readonly value: unknown; readonly modules: LoadedModules } {
+  const { modules } = ambient;
+  const { name, file, beside } = constant;
+  const [variable = "", ...members] = name.split(".");
+  const anchor = beside ?? constant.value;
+  if (modules === undefined) throw withoutLoader(constant);
+  // The compiler also lists a constant that only may be an object.
+  if (!isObject(anchor) && beside === undefined) return { value: anchor, modules };
+  const scopes = modules.scopes.get(anchor as object);
+  if (scopes === undefined) throw withoutLoader(constant);
+  const scope = scopes.find((candidate) => candidate.has(variable));
+  if (beside !== undefined && scope === undefined) {
+    throw new Error(`The rewrite relies on ${name}, which ${file} no longer declares. Build it again: riven build.`);
+  }
+  const root = beside === undefined ? anchor : scope?.get(variable);
+  return { value: members.reduce((owner, member): unknown => Reflect.get(owner as object, member), root), modules };
+}
+
+/**
+ * A bundle that was built without Riven's plugin is one module to the loader, which then records the constants only
+ * after the application's own top-level code has run. The generated list and a constant share that module.
+ */
+export function requireSeparateModules(constants: readonly ModuleConstant[]): void {
+  const moduleOf = (value: unknown): unknown => ambient.modules?.scopes.get(value as object)?.[0];
+  const generated = moduleOf(constants);
+  const bundled = constants.find(({ value, beside }) => moduleOf(beside ?? value) === generated);
+  if (generated !== undefined && bundled !== undefined) throw withoutLoader(bundled);
+}
+
+function withoutLoader({ name, file }: ModuleConstant): Error {
+  return new Error(
+    `The rewrite must freeze ${name}, but ${file} was loaded without Riven's loader. Start the program with ` +
+      "node --import riven/register, or load it through the riven command or riven/jest. A bundler needs " +
+      "riven/unplugin, and an installed package must list riven among its peerDependencies.",
+  );
+}
+
+/** Tests whether the rewrite assumes nothing about the part of a constant at a path. */
+export function mayChange({ except = [], onlyMethods }: ModuleConstant, path: readonly string[]): boolean {
+  if (onlyMethods === true && path.length > 0 && path[0] !== "prototype") return true;
+  const matches = (step: string, index: number): boolean => step === ANY_KEY || step === path[index];
+  return except.some((steps) => steps.length === path.length && steps.every(matches));
+}
+
+export function isObject(value: unknown): value is object {
+  return typeof value === "function" || (typeof value === "object" && value !== null);
+}

@@ -1,0 +1,155 @@
+/**
+ * The membrane sits between a handler and its node's state. It rolls back an activation after a fault, and reports reads
+ * and writes to an optional observer.
+ *
+ * Fields become accessors on the instance itself, so closures that captured `this` use them too. Handlers receive views
+ * of containers: a wrapper class for a Map or Set, and a Proxy for a record or array. A container that a handler
+ * creates stays unwrapped until the activation ends, because undoing the statement that stored it also undoes its
+ * contents.
+ *
+ * If nothing needs to know its writes, the volatile state is *untracked*: handlers and their continuations use it directly.
+ * Only the fields, the durable collections and the partitioned containers then pass the membrane.
+ *
+ * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
+ */
+import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
+import { describeDurableClasses, describeForget } from "../../../decorators/markers.ts";
+import type { Scheduler } from "../parts/asyncPart.ts";
+import type { ActivationLog } from "../parts/durablePart.ts";
+import { containerOf, EntryIndex } from "../state/forgetting/entryIndex.ts";
+import { forgetEntries } from "../state/forgetting/forgetEntries.ts";
+import { inspectState } from "./inspectState.ts";
+import { installDormantField, installField, installLateFields } from "../state/membraneFields.ts";
+import { isBound, StateTracker } from "../state/membraneTracker.ts";
+import type { StateObserver } from "../state/stateObserver.ts";
+import type { Place, StateGuard, StateMembrane } from "../state/membrane.ts";
+import { anchorInitial, isNestLogger, restrictAnchored } from "../state/anchoredInstance.ts";
+import { rawOf, viewOf } from "../state/membraneViews.ts";
+import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
+import { memberOf, partOf } from "../routing/fieldPaths.ts";
+import { hasFixedProperty } from "../state/trackedRecord.ts";
+
+export interface MembraneOptions {
+  readonly observer?: StateObserver | undefined;
+  readonly guard?: StateGuard | undefined;
+  /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
+  readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
+  /** Receives the exception of a condition of `@Forget`. */
+  readonly onConditionError?: (error: unknown) => void;
+  /**
+   * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the guard or
+   * `@Forget`.
+   *
+   * @defaultValue true
+   */
+  readonly tracksAll?: boolean;
+  /** Tracks the durable fields, if there are any. */
+  readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
+}
+
+/**
+ * Wraps the state of a constructed role or component. State is every own property, except for the functions and topology
+ * bindings that no handler has replaced. Afterwards the instance must be accessed only through the membrane.
+ *
+ * Reading a field that holds an object with hidden content, such as a WeakMap, throws a TypeError, because changes to it
+ * could not be undone.
+ */
+export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
+  const { observer, guard, durable } = options;
+  const forgets = describeForget(instance.constructor as RoleClass);
+  const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0, guard);
+  const initial = new Map<string, unknown>(
+    Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
+  );
+  const restorable = describeDurableClasses(instance.constructor as RoleClass);
+  const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
+  const isTracked = options.tracksAll !== false || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
+  if (!isTracked) tracker.untracked = { isLogged: (holder) => durable?.state.logs(holder) === true };
+  if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;
+  for (const { name, value } of fields) {
+    const slot = installField(instance, name, value, tracker);
+    durable?.state.adopt(slot);
+  }
+  for (const [name, { value, writable, enumerable, configurable }] of Object.entries(
+    Object.getOwnPropertyDescriptors(instance),
+  ))
+    if (writable === true && enumerable === true && configurable === true)
+      installDormantField(instance, name, value, tracker);
+  // Durable fields without an initialiser, when a class was compiled without `useDefineForClassFields`.
+  for (const name of durable?.state.missing ?? []) {
+    if (Object.hasOwn(instance, name))
+      throw new Error(`${instance.constructor.name}.${name} is marked durable, but is not a state field.`);
+    durable?.state.adopt(installField(instance, name, undefined, tracker));
+  }
+  // A helper object may refer back to its role, which needs no view.
+  Object.defineProperty(instance, BOUND, { value: true });
+  durable?.state.learnClasses(restorable);
+  walkReferences([...initial.values()], (value) => (tracker.hasFixedProperties ||= hasFixedProperty(value)));
+  const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
+  if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
+  durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
+  if (hasClosures && isTracked) {
+    const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
+    anchorInitial(slots, tracker);
+    for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
+  }
+  if (tracker.observer !== undefined) tracker.findHelpers();
+  installLateFields(instance, tracker);
+  const overlaps = durable?.state.watch(tracker, durable.dependencies);
+  const membrane = tracker.membraneOf(instance);
+  const held = isTracked ? options.continuations?.hold(tracker, durable?.state) : undefined;
+  const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
+  const onConditionError = (error: unknown): void => options.onConditionError?.(error);
+  return {
+    ...membrane,
+    ...(index && {
+      begin: () => {
+        membrane.begin();
+        index.prepare();
+      },
+    }),
+    rollback: () => {
+      held?.close();
+      overlaps?.rollback();
+      index?.rollback();
+      membrane.rollback();
+    },
+    conclude: () => {
+      if (tracker.held !== undefined) held?.close();
+      membrane.conclude();
+      if (index !== undefined) {
+        forgetEntries(forgets, instance, tracker, index, onConditionError);
+        held?.close();
+      }
+      overlaps?.check();
+      guard?.conclude(tracker);
+    },
+    peek: (field) => containerOf(partOf(tracker.slots.get(memberOf(field))?.value, field)),
+    inspect: (id) => inspectState(instance, tracker.slots, id),
+    canUndo: isTracked,
+    closeRecords: () => tracker.closeRecords(),
+    fields: () => tracker.slots.values(),
+  };
+}
+
+/** Lists the state fields of an instance with their values. */
+export function stateOf(instance: object): readonly (readonly [name: string, value: unknown])[] {
+  return Object.entries(Object.getOwnPropertyDescriptors(instance)).flatMap(([name, property]) => {
+    const value: unknown = property.value;
+    return "value" in property && typeof value !== "function" && !isBound(value) ? [[name, value] as const] : [];
+  });
+}
+
+/** An instance that another node has anchored no longer shows its functions. */
+function holdsFunction(root: unknown): boolean {
+  let found = false;
+  walkReferences(root, (value) => (found ||= mayCapture(value) || rawOf(value) !== undefined || isNestLogger(value)));
+  return found;
+}
+
+/** A closure reaches a helper object without passing its field, so the helper must know its place from the start. */
+function restrictHelpers(value: unknown, place: Place | undefined): void {
+  if (typeof value !== "object" || value === null || place?.parts === undefined) return;
+  restrictAnchored(viewOf(value) ?? value, place);
+  for (const [name, part] of place.parts) restrictHelpers(Reflect.get(value, String(name)), part);
+}

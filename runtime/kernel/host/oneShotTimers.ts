@@ -1,0 +1,90 @@
+/** The one-shot timers of a component. Changes are buffered until the activation commits. */
+import { BOUND } from "../../../decorators/binding.ts";
+import type { TimerClock } from "../parts/asyncPart.ts";
+
+interface Change {
+  readonly handler: string;
+  readonly key: string | undefined;
+  /** Undefined when the timer was cleared. */
+  readonly milliseconds: number | undefined;
+}
+
+type OnChange = (timer: string, key: string | undefined) => void;
+
+export class OneShotTimers {
+  readonly #clock: TimerClock | undefined;
+  readonly #onChange: OnChange;
+  /** The changes of the running activation, if any. */
+  #changes: Change[] | undefined;
+  #running = false;
+
+  /** @param onChange Called immediately when the running activation sets or clears a timer. */
+  constructor(clock: TimerClock | undefined, onChange: OnChange) {
+    this.#clock = clock;
+    this.#onChange = onChange;
+  }
+
+  /**
+   * Creates the object that `timers()` returns.
+   *
+   * @param handlers Maps timer names to their `@After` handlers, or to undefined for timers of other components.
+   */
+  bind(role: string, handlers: ReadonlyMap<string, string | undefined>): object {
+    // Proxies are slow, so this one is the prototype and only unknown names reach it.
+    const others = new Proxy(Object.freeze({ [BOUND]: true }), {
+      get: (target, name): unknown => {
+        if (typeof name === "symbol") return Reflect.get(target, name);
+        return fail(`${role} sets the timer ${name}, but no method is marked @After("${name}").`);
+      },
+    });
+    const timers = Object.create(others) as object;
+    for (const [timer, handler] of handlers) {
+      Object.defineProperty(timers, timer, { value: this.#timer(role, timer, handler) });
+    }
+    return Object.freeze(timers);
+  }
+
+  begin(): void {
+    this.#running = true;
+  }
+
+  commit(): void {
+    this.#running = false;
+    const changes = this.#changes;
+    if (changes === undefined) return;
+    this.#changes = undefined;
+    const clock = this.#clock ?? fail("A handler set a timer, but this host has no clock.");
+    for (const { handler, key, milliseconds } of changes) {
+      if (milliseconds === undefined) clock.clear(handler, key);
+      else clock.set(handler, key, milliseconds);
+    }
+  }
+
+  rollback(): void {
+    this.#running = false;
+    this.#changes = undefined;
+  }
+
+  #timer(role: string, timer: string, handler: string | undefined): object {
+    const name = `${role}'s timer ${timer}`;
+    const change = (key: string | undefined, milliseconds: number | undefined): void => {
+      if (!this.#running) fail(`${name} was set or cleared outside a handler.`);
+      this.#onChange(timer, key);
+      if (handler === undefined) fail(`${name} belongs to another component of the node.`);
+      (this.#changes ??= []).push({ handler, key, milliseconds });
+    };
+    return Object.freeze({
+      set: (milliseconds: number, key?: string) => {
+        // No delay is an error, as with `setTimeout`: the rules rely on `set` never throwing.
+        change(key, milliseconds === Infinity ? undefined : milliseconds > 0 ? milliseconds : 0);
+      },
+      clear: (key?: string) => {
+        change(key, undefined);
+      },
+    });
+  }
+}
+
+function fail(message: string): never {
+  throw new Error(message);
+}

@@ -1,0 +1,40 @@
+/** Prepares the errors of handlers for logs and reports, which read them after their activation has ended. */
+import { isNativeError } from "node:util/types";
+import { descriptorOf } from "../../../decorators/metadata.ts";
+import { ERROR_CODES } from "../../../decorators/schema.ts";
+import { rawOf } from "../state/membraneViews.ts";
+
+export const LANGUAGE_ERRORS: readonly ErrorConstructor[] = [TypeError, RangeError, ReferenceError, SyntaxError];
+
+/** Returns a thrown value if printing it neither runs the author's code nor reads the state, and otherwise an error with its data. */
+export function printableError(error: unknown): unknown {
+  if (Object(error) !== error) return error;
+  const raw = rawOf(error as object) ?? (error as object);
+  const isPrimitive = (name: string): boolean => {
+    const property = descriptorOf(raw, name) ?? { value: undefined };
+    // Newer engines keep the stack behind an accessor of their own.
+    return "value" in property
+      ? Object(property.value) !== property.value
+      : name === "stack" && isNativeError(raw) && Object.hasOwn(raw, name);
+  };
+  // V8 formats the stack when it is first read, from the name and the message.
+  const names = [
+    "name",
+    "message",
+    ...ERROR_CODES,
+    ...(isPrimitive("name") && isPrimitive("message") ? ["stack"] : []),
+  ];
+  const toText = descriptorOf(raw, "toString")?.value;
+  const isOrdinary = toText === Error.prototype.toString || toText === Object.prototype.toString;
+  if (raw === error && isOrdinary && !(Symbol.toPrimitive in raw) && names.every(isPrimitive)) return error;
+  const copy = Object.assign(new (LANGUAGE_ERRORS.find((kind) => raw instanceof kind) ?? Error)(), {
+    stack: undefined,
+  });
+  for (const name of names) if (name in raw && isPrimitive(name)) Reflect.set(copy, name, Reflect.get(raw, name));
+  return copy;
+}
+
+/** Tests for the error of an exhausted stack, to which V8 gives no code. It runs no getter of the author's. */
+export function isStackOverflow(error: unknown): boolean {
+  return isNativeError(error) && descriptorOf(error, "message")?.value === "Maximum call stack size exceeded";
+}

@@ -1,0 +1,51 @@
+/** Finds the handlers of an unrewritten role. */
+import { describeHandlers, describeRole, type RoleDescription, type Trigger } from "../../../decorators/markers.ts";
+import type { RoleClass } from "../../../decorators/binding.ts";
+
+/** A driver whose external role receives a message called `request` issues its operations with this method instead. */
+export const ISSUE_OPERATION = "issueOperation";
+
+/** Returns the name of the driver method that issues operations. Every other public method is a handler. */
+export function requestMethodOf(driver: RoleClass): string {
+  return ISSUE_OPERATION in driver.prototype ? ISSUE_OPERATION : "request";
+}
+
+/**
+ * Returns the `@Role` metadata of a class.
+ *
+ * @throws Error when the class has no `@Role()`.
+ */
+export function roleOf(target: RoleClass): RoleDescription {
+  const role = describeRole(target);
+  if (role !== undefined) return role;
+  throw new Error(`${target.name} is not a role: put @Role() on the class (or on the class that it extends).`);
+}
+
+/** Maps each handler of a role to its trigger. In an external role, every method is a message handler. */
+export function triggersOf(target: RoleClass): ReadonlyMap<string, Trigger> {
+  return roleOf(target).external ? triggersOfDriver(target) : describeHandlers(target);
+}
+
+/** Tests whether the class is a driver that issues operations. A driver without `request` only receives. */
+export function issuesOperations(target: RoleClass): boolean {
+  return (
+    roleOf(target).external && typeof Reflect.get(target.prototype as object, requestMethodOf(target)) === "function"
+  );
+}
+
+/** Lists the methods of the subclass, because the abstract methods of an external role do not exist at run time. */
+function triggersOfDriver(target: RoleClass): ReadonlyMap<string, Trigger> {
+  const found = new Map<string, Trigger>();
+  for (
+    let proto: unknown = target.prototype;
+    proto !== null && proto !== Object.prototype;
+    proto = Object.getPrototypeOf(proto)
+  ) {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(proto))) {
+      if (typeof value !== "function" || name === "constructor" || name === requestMethodOf(target)) continue;
+      const deadline = roleOf(target).asks?.get(name);
+      found.set(name, { kind: "message", fifo: false, ...(deadline !== undefined && { deadline }) });
+    }
+  }
+  return found;
+}

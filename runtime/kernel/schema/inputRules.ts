@@ -1,0 +1,163 @@
+/**
+ * Decides which messages a handler accepts. The rewrite rules assume the declared payload types and senders, so the
+ * original and the rewritten system both enforce them.
+ *
+ * The sender's runtime applies the rules before it computes a key, which lets a client see the error at its send
+ * statement. A receiver applies them again to messages from another process of an external role, which it cannot trust.
+ * The payload of a server is validated only if the compiler could not prove its type.
+ */
+import {
+  omitting,
+  type HandlerSchema,
+  type ProtocolSchema,
+  type RoleSchema,
+  type Schema,
+} from "../../../decorators/schema.ts";
+import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { HEADROOM } from "../wire/codec/plainData.ts";
+import { PayloadError } from "../wire/codec/payloadError.ts";
+import type { MessageShapes } from "../wire/codec/messageShapes.ts";
+import { compileAcceptor } from "./compileAcceptor.ts";
+import { createValidator, findMismatch } from "./findMismatch.ts";
+import { printMismatch, quote } from "./printMismatch.ts";
+import { withoutUndeclared } from "./withoutUndeclared.ts";
+
+/**
+ * Thrown at the send statement of an external role when the handler does not accept the message. The error's message
+ * names the handler, and the path of the wrong value or the permitted senders.
+ *
+ * @example
+ * try {
+ *   this.store.put(untrusted);
+ * } catch (error) {
+ *   if (!(error instanceof InputError)) throw error;
+ *   console.warn(error.message);
+ * }
+ */
+export class InputError extends Error {
+  override readonly name = "InputError";
+}
+
+export interface InputRules {
+  /** Returns the reason why the handler does not accept messages from a role. */
+  findSenderProblem(role: string): string | undefined;
+  /** Returns the reason why the handler does not accept a server's message, which may have undeclared properties. */
+  findServerProblem(role: string, bytes: Uint8Array): string | undefined;
+  /**
+   * Copies a decoded payload without the properties that the handler does not declare.
+   *
+   * @param warns Emits a process warning for the names that no earlier one has listed, because a direct call would have kept the data.
+   */
+  narrow(payload: unknown, warns: boolean): unknown;
+  /** Decodes and validates the payload of a message from an external role. */
+  read(
+    role: string,
+    bytes: Uint8Array,
+  ): { readonly payload: unknown; readonly problem?: never } | { readonly problem: string };
+}
+
+/** Returns the schema of a role; undefined when there is no schema, or the role is declared outside the protocol. */
+export function roleSchemaOf(schema: ProtocolSchema | undefined, role: string): RoleSchema | undefined {
+  return schema !== undefined && Object.hasOwn(schema.roles, role) ? schema.roles[role] : undefined;
+}
+
+/** Creates the rules of one message handler; undefined when the schema does not describe its role. */
+export function createInputRules(
+  schema: ProtocolSchema | undefined,
+  role: string,
+  handler: string,
+  shapes: MessageShapes,
+): InputRules | undefined {
+  const handlers = roleSchemaOf(schema, role)?.handlers;
+  if (schema === undefined || handlers === undefined) return undefined;
+  const described: HandlerSchema | undefined = Object.hasOwn(handlers, handler) ? handlers[handler] : undefined;
+  const declared: Schema = described?.payload ?? { kind: "undefined" };
+  const validate = createValidator(declared, schema.definitions, "message");
+  let accepts: ((payload: unknown) => boolean) | undefined;
+  let reads = 0;
+  const senders = new Set(described?.senders);
+  const findSenderProblem = (sender: string): string | undefined => {
+    if (senders.has(sender)) return undefined;
+    if (described === undefined) return "the schema does not list the handler; if it is new, run riven build";
+    const permitted = senders.size === 0 ? "no role" : `only ${described.senders.join(" and ")}`;
+    return `${permitted} may send it; to accept ${sender}, name that role in the type of the from parameter or, if the role is external and there is no such parameter, give the decorator the option external: true`;
+  };
+  return {
+    findSenderProblem,
+    findServerProblem(sender, bytes) {
+      const problem = findSenderProblem(sender);
+      if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
+      const mismatch = findMismatch(declared, decodePayload(bytes, shapes.reading), schema.definitions);
+      return mismatch && printMismatch("payload", mismatch);
+    },
+    narrow(payload, warns) {
+      const removed = new Set<string>();
+      const narrowed = withoutUndeclared(declared, payload, schema.definitions, removed);
+      if (warns && described !== undefined) warnOfRemoved(described, `${role}.${handler}`, removed);
+      return narrowed;
+    },
+    read(sender, bytes) {
+      const problem = findSenderProblem(sender);
+      if (problem !== undefined) return { problem };
+      try {
+        const payload = decodeMessage(bytes, shapes.reading, CLIENT_HEADROOM, true);
+        if (++reads === READS_BEFORE_COMPILING) accepts = compileAcceptor(declared);
+        const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
+        return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
+      } catch (error) {
+        if (!(error instanceof PayloadError)) throw error;
+        return { problem: error.message.slice(0, LONGEST_PROBLEM).replace(/\.$/, "") };
+      }
+    },
+  };
+}
+
+/** Limits the warnings of a handler, because an application may pass on names that its own clients choose. */
+const MOST_REPORTED = 16;
+/** Each client has rules of its own, and an application may connect one for every request. */
+const reportedNames = new WeakMap<HandlerSchema, readonly string[]>();
+
+function warnOfRemoved(handler: HandlerSchema, subject: string, removed: ReadonlySet<string>): void {
+  const reported = reportedNames.get(handler) ?? [];
+  const unreported = [...removed].map(quote).filter((name) => !reported.includes(name));
+  const names = unreported.slice(0, MOST_REPORTED - reported.length);
+  if (names.length === 0) return;
+  reportedNames.set(handler, [...reported, ...names]);
+  process.emitWarning(`${subject} does not receive properties that its types do not declare: ${names.join(", ")}.`, {
+    code: "RIVEN_UNDECLARED_PROPERTY",
+    detail:
+      "To keep them, declare them or add `[key: string]: unknown` to the type, and run riven build. Otherwise omit them from the call.",
+  });
+}
+
+/** Generating code would slow down simulations, whose deployments see few messages. */
+const READS_BEFORE_COMPILING = 256;
+
+/** A server can wrap a client's payload in a message that another server accepts. */
+const CLIENT_HEADROOM = 2 * HEADROOM;
+
+/** The path of a NaN contains property names, whose length the sender chooses. */
+const LONGEST_PROBLEM = 1_000;
+
+/** Formats a rejection for the sender and the log. */
+export function printRejection(sender: string, role: string, handler: string, problem: string): string {
+  return `${role}.${handler} rejected a message from ${sender}: ${problem}.`;
+}
+
+/** Describes the first constructor argument that does not have its parameter's type, if there is one. */
+export function findArgumentProblem(
+  schema: ProtocolSchema | undefined,
+  role: string,
+  values: readonly unknown[],
+  strictness: "argument" | "analysed" = "argument",
+): string | undefined {
+  const { parameters: declared = [], rest, omitted } = roleSchemaOf(schema, role) ?? {};
+  const parameters = strictness === "analysed" ? omitting(omitted, declared, schema?.definitions ?? {}) : declared;
+  for (const [index, parameter] of [...parameters, ...(rest === undefined ? [] : [rest])].entries()) {
+    const value = parameter === rest ? values.slice(index) : values[index];
+    if (value === undefined && parameter.optional === true) continue;
+    const mismatch = createValidator(parameter.schema, schema?.definitions ?? {}, strictness)(value);
+    if (mismatch !== undefined) return printMismatch(parameter.name, mismatch);
+  }
+  return undefined;
+}

@@ -1,0 +1,66 @@
+/** Binds the modules of a protocol to the host whose activation or constructor is running. */
+import { ambient } from "../../../decorators/ambient.ts";
+import type { DrawTest } from "./drawnKeys.ts";
+import { Inputs, type InputSource } from "./inputs.ts";
+
+/** The handler with which an activation starts. */
+interface Start {
+  readonly message: string;
+  readonly drawTest?: DrawTest | undefined;
+}
+
+let current: HostScope | undefined;
+
+/** @throws Error outside an activation. */
+export function runningScope(): HostScope {
+  if (current !== undefined) return current;
+  throw new Error("A promise, a timer or an input of a node was used outside its handlers.");
+}
+
+/** Unbinds the modules after an activation was terminated in mid-call, which skips its `finally`. */
+export function resetAmbient(): void {
+  current = undefined;
+  ambient.scope = globalThis;
+}
+
+export class HostScope {
+  readonly inputs: Inputs;
+  /** Counts the calls of {@link enter}. */
+  activation = 0;
+  start: Start = { message: "" };
+  /** The test for the random ids of the running code. A continuation has that of its creator. */
+  drawTest: DrawTest | undefined;
+  /** Set by the async part, whose promises and timers find their scheduler here. */
+  scheduler: object | undefined;
+  /** Reports the use of a promise or a timer in a host without the async part. */
+  readonly refuseScheduling: () => never;
+  readonly #globals: object;
+  #outer: HostScope | undefined;
+
+  /** @param globals The replacements for the globals that loaders bind. */
+  constructor(source: InputSource, globals: object, refuseScheduling: () => never) {
+    this.inputs = new Inputs(source);
+    this.#globals = globals;
+    this.refuseScheduling = refuseScheduling;
+  }
+
+  enter(start: Start): void {
+    this.#outer = current;
+    // oxlint-disable-next-line typescript/no-this-alias
+    current = this;
+    ambient.scope = this.#globals;
+    this.activation++;
+    this.start = start;
+    this.drawTest = start.drawTest;
+    this.inputs.begin();
+  }
+
+  leave(): void {
+    current = this.#outer;
+    ambient.scope = current === undefined ? globalThis : current.#globals;
+  }
+
+  get isRunning(): boolean {
+    return current === this;
+  }
+}

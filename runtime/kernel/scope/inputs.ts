@@ -1,0 +1,122 @@
+/** The inputs of an activation: the values that protocol code obtains from its host instead of from a message. */
+import { randomBytes, randomUUID } from "node:crypto";
+import { ambient } from "../../../decorators/ambient.ts";
+
+/** The type of each kind of input. */
+export interface InputValues {
+  /** `Date.now()` */
+  readonly clock: number;
+  /** `performance.now()` */
+  readonly elapsed: number;
+  readonly random: number;
+  readonly uuid: string;
+  readonly bytes: Uint8Array;
+  /** Identifies a timer, a request or a suspended activation among those of all incarnations of an instance. */
+  readonly name: string;
+}
+
+export type InputKind = keyof InputValues;
+
+/** Supplies inputs: the machine, or a simulator that records them for a replay. */
+export interface InputSource {
+  /** @param size The number of bytes, for that kind. */
+  draw<Kind extends InputKind>(kind: Kind, size: number): InputValues[Kind];
+  /** Removes the latest draw from the record. */
+  discard(): void;
+}
+
+/** An application may have replaced a global by a bound function that calls the original, which must not ask the host again. */
+function outsideHost(read: () => number): number {
+  const { scope } = ambient;
+  ambient.scope = globalThis;
+  try {
+    return read();
+  } finally {
+    ambient.scope = scope;
+  }
+}
+
+/** Creates the source of one host in a real process. */
+export function machineInputs(): InputSource {
+  // A client has no incarnation number, and must still not take a reply to its predecessor for its own.
+  let prefix: string | undefined;
+  let names = 0;
+  const sources: { readonly [Kind in InputKind]: (size: number) => InputValues[Kind] } = {
+    clock: () => outsideHost(() => Date.now()),
+    elapsed: () => outsideHost(() => performance.now()),
+    random: () => outsideHost(() => Math.random()),
+    uuid: () => randomUUID(),
+    bytes: (size) => randomBytes(size),
+    name: () => (prefix ??= randomBytes(6).toString("base64url")) + (names++).toString(36),
+  };
+  return { draw: (kind, size) => sources[kind](size), discard: () => undefined };
+}
+
+/** Gives the activations of one host their inputs. Each activation has one reading of each clock. */
+export class Inputs {
+  readonly #source: InputSource;
+  #clock: number | undefined;
+  #elapsed: number | undefined;
+  #readings = 0;
+  /** The real time at which the running activation reached {@link MANY_READINGS}. */
+  #busySince = 0;
+
+  constructor(source: InputSource) {
+    this.#source = source;
+  }
+
+  begin(): void {
+    this.#clock = this.#elapsed = undefined;
+    this.#readings = 0;
+  }
+
+  now(): number {
+    this.#countReading();
+    return (this.#clock ??= this.#source.draw("clock", 0));
+  }
+
+  /** Gives the running activation the reading that another instance took for it. */
+  adopt(clock: number): void {
+    this.#clock = clock;
+  }
+
+  elapsed(): number {
+    this.#countReading();
+    return (this.#elapsed ??= this.#source.draw("elapsed", 0));
+  }
+
+  name(): string {
+    return this.#source.draw("name", 0);
+  }
+
+  /** Makes a random draw, and repeats it until `accepts` holds. Only the last is recorded. */
+  draw<Kind extends "random" | "uuid" | "bytes">(
+    kind: Kind,
+    size = 0,
+    accepts?: (value: InputValues[Kind]) => boolean,
+  ): InputValues[Kind] {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      const value = this.#source.draw(kind, size);
+      if (accepts?.(value) !== false) return value;
+      this.#source.discard();
+    }
+    throw new Error("No random id belongs to this partition. A function that is declared injective is not.");
+  }
+
+  /** Ends a loop that waits for the clock, which would block the whole process. A sweep of a large state reads it often too, but ends. */
+  #countReading(): void {
+    if (++this.#readings < MANY_READINGS) return;
+    const time = outsideHost(() => performance.now());
+    if (this.#readings === MANY_READINGS) this.#busySince = time;
+    if (time - this.#busySince < BUSY_MILLISECONDS) return;
+    throw new Error(
+      "A loop seems to wait for the clock, which does not advance within an activation. Await a timer in every iteration.",
+    );
+  }
+}
+
+const MANY_READINGS = 1_000_000;
+const BUSY_MILLISECONDS = 5000;
+
+/** Each attempt succeeds with probability 1/n for n partitions. */
+const MAX_ATTEMPTS = 1_000_000;

@@ -1,0 +1,119 @@
+/** Turns the fields of a role into accessors, including fields that a handler is the first to assign. */
+import { isLattice } from "../../../decorators/lattice.ts";
+import { type Change, type ChangeListener, FieldSlot } from "./changes.ts";
+import type { StateTracker } from "./membraneTracker.ts";
+import { quickViewOf, rawOf } from "./membraneViews.ts";
+import { interceptLateProperties } from "./lateProperties.ts";
+
+class FieldChange implements Change {
+  constructor(
+    private readonly slot: FieldSlot,
+    private readonly previous: unknown,
+  ) {}
+
+  undo(): void {
+    this.slot.value = this.previous;
+  }
+
+  report(to: ChangeListener): void {
+    to.field(this.slot);
+  }
+}
+
+/** Turns a field of `instance` into an accessor. */
+export function installField(instance: object, name: string, value: unknown, tracker: StateTracker): FieldSlot {
+  const slot = new FieldSlot(name, value);
+  Object.defineProperty(instance, name, { ...FIELD, ...track(slot, tracker) });
+  return slot;
+}
+
+/**
+ * Watches a field that starts with a function or a binding. Most such fields never change, so one becomes state only when a
+ * handler assigns it.
+ */
+export function installDormantField(instance: object, name: string, value: unknown, tracker: StateTracker): void {
+  let tracked: Accessor | undefined;
+  Object.defineProperty(instance, name, {
+    ...FIELD,
+    get: () => (tracked === undefined ? value : tracked.get()),
+    set: (next: unknown) => (tracked ??= track(new FieldSlot(name, value), tracker)).set(next),
+  });
+}
+
+const FIELD: PropertyDescriptor = { enumerable: true, configurable: false };
+
+interface Accessor {
+  readonly get: () => unknown;
+  readonly set: (next: unknown) => void;
+}
+
+/** Adds a slot to the state, and returns the functions that access it. */
+function track(slot: FieldSlot, tracker: StateTracker): Accessor {
+  const { name } = slot;
+  tracker.slots.set(name, slot);
+  const { observer, dependencies } = tracker;
+  const place = tracker.guard?.field(name);
+  const restricted = place?.read === undefined ? undefined : place;
+  // Most fields always hold the same collection, so its view is cached.
+  let viewed: unknown;
+  let view: unknown;
+  const lend = (container: object): unknown => {
+    const lent = tracker.lend(container, slot, undefined, place);
+    const isUntracked = tracker.untracked !== undefined && !tracker.fresh.has(container);
+    const isPermanent = isUntracked || lent === quickViewOf(container) || isLattice(container);
+    if (!tracker.seesEveryWrite && isPermanent) [viewed, view] = [container, lent];
+    return lent;
+  };
+  return {
+    get: () => {
+      restricted?.read?.(slot.value);
+      dependencies?.touch(slot);
+      const current = slot.value;
+      observer?.onRead({ field: name, keys: [] }, "value", current);
+      if (typeof current !== "object" || current === null) return current;
+      dependencies?.noteContainerIn(slot);
+      return current === viewed ? view : lend(current);
+    },
+    set: (next: unknown) => {
+      place?.write(slot.value, next);
+      dependencies?.touch(slot);
+      refuseForLattice(slot, next);
+      viewed = view = undefined;
+      if (typeof next === "object" && next !== null) dependencies?.noteContainerIn(slot);
+      assign(slot, tracker.adopt(next, slot, undefined), tracker);
+    },
+  };
+}
+
+/** Rejects an assignment to a lattice field, which could break monotonicity. */
+function refuseForLattice({ name, value }: FieldSlot, next: unknown): void {
+  if (typeof value !== "object" || value === null || !isLattice(value)) return;
+  if (typeof next === "object" && next !== null && rawOf(next) === value) return;
+  throw new TypeError(
+    `${name} is a ${value.constructor.name} and cannot be reassigned, because lattices are monotone.`,
+  );
+}
+
+function assign(slot: FieldSlot, next: unknown, tracker: StateTracker): void {
+  const previous = slot.value;
+  if (!Object.is(previous, next)) {
+    tracker.record(new FieldChange(slot, previous));
+    slot.value = next;
+  }
+  if (tracker.observer !== undefined && !tracker.putsBack(previous, next, slot, undefined))
+    tracker.observer.onWrite({ field: slot.name, keys: [] }, "value", next, false);
+}
+
+/**
+ * Intercepts the first assignment to a field that does not exist yet. Without `useDefineForClassFields`, that is true
+ * of every field without an initialiser.
+ */
+export function installLateFields(instance: object, tracker: StateTracker): void {
+  interceptLateProperties(instance, {
+    read: (name) => {
+      tracker.guard?.field(name)?.read?.();
+      tracker.observer?.onRead({ field: name, keys: [] }, "value", undefined);
+    },
+    add: (name, inherited) => installField(instance, name, inherited, tracker),
+  });
+}

@@ -1,0 +1,503 @@
+/** Maintains the undo log and the container views of one instance, and reports accesses to its observer. */
+import { isProxy } from "node:util/types";
+import { BOUND } from "../../../decorators/binding.ts";
+import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../../decorators/lattice.ts";
+import { isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
+import { bytesOf } from "../wire/codec/typedArrays.ts";
+import { SmallSet } from "./smallSet.ts";
+import type { FieldDependencies } from "./fieldDependencies.ts";
+import { type Change, FieldSlot, type OverlaidCollection, type RawCollection, type StateActivity } from "./changes.ts";
+import type { Membrane, Place, StateGuard } from "./membrane.ts";
+import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
+import { settle, settleKeys } from "./membraneSettle.ts";
+import {
+  isImmutable,
+  isPlainRecord,
+  isView,
+  LentViews,
+  quickViewOf,
+  rawOf,
+  rememberLattice,
+  rememberView,
+  viewOf,
+} from "./membraneViews.ts";
+import { OpenRecords } from "./openRecords.ts";
+import type { CellAspect, CellPath, CellStep, StateObserver } from "./stateObserver.ts";
+import { TrackedArray } from "./trackedArray.ts";
+import { TrackedMap } from "./trackedMap.ts";
+import { TrackedRecord } from "./trackedRecord.ts";
+import { TrackedSet } from "./trackedSet.ts";
+import { mayCapture, shareContainers } from "./walkReferences.ts";
+import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
+import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { OPAQUE } from "../../../decorators/ambient.ts";
+
+const FEW_CHANGES = 16;
+
+const ONLY_PRIMITIVES =
+  "A durable field that is declared as a primitive, or as a readonly Map or Set of primitives, cannot take an object. " +
+  "Correct the value or the declaration.";
+
+const COLLECTION_KINDS = new Map<unknown, ObjectKind>([
+  [Map.prototype, "map"],
+  [Set.prototype, "set"],
+  [Array.prototype, "array"],
+]);
+
+/** Tests whether a value came from the topology, and so is configuration instead of state. */
+export function isBound(value: unknown): boolean {
+  return typeof value === "object" && value !== null && BOUND in value;
+}
+
+export class StateTracker implements StateActivity {
+  /** The state fields by name, including those that a handler was the first to assign. */
+  readonly slots = new Map<string, FieldSlot>();
+  /** No function may be called between a write and the `push` of its change, because the stack could overflow there. */
+  readonly changes: Change[] = [];
+  /** Containers that this activation created and stored. */
+  readonly fresh = new SmallSet<object>();
+  /** Those of them that may have to be anchored, with their places. */
+  private readonly storedInstances: (Holder & { readonly value: object })[] = [];
+  /** This activation's views of records and arrays. An open record is its own view. */
+  readonly lent = new LentViews();
+  private readonly opened = new OpenRecords();
+  /** Cleared for the rest of an activation to make it use views for all records. */
+  opensRecords = true;
+  /** True if the initial state has a property that cannot be deleted. Only a view can refuse a deletion beside it. */
+  hasFixedProperties = false;
+  /** Knows the containers that the locals of continuations may hold, once there are any. */
+  held: { lend(container: object): object | undefined } | undefined = undefined;
+  /** Set when a handler stores a function. Only `held` resets it. */
+  hasStoredCode = false;
+  /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
+  turns: { noteUse(container: object): void } | undefined = undefined;
+  /**
+   * Defined if the volatile state is untracked. Handlers then receive its containers themselves, except for those whose keys
+   * the guard checks. Only a durable field or collection is logged, and it must not share an object with that state.
+   */
+  untracked: { isLogged(holder: object): boolean } | undefined = undefined;
+  /** The role or component whose state this is. */
+  instance: object | undefined = undefined;
+  readonly overlaid: OverlaidCollection[] = [];
+  readonly bytes = new Map<Uint8Array, Uint8Array>();
+  /** Maps each regular expression that the activation has read to a copy, because `compile` changes one in place. */
+  private patterns: Map<RegExp, RegExp> | undefined = undefined;
+  private readonly holders = new WeakMap<object, Holder[]>();
+  /** The shortest paths of the initial instances of classes that a field, or another such instance, holds. */
+  private readonly helpers = new Map<object, Holder>();
+  /** How often this activation has reached or stored a container through each holder. Only an observer needs that. */
+  private readonly usedHolders = new Map<Holder, number>();
+  /** The containers for which the observer has seen a write. */
+  private readonly written = new WeakSet<object>();
+  private readonly latticeContents = new WeakSet<object>();
+
+  /**
+   * @param dependencies Present when the component has durable state.
+   * @param seesEveryWrite True if every write must pass a view or be logged by its continuation, as an observer and `@Forget` require.
+   */
+  constructor(
+    readonly observer: StateObserver | undefined,
+    readonly dependencies: FieldDependencies | undefined,
+    readonly seesEveryWrite = observer !== undefined,
+    readonly guard?: StateGuard,
+  ) {}
+
+  /** Finds the helper objects in the initial state. Only an observer needs them. */
+  findHelpers(): void {
+    const add = (value: unknown, holder: object, key: CellStep): void => {
+      if (typeof value !== "object" || value === null || isBound(value) || !isOfClass(value)) return;
+      if (!this.helpers.has(value)) this.helpers.set(value, { holder, key });
+      this.noteHolder(value, holder, key);
+    };
+    for (const slot of this.slots.values()) add(slot.value, slot, undefined);
+    for (const helper of this.helpers.keys())
+      for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(helper)))
+        add(value, helper, name);
+  }
+
+  membraneOf(view: object): Membrane {
+    this.instance = view;
+    return {
+      view,
+      begin: () => {
+        // An overlay that code outside an activation has left would absorb later removals, which no rollback would undo.
+        if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
+        this.finish();
+      },
+      conclude: () => {
+        this.patterns?.forEach((before, pattern) => {
+          if (String(pattern) !== String(before))
+            throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
+          if (pattern.lastIndex !== before.lastIndex)
+            throw new TypeError(
+              `${String(pattern)} in the state cannot keep a position. Remove its flag g or y, or reset its lastIndex.`,
+            );
+        });
+        this.closeRecords();
+      },
+      commit: () => {
+        this.commit();
+      },
+      rollback: () => {
+        this.rollback();
+      },
+    };
+  }
+
+  /** Appends the changes of the open records to the undo log. */
+  closeRecords(): void {
+    if (this.opened.size !== 0) this.opened.close(this);
+  }
+
+  /** Appends a change to the undo log. */
+  record(change: Change): void {
+    this.changes.push(change);
+  }
+
+  /** Registers a collection whose overlay must be applied or dropped when the activation ends. */
+  recordOverlay(collection: OverlaidCollection): void {
+    this.overlaid.push(collection);
+  }
+
+  /** Returns the handler's view of the value that `holder` stores under `key`. */
+  lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
+    if (typeof value !== "object" || value === null) return value;
+    if (this.untracked !== undefined) return this.lendUntracked(value, holder, place);
+    if (this.seesEveryWrite) this.noteHolder(value, holder, key);
+    if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
+    if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
+    const held = this.held?.lend(value);
+    if (held !== undefined) return held;
+    if (place?.holds(value) === true) return this.lendAt(value, holder, place);
+    return quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, holder, key);
+  }
+
+  /** Returns the handler's view of a container of the state that it has not reached through a holder. */
+  lendAgain(value: object): unknown {
+    if (this.fresh.has(value)) return this.lendFresh(value);
+    return (
+      this.held?.lend(value) ?? quickViewOf(value) ?? this.lent.get(value) ?? this.lendOther(value, value, undefined)
+    );
+  }
+
+  private lendUntracked(value: object, holder: object, place: Place | undefined): object {
+    // A lattice is a holder only while it is being wrapped.
+    if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
+    if (this.untracked?.isLogged(holder) === true) {
+      const isCollection = value instanceof Map || value instanceof Set;
+      if (!(holder instanceof FieldSlot && isCollection)) throw new TypeError(ONLY_PRIMITIVES);
+      return viewOf(value) ?? this.wrap(value, holder);
+    }
+    return place?.holds(value) === true && !this.fresh.has(value) ? this.lendAt(value, holder, place) : value;
+  }
+
+  private adoptUntracked(value: object, holder: object): object {
+    if (this.untracked?.isLogged(holder) === true) throw new TypeError(ONLY_PRIMITIVES);
+    if (!(holder instanceof FieldSlot) || this.guard?.field(holder.name) === undefined) return value;
+    if (rawOf(value) === holder.value) return rawOf(value) ?? value;
+    // After `this.rows = next`, the handler must not know one container both as `next` and by a view.
+    this.fresh.add(value);
+    return value;
+  }
+
+  private lendFresh(value: object): object {
+    this.turns?.noteUse(value);
+    return value;
+  }
+
+  /** Lends a container whose view reports to `place`. Such a record is never opened, which would hide its reads. */
+  private lendAt(value: object, holder: object, place: Place): object {
+    const view = viewOf(value) ?? this.lent.get(value) ?? this.wrap(value, holder, place);
+    const inner = isLattice(value) ? viewOf(contentOf(value)) : view;
+    if (inner instanceof TrackedMap || inner instanceof TrackedSet) inner.place = place;
+    else restrictAnchored(view, place);
+    return view;
+  }
+
+  /** Lends a container that has no view in this activation yet. */
+  private lendOther(value: object, holder: object, key: CellStep): unknown {
+    if (!this.seesEveryWrite && isImmutable(value)) return value;
+    if (isPlainRecord(value)) {
+      // A lattice retains the view of its content across activations, so that record cannot be opened.
+      const isOpen =
+        this.opensRecords &&
+        !this.hasFixedProperties &&
+        !this.seesEveryWrite &&
+        !isLattice(holder) &&
+        this.opened.open(value, this);
+      return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
+    }
+    // A frozen container keeps the views with which it was created, and a getter returns views.
+    const raw = rawOf(value);
+    if (raw !== undefined && isProxy(value)) return this.lend(raw, holder, key);
+    return viewOf(value) ?? this.wrap(value, holder);
+  }
+
+  /** Returns the raw value to store when a handler writes `value`, which may be a view. */
+  adopt(value: unknown, holder: object, key: CellStep): unknown {
+    if (typeof value === "function") this.noteStoredCode();
+    if (typeof value !== "object" || value === null) return value;
+    if (this.untracked !== undefined) return this.adoptUntracked(value, holder);
+    const raw = this.reclaim(value, holder, key);
+    if (raw !== undefined) return raw;
+    if (isLattice(value)) {
+      this.checkPlacement(value, holder);
+      return value;
+    }
+    if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
+    if (this.seesEveryWrite) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
+    this.fresh.add(this.lendFresh(value));
+    if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
+      this.storedInstances.push({ holder, key, value });
+    return value;
+  }
+
+  /** Records that a handler stores a function. Another field may hold what it has captured. */
+  private noteStoredCode(): void {
+    this.hasStoredCode = true;
+    if (this.dependencies !== undefined) this.dependencies.shared = true;
+  }
+
+  /** Unwraps `value` and records `holder` as its parent. Returns undefined if the value is not yet in the state. */
+  reclaim(value: object, holder: object, key: CellStep): object | undefined {
+    const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
+    if (raw === undefined) return undefined;
+    if (this.dependencies !== undefined) this.dependencies.shared = true;
+    if (this.seesEveryWrite) this.noteHolder(raw, holder, key);
+    return raw;
+  }
+
+  /** Tests whether this activation received the record without a proxy. */
+  private isOpen(value: object): boolean {
+    return this.lent.get(value) === value;
+  }
+
+  /**
+   * Returns the paths at which a read counts. A constant may be stored under many keys, and reading it under one says nothing
+   * about the others. If a continuation holds it, the activation that obtained it has reported the read of its entry.
+   */
+  private pathsRead(container: object): readonly CellPath[] {
+    return this.pathsObserved(container, this.written.has(container) ? undefined : this.usedHolders);
+  }
+
+  /** Names a helper object by its shortest path, as the compiler does, whichever reference a handler has followed. */
+  private pathsObserved(container: object, used?: ReadonlyMap<Holder, number>): readonly CellPath[] {
+    return pathsTo(container, this.holders, (all, held) => {
+      const home = this.helpers.get(held);
+      if (home !== undefined && stillHolds(home, held)) return [home];
+      return used === undefined ? all : all.filter((one) => used.has(one));
+    });
+  }
+
+  private pathsWritten(container: object): readonly CellPath[] {
+    this.written.add(container);
+    return this.pathsObserved(container);
+  }
+
+  /** Reports a read of one entry. Callers first check that there is an observer. */
+  noteRead(container: object, key: CellStep, value: unknown): void {
+    for (const { field, keys } of this.pathsRead(container)) {
+      this.observer?.onRead({ field, keys: [...keys, key] }, "value", value);
+    }
+  }
+
+  /** Reports a write of one entry. Callers first check that there is an observer. */
+  noteWrite(container: object, key: CellStep, value: unknown): void {
+    for (const { field, keys } of this.pathsWritten(container)) {
+      this.observer?.onWrite({ field, keys: [...keys, key] }, "value", value, false);
+    }
+  }
+
+  /** Reports a read of a container's size or order, or of a byte array's content. */
+  noteReadOf(container: object, aspect: CellAspect, value: unknown): void {
+    for (const path of this.pathsRead(container)) this.observer?.onRead(path, aspect, value);
+  }
+
+  /** Reports a change to a container's size or order, or to a byte array's content. */
+  noteWriteOf(container: object, aspect: CellAspect, value: unknown, commutes: boolean): void {
+    for (const path of this.pathsWritten(container)) this.observer?.onWrite(path, aspect, value, commutes);
+  }
+
+  private commit(): void {
+    this.closeRecords();
+    for (const collection of this.overlaid) collection.applyOverlay();
+    if (this.fresh.size !== 0 && this.untracked === undefined) {
+      this.noteNestedAliases();
+      settle(this.fresh, this);
+    }
+    if (this.storedInstances.length !== 0) this.anchorStored();
+    if (this.observer !== undefined) this.noteChangedBytes();
+    this.finish();
+  }
+
+  /** Finds the aliases that no view has seen being stored, because they lie inside new containers or are byte arrays. */
+  private noteNestedAliases(): void {
+    const { dependencies } = this;
+    if (dependencies === undefined || dependencies.shared || !dependencies.usesSeveral) return;
+    const isHeld = (value: object): boolean =>
+      rawOf(value) !== undefined ||
+      this.isOpen(value) ||
+      (ArrayBuffer.isView(value) && this.bytes.has(bytesOf(value))) ||
+      mayCapture(value);
+    dependencies.shared = shareContainers(this.fresh, isHeld);
+  }
+
+  /** Anchors a new instance if it has arrow members, and returns what must replace it. */
+  anchorNew(value: object, holder: object, key: CellStep): object | undefined {
+    if (!needsAnchor(value)) return undefined;
+    const raw = anchor(value, this);
+    if (this.seesEveryWrite) this.noteHolder(raw, holder, key);
+    return raw;
+  }
+
+  private anchorStored(): void {
+    for (const { holder, key, value } of this.storedInstances) {
+      const raw = this.reclaim(value, holder, key) ?? this.anchorNew(value, holder, key);
+      if (raw !== undefined) replaceIn(holder, key, value, raw);
+    }
+  }
+
+  private rollback(): void {
+    if (this.opened.size !== 0) this.opened.restore();
+    for (const collection of this.overlaid) collection.dropOverlay();
+    const afterwards = new Map<object, () => void>();
+    for (let change = this.changes.pop(); change !== undefined; change = this.changes.pop()) change.undo(afterwards);
+    for (const work of afterwards.values()) work();
+    // Byte arrays may overlap, and the earliest copy of a byte is the right one.
+    for (const [bytes, before] of [...this.bytes].reverse()) bytes.set(before);
+    for (const [pattern, before] of this.patterns ?? []) restorePattern(pattern, before);
+    this.finish();
+  }
+
+  private finish(): void {
+    this.closeRecords();
+    // Popping preserves the array's capacity, whereas resetting its length releases it.
+    if (this.changes.length > FEW_CHANGES) this.changes.length = 0;
+    else while (this.changes.length !== 0) this.changes.pop();
+    while (this.overlaid.length !== 0) this.overlaid.pop();
+    if (this.fresh.size !== 0) this.fresh.clear();
+    if (this.storedInstances.length !== 0) this.storedInstances.length = 0;
+    this.lent.clear();
+    if (this.usedHolders.size !== 0) this.usedHolders.clear();
+    this.opensRecords = true;
+    this.patterns = undefined;
+    if (this.bytes.size !== 0) this.bytes.clear();
+  }
+
+  private wrap(value: object, holder: object, place?: Place): object {
+    // The tests for the rarer kinds cost more than the view itself.
+    const common = COLLECTION_KINDS.get(Object.getPrototypeOf(value));
+    if (common !== undefined && !isView(value) && !isBound(value)) return this.createView(value, common, place);
+    if (ArrayBuffer.isView(value)) return this.lendBytes(value);
+    if (value instanceof RegExp && this.patterns?.has(value) !== true)
+      (this.patterns ??= new Map()).set(value, Object.assign(new RegExp(value), { lastIndex: value.lastIndex }));
+    if (isLattice(value)) return this.wrapLattice(value, holder);
+    if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
+    if (isConsole(value)) return value;
+    if (isDate(value)) return freezeDate(value);
+    const kind = isInstance(value) ? "record" : kindOf(value);
+    if (kind === "record") refuseUnanchorable(value);
+    if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;
+    return this.createView(value, kind, place);
+  }
+
+  private createView(value: object, kind: ObjectKind, place: Place | undefined): object {
+    // The commit does not settle what lies inside a frozen container or a key.
+    if (kind === "map" || kind === "set") settleKeys(value as RawCollection);
+    switch (kind) {
+      case "map":
+        return rememberView(value, new TrackedMap(value as Map<unknown, unknown>, this));
+      case "set":
+        return rememberView(value, new TrackedSet(value as Set<unknown>, this));
+      case "array":
+        return this.lent.remember(value, TrackedArray.proxyFor(value as unknown[], this, place));
+      case "record":
+        return this.lent.remember(value, TrackedRecord.proxyFor(value as Record<string, unknown>, this, place));
+      case "bytes":
+      case "other":
+        throw new TypeError(
+          `The state holds an instance of ${value.constructor.name}, whose changes cannot be undone. Store its data instead.`,
+        );
+    }
+  }
+
+  /** Builds a lattice over the view of its container, through which all of its accesses go. */
+  private wrapLattice(lattice: Lattice, holder: object): object {
+    this.checkPlacement(lattice, holder);
+    const content = contentOf(lattice);
+    this.latticeContents.add(content);
+    return rememberLattice(lattice, latticeOver(lattice, this.lend(content, lattice, undefined) as LatticeContent));
+  }
+
+  /** Rejects a misplaced lattice. Recovery must know where lattices are before it restores anything. */
+  private checkPlacement(lattice: Lattice, holder: object): void {
+    if (holder instanceof FieldSlot ? holder.value === lattice : this.latticeContents.has(holder)) return;
+    throw new TypeError(
+      `A ${lattice.constructor.name} can be stored only in the field whose initialiser creates it, or in a GrowMap.`,
+    );
+  }
+
+  /** Saves the content of a typed array, whose writes no view can see. */
+  lendBytes(array: ArrayBufferView): ArrayBufferView {
+    if (this.observer !== undefined) this.noteReadOf(array, "value", array);
+    const bytes = bytesOf(array);
+    if (!this.bytes.has(bytes)) this.bytes.set(bytes, new Uint8Array(bytes)); // `Buffer.slice` would not copy
+    return array;
+  }
+
+  private noteChangedBytes(): void {
+    for (const [bytes, before] of this.bytes) {
+      if (bytes.some((byte, index) => byte !== before[index])) this.noteWriteOf(bytes, "value", bytes, false);
+    }
+  }
+
+  /**
+   * Tests whether a store, which has adopted `next`, puts back the container that the activation has found in the cell. That is no write.
+   * Any other store is one, even of a constant that is already there: in another order, or on another replica, it would change the cell.
+   */
+  putsBack(previous: unknown, next: unknown, holder: object, step: CellStep): boolean {
+    if (typeof next !== "object" || next === null || previous !== next) return false;
+    const used = findHolder(this.holders.get(next), holder, step);
+    return used !== undefined && (this.usedHolders.get(used) ?? 0) > 1;
+  }
+
+  /** Records that `holder` stores a container under a key. */
+  noteHolder(value: object, holder: object, step: CellStep): void {
+    if (this.observer === undefined) return;
+    const key = keyIn(holder, step);
+    const known = this.holders.get(value);
+    const found = findHolder(known, holder, step);
+    const used = found ?? { holder, key };
+    // Only a write needs all holders.
+    if (known === undefined || isImmutable(value)) this.holders.set(value, [used]);
+    else if (found === undefined) known.push(used);
+    this.usedHolders.set(used, (this.usedHolders.get(used) ?? 0) + 1);
+  }
+}
+
+/** The indices of an array can shift, so they name no place. */
+function keyIn(holder: object, step: CellStep): CellStep {
+  return Array.isArray(holder) ? undefined : step;
+}
+
+function findHolder(known: readonly Holder[] | undefined, holder: object, step: CellStep): Holder | undefined {
+  return known?.find((other) => other.holder === holder && Object.is(other.key, keyIn(holder, step)));
+}
+
+/**
+ * Tests for stateless instances of standard classes, which count as configuration in a field that is never assigned.
+ */
+function isUnchanging(value: object): boolean {
+  if (value instanceof RegExp) return true; // an activation that changes one fails
+  const prototype = Object.getPrototypeOf(value) as { readonly constructor?: { readonly name: string } } | null;
+  return /^(TextEncoder|TextDecoder|\w*KeyObject)$/.test(prototype?.constructor?.name ?? "");
+}
+
+function restorePattern(pattern: RegExp, { source, flags, lastIndex }: RegExp): void {
+  try {
+    // oxlint-disable-next-line typescript/no-deprecated
+    pattern.compile(source, flags).lastIndex = lastIndex;
+  } catch {
+    // A frozen expression takes the pattern, and then fails to reset its position.
+  }
+}

@@ -1,0 +1,555 @@
+/**
+ * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
+ * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
+ */
+import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../../decorators/schema.ts";
+import type { RoleClass } from "../../../decorators/binding.ts";
+import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
+import type { ModuleConstant } from "../constants/moduleConstant.ts";
+import { findInstanceOf, isOfPackageAt } from "../schema/isCopyable.ts";
+import { MessageShapes } from "../wire/codec/messageShapes.ts";
+import {
+  coordinationHandlers,
+  CoordinatorOfPartitions,
+  findCoordinationProblem,
+  replicationOf,
+  sealedColumns,
+  type DeployedReplication,
+  type SealedColumns,
+} from "./coordinationLayout.ts";
+import { printInstance, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
+import { defaultRouting } from "./defaultRouting.ts";
+import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
+import type { HandlerRoute, KeyFunction, RoleRoutes, RoutingTable } from "../routing/routingTable.ts";
+import { digest, tableVersion } from "../routing/tableVersion.ts";
+import { withPartitions } from "../routing/withPartitions.ts";
+import { createInputRules, findArgumentProblem, roleSchemaOf, type InputRules } from "../schema/inputRules.ts";
+import {
+  configurationOf,
+  externalClientsOf,
+  externalIds,
+  type NodeClass,
+  passiveClients,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "./system.ts";
+import { findMismatch } from "../schema/findMismatch.ts";
+import { printMismatch } from "../schema/printMismatch.ts";
+import { replyHandler } from "../wire/reservedHandlers.ts";
+
+export interface DeploymentOptions {
+  /** Without it, the system runs as written. */
+  readonly rewritten?: RewrittenSystem | undefined;
+  /** The schema that input is validated with. @defaultValue that of the system, or else that of its rewrite */
+  readonly schema?: ProtocolSchema | undefined;
+  /** The number of nodes of each external role whose entry has no `nodes`. @defaultValue 1 */
+  readonly clients?: number | undefined;
+  /** Overrides the routing table's partition count for every partitioned component. */
+  readonly partitions?: number | undefined;
+  /** The external roles that admit nodes with any id, in addition to those that the system lists. */
+  readonly open?: readonly string[] | undefined;
+}
+
+/** A handler that replies. */
+export interface DeployedAsk {
+  /** The name of the method, and that of its replies. */
+  readonly message: string;
+  readonly reply: string;
+  /** In milliseconds. */
+  readonly deadline: number;
+  /** Returns the reason why a value does not have the declared type of the reply. */
+  readonly findProblem: (value: unknown) => string | undefined;
+  /** Caches the shapes of replies in this process. */
+  readonly shapes: MessageShapes;
+}
+
+/** A message handler, as senders see it. */
+export interface DeployedHandler {
+  /** The name of the route, which messages carry. */
+  readonly name: string;
+  /** The name of the method. It differs from `name` only for a variant. */
+  readonly message: string;
+  readonly variant: HandlerRoute["variant"];
+  readonly rotates: boolean;
+  /**
+   * The destination, as an index into {@link DeployedRole.components}. For a replicated handler it is the coordinator.
+   */
+  readonly component: number;
+  readonly key: KeyFunction | undefined;
+  readonly internal: boolean;
+  /** This and the next three properties are those of the {@link HandlerRoute}. */
+  readonly channel: HandlerRoute["channel"];
+  readonly above: HandlerRoute["above"];
+  readonly parks: HandlerRoute["parks"];
+  readonly wakes: HandlerRoute["wakes"];
+  /** See {@link HandlerRoute.logged}. */
+  readonly logged?: string | undefined;
+  /** Defined when every partition of a component runs the handler. */
+  readonly replicated: DeployedReplication | undefined;
+  /** Defined when the handler's messages may arrive as fragments. */
+  readonly sealedBy: SealedColumns | undefined;
+  /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
+  readonly input: InputRules | undefined;
+  readonly ask?: DeployedAsk | undefined;
+  /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
+  readonly parameters?: readonly string[] | undefined;
+  /** Caches the shapes of payloads in this process, to encode and decode faster. */
+  readonly shapes: MessageShapes;
+}
+
+export interface DeployedComponent {
+  readonly name: string;
+  readonly componentClass: NodeClass;
+  readonly partitions: number;
+  /** The fields whose values survive a crash. */
+  readonly durable: readonly string[];
+  /** True when the component logs that it has started, although it has no durable fields. */
+  readonly remembersStart: boolean;
+  /** Whether the component can create a continuation, according to the routing table. */
+  readonly continues: boolean | "unknown";
+  /** The component that coordinates the partitions of this one, an index into {@link DeployedRole.components}. */
+  readonly coordinator: number | undefined;
+  /** For a coordinator, the index of the coordinated component. */
+  readonly coordinates: number | undefined;
+  /** The index of the component that receives this one's logged forwards. */
+  readonly logsForwardsTo?: number | undefined;
+}
+
+export interface DeployedRole {
+  readonly name: string;
+  /** The unrewritten class, or the driver of an external role. */
+  readonly roleClass: RoleClass;
+  readonly external: boolean;
+  /** True when the role is external and its driver issues operations. */
+  readonly issuesOperations: boolean;
+  /** True for an external role that admits nodes with any id. Protocols can neither count nor iterate over them. */
+  readonly isOpen: boolean;
+  /** Set when a relay sends for this external role. No compiler has checked those messages. */
+  readonly isRelayed?: boolean;
+  readonly components: readonly DeployedComponent[];
+  readonly handlers: ReadonlyMap<string, DeployedHandler>;
+  /**
+   * The trigger and the component of each timer, start and recovery handler. Replicated ones fire at the coordinator.
+   */
+  readonly timers: ReadonlyMap<string, { readonly component: string; readonly trigger: Trigger }>;
+  /** The configured membership, in the same order everywhere. */
+  readonly nodes: readonly DeployedNode[];
+  /** The constructor arguments of each node, by id. All its components take the same. Drivers have none. */
+  readonly configurations: ReadonlyMap<string, readonly unknown[]>;
+  /** Tests whether the nodes share an instance at a path of an argument with the application, because its type is not analysed. */
+  readonly isSharedAt: (argument: number, path: readonly PropertyKey[]) => boolean;
+  /** The instances of each node, by node id, then component index, then partition. */
+  readonly instances: ReadonlyMap<string, readonly (readonly DeployedInstance[])[]>;
+}
+
+export interface Deployment {
+  readonly system: SystemDefinition;
+  readonly rewritten: boolean;
+  /** See {@link RewrittenSystem.constants}. */
+  readonly constants: readonly ModuleConstant[];
+  /** See {@link RewrittenSystem.uses}. Undefined unless the compiler has analysed the class of every role. */
+  readonly uses: RewrittenSystem["uses"];
+  /** The types at the protocol's boundaries; undefined when the system was described without the compiler. */
+  readonly schema: ProtocolSchema | undefined;
+  /** See {@link DeploymentOptions.clients}. */
+  readonly clients: number;
+  readonly table: RoutingTable;
+  /** A digest of the routing table and the membership, on which both ends of a connection must agree. */
+  readonly version: string;
+  readonly roles: ReadonlyMap<string, DeployedRole>;
+  /** Indexed by node number. */
+  readonly nodes: readonly DeployedNode[];
+  /** Indexed by instance number. */
+  readonly instances: readonly DeployedInstance[];
+  /** The handler names of all roles, indexed by their number on the wire. */
+  readonly handlers: readonly string[];
+}
+
+/**
+ * Computes the deployment of a system.
+ *
+ * @throws Error when the rewrite does not fit the system: a role, component class or timer is missing or unknown, or
+ *   the types have changed since the build.
+ */
+export function deploy(declared: SystemDefinition, options: DeploymentOptions = {}): Deployment {
+  const { clients = 1, schema = declared.schema ?? options.rewritten?.schema ?? declared.rewritten?.schema } = options;
+  const system = declared.clients === undefined ? { ...declared, clients: passiveClients(schema) } : declared;
+  for (const { role } of system.roles) requireAnalysed(role, options.rewritten);
+  const table = completeTable(system, options);
+  const numbering: Numbering = { nodes: [], instances: [] };
+  const roles = new Map<string, DeployedRole>();
+  checkBuiltSchema(schema, options.rewritten?.schema);
+  for (const members of membership(system, clients)) {
+    checkMembers(members, schema, options.rewritten);
+    const role = deployRole(members, table, options.rewritten, schema, numbering);
+    roles.set(role.name, { ...role, isOpen: options.open?.includes(role.name) === true });
+  }
+  const isAnalysed = system.roles.every(({ role }) => options.rewritten?.roles?.includes(role) === true);
+  return {
+    system,
+    uses: isAnalysed ? (options.rewritten?.uses ?? []) : undefined,
+    rewritten: options.rewritten !== undefined,
+    constants: options.rewritten?.constants ?? [],
+    schema,
+    clients,
+    table,
+    version: digest([tableVersion(table), numbering.instances.map(printInstance)]),
+    roles,
+    ...numbering,
+    handlers: [...new Set([...roles.values()].flatMap(namesOnTheWire))].sort(),
+  };
+}
+
+/** Tests whether other nodes can send a message of this name to a role. */
+export function receives({ handlers }: DeployedRole, message: string): boolean {
+  const direct = handlers.get(message);
+  if (direct !== undefined) return !direct.internal && direct.message === message;
+  return [...handlers.values()].some((handler) => handler.message === message);
+}
+
+function namesOnTheWire({ handlers }: DeployedRole): readonly string[] {
+  return [...handlers.values()].flatMap(({ name, ask }) => (ask === undefined ? [name] : [name, ask.reply]));
+}
+
+/** Lists the external instances that issue operations. */
+export function issuingInstances({ instances, roles }: Deployment): readonly DeployedInstance[] {
+  return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
+}
+
+/** A rewrite is proven for the classes that the compiler saw, and its components would ignore the overrides of a subclass. */
+function requireAnalysed(role: RoleClass, rewritten: RewrittenSystem | undefined): void {
+  if (rewritten?.roles?.includes(role) !== false || Object.keys(rewritten.components).length === 0) return;
+  const { name } = roleOf(role);
+  const problem = rewritten.roles.every((one) => roleOf(one).name !== name)
+    ? `was built without the role ${name}`
+    : `is proven for ${name}, and not for ${role.name === name ? "another class of that name" : `its subclass ${role.name}`}`;
+  fail(`The rewrite ${problem}. Run a class that has @Role() in the protocol's folder, and build again.`);
+}
+
+/** Refuses components that were built for other types. They would misread input and durable state that have the current ones. */
+function checkBuiltSchema(current: ProtocolSchema | undefined, built: ProtocolSchema | undefined): void {
+  if (current === undefined || built === undefined || current === built) return;
+  for (const section of ["roles", "definitions"] as const) {
+    for (const [name, type] of Object.entries<unknown>(current[section])) {
+      if (!Object.hasOwn(built[section], name) || JSON.stringify(type) === JSON.stringify(built[section][name]))
+        continue;
+      fail(`The types of ${name} have changed since the rewritten system was built. Build it again: riven build.`);
+    }
+  }
+}
+
+interface Numbering {
+  readonly nodes: DeployedNode[];
+  readonly instances: DeployedInstance[];
+}
+
+/** Overlays the rewrite's routes on the default ones, and applies the requested partition count. */
+function completeTable(system: SystemDefinition, options: DeploymentOptions): RoutingTable {
+  const unrewritten = defaultRouting(system);
+  for (const name of Object.keys(options.rewritten?.routing.roles ?? {})) {
+    if (unrewritten.roles[name] === undefined) {
+      throw new Error(
+        `The rewritten system routes to ${name}, and ${system.name} has no such role. Build it again: riven build.`,
+      );
+    }
+  }
+  // Clients are not rewritten, and their handlers are known only from the class that extends the external role.
+  const externals = new Set(externalClientsOf(system).map(({ driver }) => roleOf(driver).name));
+  const clientRoutes = Object.entries(unrewritten.roles).filter(([name]) => externals.has(name));
+  const { messages } = options.rewritten?.routing ?? {};
+  const complete = {
+    ...(messages !== undefined && { messages }),
+    roles: { ...unrewritten.roles, ...options.rewritten?.routing.roles, ...Object.fromEntries(clientRoutes) },
+  };
+  return options.partitions === undefined ? complete : withPartitions(complete, options.partitions);
+}
+
+interface Members {
+  readonly roleClass: RoleClass;
+  readonly ids: readonly string[];
+  readonly configurations: DeployedRole["configurations"];
+}
+
+function membership(system: SystemDefinition, clients: number): readonly Members[] {
+  return [
+    ...system.roles.map((declared) => ({
+      roleClass: declared.role,
+      ids: declared.ids,
+      configurations: new Map(declared.ids.map((id) => [id, configurationOf(declared, id) ?? []])),
+    })),
+    ...externalClientsOf(system).map((external) => ({
+      roleClass: external.driver,
+      ids: externalIds(external, clients),
+      configurations: new Map(),
+    })),
+  ];
+}
+
+/** @throws Error when a constructor argument has the wrong type, or a driver lacks a method of its role. */
+function checkMembers(
+  { roleClass, configurations }: Members,
+  schema: ProtocolSchema | undefined,
+  rewritten: RewrittenSystem | undefined,
+): void {
+  const { name, external } = roleOf(roleClass);
+  if (external) {
+    const methods = triggersOf(roleClass);
+    const missing = Object.keys(roleSchemaOf(schema, name)?.handlers ?? {}).find((handler) => !methods.has(handler));
+    if (missing !== undefined)
+      fail(
+        `The driver ${roleClass.name} has no method ${missing}, which ${name} declares. Implement it in a class that extends ${name}.`,
+      );
+  } else if (roleClass.name === name || rewritten?.components[name] !== undefined) {
+    const timed = findInstanceOf(roleSchemaOf(schema, name)?.uncopyable ?? [], [...configurations.values()]);
+    if (timed !== undefined)
+      fail(
+        `${name} cannot be constructed: each node would get a copy of the argument's ${timed}, without the timer that its constructor has started. ` +
+          `Create the ${timed} in the role, and pass only its settings.`,
+      );
+    // A subclass has its own constructor, which the schema does not describe. Components have that of the role.
+    const problems = [...configurations].map(([id, own]) => [id, findArgumentProblem(schema, name, own)] as const);
+    const [id, problem] = problems.find(([, found]) => found !== undefined) ?? [];
+    // The rewrite of one role relies on the messages that the others send.
+    const reliesOnDefaults =
+      roleSchemaOf(schema, name)?.omitted !== undefined && Object.keys(rewritten?.components ?? {}).length > 0;
+    if (id === undefined || problem === undefined)
+      return rewritten?.components[name] === undefined && !reliesOnDefaults
+        ? undefined
+        : checkAnalysedArguments(name, configurations, schema);
+    if (problems.some(([, other]) => other !== problem))
+      fail(`${name} ${id} cannot be constructed: ${problem}. Correct the arguments of that node.`);
+    const help =
+      configurations.get(id)?.length === 0
+        ? `Pass the arguments after the nodes: instances(${name}, nodes, …).`
+        : `Correct the arguments of instances(${name}, nodes, …), or omit one that cannot be copied, and make it the parameter's default.`;
+    fail(`${name} cannot be constructed: ${problem}. ${help}`);
+  }
+}
+
+/** @throws Error when an argument holds something that the compiler has not seen, and that could invalidate the rewrite. */
+function checkAnalysedArguments(
+  role: string,
+  configurations: Members["configurations"],
+  schema: ProtocolSchema | undefined,
+): void {
+  for (const [id, own] of configurations) {
+    const problem = findArgumentProblem(schema, role, own, "analysed");
+    if (problem === undefined) continue;
+    const { omitted } = roleSchemaOf(schema, role) ?? {};
+    const help =
+      omitted === undefined
+        ? "The rewrite relies on the parameter's type, so declare this part in the type, or omit it."
+        : omitted === "wrappers"
+          ? "The rewrite relies on the parameter's type, with at most one wrapper around a store. Create further wrappers in the role."
+          : "The rewrite relies on the parameter's type and on the defaults of injected code, so omit this part, or make it the default. For a logger, store `sink(logger)` in the constructor without testing it first; `sink` accepts `undefined`.";
+    fail(`${role} ${id} cannot be constructed: ${problem}. ${help}`);
+  }
+}
+
+function deployRole(
+  { roleClass, ids, configurations }: Members,
+  table: RoutingTable,
+  rewritten: RewrittenSystem | undefined,
+  schema: ProtocolSchema | undefined,
+  numbering: Numbering,
+): Omit<DeployedRole, "isOpen"> {
+  const { name, external } = roleOf(roleClass);
+  const routes = table.roles[name] ?? fail(`There is no route to ${name}.`);
+  const classes = external ? undefined : rewritten?.components[name];
+  const built = classes && rewritten?.schema?.roles[name]?.durable;
+  const unstored = built && describeDurable(roleClass).find((field) => !Object.hasOwn(built, field));
+  if (unstored !== undefined)
+    fail(`${name}.${unstored} was not @Durable() when the rewritten system was built. Build it again: riven build.`);
+  const problem = findCoordinationProblem(routes);
+  if (problem !== undefined) throw new Error(`The routing table of ${name} ${problem}. Build it again: riven build.`);
+  const classOf = (component: string): NodeClass => {
+    if (routes.components[component]?.coordinates !== undefined) return CoordinatorOfPartitions;
+    const componentClass = classes === undefined ? (roleClass as NodeClass) : classes[component];
+    if (componentClass !== undefined) return componentClass;
+    throw new Error(
+      `The rewritten system has no class for ${name}'s component ${component}. Build it again: riven build.`,
+    );
+  };
+  const names = Object.keys(routes.components);
+  const indexOf = (component: string | undefined): number | undefined =>
+    component === undefined ? undefined : names.indexOf(component);
+  const components = Object.entries(routes.components).map(([component, route]): DeployedComponent => ({
+    name: component,
+    componentClass: classOf(component),
+    partitions: route.partitions,
+    durable: route.durable ?? [],
+    remembersStart: route.remembersStart ?? false,
+    continues: route.continues ?? false,
+    coordinator: indexOf(route.coordinator),
+    coordinates: indexOf(route.coordinates),
+    logsForwardsTo: indexOf(route.logsForwardsTo),
+  }));
+  for (const component of components) checkDurableFields(name, component);
+  // A subclass has its own constructor, which the schema does not describe.
+  const { parameters = [], rest } =
+    (roleClass.name === name || classes !== undefined ? roleSchemaOf(schema, name) : undefined) ?? {};
+  const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
+  return {
+    name,
+    roleClass,
+    external,
+    issuesOperations: issuesOperations(roleClass),
+    components,
+    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass)),
+    timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
+    nodes,
+    configurations,
+    isSharedAt: (argument, path) => {
+      const parameter = parameters[argument] ?? rest;
+      const steps = parameter === rest ? [argument - parameters.length, ...path] : path;
+      return parameter !== undefined && isOfPackageAt(parameter.schema, steps, schema?.definitions ?? {});
+    },
+    instances: new Map(nodes.map((node) => [node.id, deployInstances(node, components, numbering)])),
+  };
+}
+
+/**
+ * Checks a generated class against the routing table, which decides what is stored. A role's own class is exempt,
+ * because several components may share it.
+ *
+ * @throws Error when the table omits a `@Durable()` field, whose data would otherwise be lost silently.
+ */
+function checkDurableFields(role: string, { name, componentClass, durable }: DeployedComponent): void {
+  if (describeRole(componentClass) !== undefined) return;
+  const missing = describeDurable(componentClass).find((field) => !durable.includes(field));
+  if (missing === undefined) return;
+  fail(`The routing table does not store the @Durable() field ${missing} of ${role}.${name}. Run riven build again.`);
+}
+
+function deployHandlers(
+  role: string,
+  table: RoutingTable,
+  components: readonly DeployedComponent[],
+  schema: ProtocolSchema | undefined,
+  triggers: ReadonlyMap<string, Trigger>,
+): ReadonlyMap<string, DeployedHandler> {
+  const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
+  const indexes = new Map(components.map(({ name }, index) => [name, index]));
+  const written = Object.entries(routes.handlers).map(([name, route]): DeployedHandler => {
+    const { component, key, channel, above, parks, wakes, variant, rotates = false, internal = false } = route;
+    const message = variant?.message ?? name;
+    const index =
+      indexes.get(component) ?? fail(`${role}.${name} is routed to ${component}, which is not a component.`);
+    const replicated = replicationOf(routes, route);
+    const sealedBy = sealedColumns(table, role, message);
+    const problem = findChannelProblem(route, sealedBy);
+    if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
+    const to = replicated?.coordinator ?? index;
+    const shapes = new MessageShapes();
+    const input = internal ? undefined : createInputRules(schema, role, message, shapes);
+    const trigger = internal ? undefined : triggers.get(message);
+    const ask = internal ? undefined : deployAsk(role, message, trigger, schema);
+    return {
+      name,
+      message,
+      ask,
+      parameters: trigger?.kind === "message" ? trigger.parameters : undefined,
+      variant,
+      rotates,
+      component: to,
+      key,
+      internal,
+      channel,
+      above,
+      logged: route.logged,
+      parks,
+      wakes,
+      replicated,
+      sealedBy,
+      input,
+      shapes,
+    };
+  });
+  const handlers = [...written, ...coordinationHandlers(routes, components)];
+  return new Map(handlers.map((handler) => [handler.name, handler]));
+}
+
+function deployAsk(
+  role: string,
+  message: string,
+  trigger: Trigger | undefined,
+  schema: ProtocolSchema | undefined,
+): DeployedAsk | undefined {
+  const { reply, deadline = reply && DEFAULT_DEADLINE } = roleSchemaOf(schema, role)?.handlers[message] ?? {};
+  const milliseconds = (trigger?.kind === "message" ? trigger.deadline : undefined) ?? deadline;
+  if (milliseconds === undefined) return undefined;
+  const findProblem = (value: unknown): string | undefined => {
+    const mismatch = reply && findMismatch(reply, value, schema?.definitions);
+    const isAbsent = value === undefined || value === null;
+    const fix = isAbsent
+      ? `. If that is intended, add \`| ${value === null ? "null" : "undefined"}\` to the type of the result`
+      : "";
+    return mismatch && printMismatch("reply", mismatch) + fix;
+  };
+  return { message, reply: replyHandler(message), deadline: milliseconds, findProblem, shapes: new MessageShapes() };
+}
+
+/** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */
+function findChannelProblem(
+  { internal, channel, above, logged, parks, wakes }: HandlerRoute,
+  sealedBy: SealedColumns | undefined,
+): string | undefined {
+  if (internal !== true && channel !== undefined) return "has a channel, and is not internal";
+  if (internal !== true && wakes !== undefined) return "wakes messages, and is not internal";
+  if (channel !== "acknowledged" && above !== undefined) return "has a bound, and its channel is not acknowledged";
+  if (channel !== "acknowledged" && logged !== undefined) return "is logged, and its channel is not acknowledged";
+  if (channel !== undefined && parks !== undefined) return "waits for an entry, and has a channel";
+  if (channel !== undefined && sealedBy !== undefined) return "arrives as fragments, and has a channel";
+  return undefined;
+}
+
+/** Only the constructor knows the periods of its timers. */
+const INITIAL_TIMER: Trigger = { kind: "every", milliseconds: Infinity };
+
+/** @param intervals The number of the constructor's intervals, which the default routes lack. */
+function deployTimers(role: string, routes: RoleRoutes, roleClass: RoleClass, intervals = 0): DeployedRole["timers"] {
+  const triggers = triggersOf(roleClass);
+  const [first = ""] = Object.keys(routes.components);
+  const initial = Array.from({ length: intervals }, (_, i) => [initialInterval(i + 1), { component: first }] as const);
+  const all: RoleRoutes["timers"] = { ...Object.fromEntries(initial), ...routes.timers };
+  return new Map(
+    Object.entries(all).map(([name, { component, replicated }]) => {
+      const trigger = isInitialTimer(name)
+        ? INITIAL_TIMER
+        : (triggers.get(name) ?? fail(`${role}.${name} is in the routing table as a timer, and has no marker.`));
+      if (replicated !== undefined && trigger.kind === "after")
+        throw new Error(`${role}.${name} is replicated, and fires on the partition that has set its timer.`);
+      const coordinator = replicated === undefined ? undefined : routes.components[component]?.coordinator;
+      return [name, { component: coordinator ?? component, trigger }];
+    }),
+  );
+}
+
+function deployInstances(
+  node: DeployedNode,
+  components: readonly DeployedComponent[],
+  numbering: Numbering,
+): readonly (readonly DeployedInstance[])[] {
+  return components.map(({ name, partitions }) =>
+    Array.from({ length: partitions }, (_, partition) =>
+      register(numbering.instances, (number) => ({
+        role: node.role,
+        id: node.id,
+        component: name,
+        partition,
+        number,
+        node,
+      })),
+    ),
+  );
+}
+
+function register<T>(list: T[], create: (number: number) => T): T {
+  const created = create(list.length);
+  list.push(created);
+  return created;
+}
+
+function fail(message: string): never {
+  throw new Error(message);
+}

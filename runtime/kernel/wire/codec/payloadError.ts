@@ -1,0 +1,145 @@
+/** Explains why a value is not serializable. This slow walk runs only after the encoder has failed. */
+import { isBound } from "../../../../decorators/binding.ts";
+import { isLattice } from "../../../../decorators/lattice.ts";
+import { kindOf, MAX_NESTING } from "./plainData.ts";
+import { typedArrayTag } from "./typedArrays.ts";
+import { isDate } from "./dates.ts";
+
+/** A value that is not plain data, or bytes that are not a valid payload. */
+export class PayloadError extends Error {
+  override readonly name = "PayloadError";
+}
+
+/** Builds the error for a payload that the encoder rejected. */
+export function explainRefusal(payload: unknown): PayloadError {
+  const fault = findFault(payload, "payload", []);
+  return new PayloadError(fault ?? "payload changed while it was being encoded: it contains a computed value.");
+}
+
+/** Builds the error for a message that contains NaN. */
+export function notANumber(payload: unknown): PayloadError {
+  const path = findNaN(payload, "payload") ?? "payload";
+  return new PayloadError(`${path} is NaN, which has no order among numbers. Send null, or omit it.`);
+}
+
+/** Returns the path of the first NaN in a value that is itself at `path`. */
+export function findNaN(value: unknown, path: string): string | undefined {
+  if (typeof value === "number" || isDate(value)) return Number.isNaN(Number(value)) ? path : undefined;
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return undefined;
+  if (value instanceof Float32Array || value instanceof Float64Array)
+    return value.includes(NaN) ? `${path}[${String(value.findIndex(Number.isNaN))}]` : undefined;
+  if (value instanceof Map || value instanceof Set)
+    return firstFault([...value].flat(), (element) => findNaN(element, path));
+  const within = (name: string): string => (Array.isArray(value) ? `${path}[${name}]` : joinPath(path, name));
+  return firstFault(Object.entries(value), ([name, element]) => findNaN(element, within(name)));
+}
+
+/** Describes the first unserializable value within `value`, or returns undefined if there is none. */
+function findFault(value: unknown, path: string, ancestors: readonly object[]): string | undefined {
+  switch (typeof value) {
+    case "undefined":
+    case "boolean":
+    case "number":
+    case "bigint":
+    case "string":
+      return undefined;
+    case "function":
+      return `${path} is a function, and messages carry plain data only.`;
+    case "symbol":
+      return `${path} is a symbol, and messages carry plain data only.`;
+    case "object":
+      return value === null ? undefined : findFaultInObject(value, path, ancestors);
+  }
+}
+
+function findFaultInObject(value: object, path: string, ancestors: readonly object[]): string | undefined {
+  if (ancestors.includes(value)) return `${path} leads back to the object that contains it; messages cannot be cyclic.`;
+  if (ancestors.length >= MAX_NESTING) return `${path} is nested more than ${String(MAX_NESTING)} deep.`;
+  const within = [...ancestors, value];
+  switch (kindOf(value)) {
+    case "bytes":
+      return undefined;
+    case "array":
+      return firstFault((value as readonly unknown[]).entries(), ([index, element]) =>
+        findFault(element, `${path}[${String(index)}]`, within),
+      );
+    case "map":
+      return firstFault(
+        value as ReadonlyMap<unknown, unknown>,
+        ([key, element]) =>
+          findFaultInKey(key, `a key of ${path}`) ?? findFault(element, `${path}.get(${printKey(key)})`, within),
+      );
+    case "set":
+      return firstFault(value as ReadonlySet<unknown>, (member) => findFaultInKey(member, `a member of ${path}`));
+    case "record":
+      return firstFault(Reflect.ownKeys(value), (key) => findFaultInProperty(value, key, path, within));
+    case "other":
+      return typedArrayTag(value) === undefined && !isDate(value) ? describeInstance(value, path) : undefined;
+  }
+}
+
+function findFaultInProperty(
+  value: object,
+  key: string | symbol,
+  path: string,
+  ancestors: readonly object[],
+): string | undefined {
+  if (typeof key === "symbol")
+    return `${path} has a property named by a symbol (${String(key)}), which cannot be serialized.`;
+  const property = Object.getOwnPropertyDescriptor(value, key);
+  if (property?.get !== undefined || property?.set !== undefined) {
+    return `${joinPath(path, key)} is an accessor; messages carry values. Write the value into the message instead.`;
+  }
+  return findFault((value as { readonly [name: string]: unknown })[key], joinPath(path, key), ancestors);
+}
+
+function findFaultInKey(key: unknown, path: string): string | undefined {
+  if (typeof key === "object" && key !== null) {
+    return `${path} is an object. Keys and members are strings, numbers, bigints or booleans, which compare by value.`;
+  }
+  return findFault(key, path, []);
+}
+
+function firstFault<T>(elements: Iterable<T>, fault: (element: T) => string | undefined): string | undefined {
+  for (const element of elements) {
+    const found = fault(element);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+function describeInstance(value: object, path: string): string {
+  if (isBound(value)) {
+    return `${path} is a reference to a node or a membership. Send its id: ${path}: ref.id.`;
+  }
+  if (isLattice(value)) return describeLattice(value, path);
+
+  if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
+  const constructor: unknown = (value as { readonly constructor?: unknown }).constructor;
+  const name = typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
+  // The help names no spread, which would lose the content of getters, of `#` members, and of built-in objects such as a URL.
+  return `${path} is an instance of ${name}, whose methods a message cannot carry. Convert it to a string, or to a record that names each value to send.`;
+}
+
+function describeLattice(lattice: object, path: string): string {
+  const name = lattice.constructor.name;
+  const what: { readonly [name: string]: string } = {
+    GrowSet: "its members: [...set]",
+    MaxReg: "its value: register.value",
+    GrowMap: "the entries that the receiver needs: map.at(key)",
+    Counter: "its value: counter.value",
+    Tally: "the count for a key: tally.count(key)",
+    Once: "the flag for a key: once.has(key)",
+  };
+  return `${path} is a ${name}, which cannot leave its node. Send ${what[name] ?? "its content"}.`;
+}
+
+const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
+
+function joinPath(path: string, property: string): string {
+  return IDENTIFIER.test(property) ? `${path}.${property}` : `${path}[${JSON.stringify(property)}]`;
+}
+
+function printKey(key: unknown): string {
+  return typeof key === "string" ? JSON.stringify(key) : String(key);
+}

@@ -1,0 +1,71 @@
+/** Defines which objects are plain data, for both the encoder and its error messages. */
+import { isFrozenCollection } from "./frozenCollections.ts";
+import { isBound } from "../../../../decorators/binding.ts";
+import { isLattice } from "../../../../decorators/lattice.ts";
+
+export type ObjectKind = "record" | "array" | "map" | "set" | "bytes" | "other";
+
+/** The encoder and the decoder reject deeper nesting, which indicates a cycle or could overflow the stack. */
+export const MAX_NESTING = 216;
+
+/**
+ * The levels by which a handler's input stays below {@link MAX_NESTING}. The compiler relies on a received value being
+ * encodable inside a message, a forward or a journal record, because a rewrite may separate such an exception from the code that it skips.
+ */
+export const HEADROOM = 16;
+
+/** The key under which a membrane view exposes its raw container. Views count as plain data. */
+export const VIEWED = Symbol("riven.viewed");
+
+/** Classifies an object. An instance of a class without methods and accessors is a record. */
+export function kindOf(value: object): ObjectKind {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Object.prototype || prototype === null) return "record";
+  if (value instanceof Uint8Array) return "bytes";
+  if (Array.isArray(value)) return prototype === Array.prototype || rootDistance(prototype) === 1 ? "array" : "other";
+  if (value instanceof Map)
+    return prototype === Map.prototype || isFrozenCollection(value) || VIEWED in value ? "map" : "other";
+  if (value instanceof Set)
+    return prototype === Set.prototype || isFrozenCollection(value) || VIEWED in value ? "set" : "other";
+  return rootDistance(prototype) === 0 || isDataClass(prototype as object) ? "record" : "other";
+}
+
+const dataClasses = new WeakMap<object, boolean>();
+
+function isDataClass(prototype: object): boolean {
+  const known = dataClasses.get(prototype);
+  if (known !== undefined) return known;
+  const base = Object.getPrototypeOf(prototype) as object | null;
+  const isData =
+    base === null || (Reflect.ownKeys(prototype).every((name) => name === "constructor") && isDataClass(base));
+  dataClasses.set(prototype, isData);
+  return isData;
+}
+
+/** Tests for an instance of a class with methods or accessors whose content is its properties. That includes errors. */
+export function isInstance(value: object): boolean {
+  if (kindOf(value) !== "other" || isBound(value) || isLattice(value)) return false;
+  const tag = Object.prototype.toString.call(value);
+  return tag === "[object Object]" || tag === "[object Error]";
+}
+
+/** Returns the prototype of an instance of a class, and undefined for a literal or a record without a prototype. */
+export function classOf(record: object): object | undefined {
+  const prototype = Object.getPrototypeOf(record) as object | null;
+  return prototype === Object.prototype || prototype === null || rootDistance(prototype) === 0 ? undefined : prototype;
+}
+
+export function classNameOf(prototype: object): string {
+  return prototype.constructor.name;
+}
+
+/**
+ * Counts the steps to the end of a prototype chain. This identifies literals from another realm, such as a `vm`
+ * context.
+ */
+function rootDistance(prototype: unknown): number {
+  let distance = 0;
+  for (let next: unknown = Object.getPrototypeOf(prototype); next !== null; next = Object.getPrototypeOf(next))
+    distance++;
+  return distance;
+}

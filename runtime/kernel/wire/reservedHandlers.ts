@@ -1,0 +1,66 @@
+/**
+ * Names the runtime's own handlers: those of the barrier, and the events that resume continuations. These names cannot
+ * collide with a protocol's handlers. A coordinated message uses its ordinary handler name.
+ */
+import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
+
+/**
+ * The control messages of the barrier.
+ *
+ * - `prepare`: the coordinator asks a partition to handle nothing until this round's message arrives.
+ * - `vote`: the partition confirms that it is frozen.
+ * - `clock`: the reading of the clock for the commit that follows.
+ * - `release`: the coordinator has retransmitted all decisions of earlier incarnations, so a restarted partition may
+ *   begin to handle messages.
+ */
+export type CoordinationKind = "prepare" | "vote" | "clock" | "release";
+
+const PREFIX = "#";
+
+/** @param component The partitioned component, not its coordinator. */
+export function coordinationHandler(kind: CoordinationKind, component: string): string {
+  return `${PREFIX}${kind} ${component}`;
+}
+
+/** Returns the kind of a coordination handler, or undefined for a protocol's handler. */
+export function coordinationKind(handler: string): CoordinationKind | undefined {
+  if (!handler.startsWith(PREFIX)) return undefined;
+  return handler.slice(PREFIX.length).split(" ", 1)[0] as CoordinationKind;
+}
+
+/** Names the reply of an `@Ask` handler. */
+export function replyHandler(message: string): string {
+  return `${message}@reply`;
+}
+
+/** Names the deadline of a request to an `@Ask` handler. */
+export function deadlineHandler(message: string): string {
+  return `${message}@deadline`;
+}
+
+/** Names the timers that the activations of a handler, and their continuations, start. */
+export function timerHandler(handler: string): string {
+  return `${handler}@timer`;
+}
+
+/** An event that resumes a continuation, with the handler after which it is named. */
+export interface Resumption {
+  readonly kind: "reply" | "deadline" | "timer";
+  readonly handler: string;
+}
+
+/** Returns undefined for the name of a protocol's handler. */
+export function resumptionOf(name: string): Resumption | undefined {
+  if (!name.includes("@")) return undefined; // V8 compiles this search, but calls its runtime for `lastIndexOf`
+  const at = name.lastIndexOf("@");
+  return { kind: name.slice(at + 1) as Resumption["kind"], handler: name.slice(0, at) };
+}
+
+/** Names a handler for a reader, who has declared none for the events that resume continuations. */
+export function describeHandler(name: string): string {
+  const resumption = resumptionOf(name);
+  if (resumption === undefined) return name;
+  const { kind, handler } = resumption;
+  if (handler === ALL_INITIAL_TIMERS) return "a timer of the constructor";
+  return kind === "timer" ? `a timer of ${handler}` : `the code after the ${kind} of its request ${handler}`;
+}

@@ -1,0 +1,181 @@
+/** Reads and checks `riven.cluster.json`, which lists a cluster's nodes and places their instances in processes. */
+import { readFileSync } from "node:fs";
+import type { Schema } from "../../../decorators/schema.ts";
+import { createValidator } from "../../kernel/schema/findMismatch.ts";
+import { printMismatch } from "../../kernel/schema/printMismatch.ts";
+import type { Deployment } from "../../kernel/system/deployment.ts";
+import { serverInstances, type Membership } from "../../kernel/system/membership.ts";
+import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
+
+export const CLUSTER_FILE = "riven.cluster.json";
+
+/** The content of `riven.cluster.json`. docs/reference/cluster.md describes each property. */
+export interface ClusterFile extends Membership {
+  readonly riven: 1;
+  /** A DNS label, which is also the trust domain of the certificates. */
+  readonly name: string;
+  /** Distinguishes the data and the processes of two clusters with one name. */
+  readonly id: string;
+  readonly processes: readonly ClusterProcess[];
+}
+
+export interface ClusterProcess {
+  readonly name: string;
+  /** `host:port`, as other processes and clients reach it. */
+  readonly address: string;
+  /** The port of `/livez`, `/readyz` and `/metrics`. */
+  readonly monitor?: number;
+  /** Names of the form `Role/id#component.partition`, all of one node. */
+  readonly instances: readonly string[];
+}
+
+const [STRING, NUMBER, BOOLEAN] = [{ kind: "string" }, { kind: "number" }, { kind: "boolean" }] as const;
+const listOf = (element: Schema): Schema => ({ kind: "array", element });
+const recordOf = (value: Schema): Schema => ({ kind: "object", properties: [], index: { key: STRING, value } });
+
+/** Describes an object. A name that ends in `?` is optional. */
+export function objectOf(properties: { readonly [name: string]: Schema }): Schema {
+  return {
+    kind: "object",
+    properties: Object.entries(properties).map(([name, schema]) =>
+      name.endsWith("?") ? { name: name.slice(0, -1), schema, optional: true } : { name, schema },
+    ),
+  };
+}
+
+const ARGUMENTS = listOf({ kind: "unknown" });
+
+const SHAPE = objectOf({
+  riven: { kind: "literal", value: 1 },
+  name: STRING,
+  id: STRING,
+  rewritten: BOOLEAN,
+  "partitions?": NUMBER,
+  roles: recordOf(
+    objectOf({
+      nodes: listOf(STRING),
+      "configuration?": ARGUMENTS,
+      "configurations?": recordOf(ARGUMENTS),
+      "stopsTogether?": BOOLEAN,
+    }),
+  ),
+  clients: recordOf({ kind: "union", members: [{ kind: "literal", value: "any" }, listOf(STRING)] }),
+  processes: listOf(objectOf({ name: STRING, address: STRING, "monitor?": NUMBER, instances: listOf(STRING) })),
+});
+
+const DNS_LABEL = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
+const ADDRESS = /^(?:\[([\da-f:.]+)\]|([\w.-]+)):(\d{1,5})$/i;
+
+/** @throws Error that names the file and its first problem. */
+export function readClusterFile(path: string): ClusterFile {
+  let json: unknown;
+  try {
+    json = JSON.parse(readFileSync(path, "utf8"));
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
+    const problem = isMissing ? "does not exist; riven cluster plan writes one" : `cannot be read: ${String(error)}`;
+    throw new Error(`The cluster file ${path} ${problem}.`, { cause: error });
+  }
+  return checkClusterFile(json, path);
+}
+
+/** @throws Error that names `source` and the first problem. */
+export function checkClusterFile(json: unknown, source: string): ClusterFile {
+  const mismatch = createValidator(SHAPE, {}, "message")(json);
+  const problem = mismatch === undefined ? findProblem(json as ClusterFile) : printMismatch("cluster", mismatch);
+  if (problem !== undefined) throw new Error(`The cluster file ${source} is invalid: ${problem}.`);
+  return json as ClusterFile;
+}
+
+function findProblem({ name, processes, roles, clients }: ClusterFile): string | undefined {
+  const unfit = [name, ...processes.map((process) => process.name)].find((label) => !DNS_LABEL.test(label));
+  if (unfit !== undefined) return `the name "${unfit}" must be a DNS label: lower-case letters, digits and hyphens`;
+  for (const { name: process, address, monitor, instances } of processes) {
+    if (!ADDRESS.test(address) || !isPort(parseAddress(address).port))
+      return `the address of ${process} is "${address}", but must be host:port`;
+    if (monitor !== undefined && !isPort(monitor)) return `the monitor of ${process} must be a port`;
+    if (new Set(instances.map(nodeOfInstance)).size !== 1)
+      return `${process} must host at least one instance, and all of its instances must belong to one node`;
+  }
+  const members = [
+    ...Object.entries(roles).map(([role, { nodes }]) => [role, nodes] as const),
+    ...Object.entries(clients).flatMap(([role, ids]) => (ids === "any" ? [] : [[role, ids] as const])),
+  ];
+  const empty = members.find(([, ids]) => ids.length === 0);
+  if (empty !== undefined) return `${empty[0]} has no nodes`;
+  for (const [role, { nodes, configurations = {} }] of Object.entries(roles)) {
+    const unknown = Object.keys(configurations).find((id) => !nodes.includes(id));
+    if (unknown !== undefined) return `the configurations of ${role} name ${unknown}, which is not among its nodes`;
+  }
+  const lists = {
+    node: members.flatMap(([role, ids]) => ids.map((id) => `${role}/${id}`)),
+    process: processes.map((process) => process.name),
+    address: processes.map(({ address }) => address),
+    instance: processes.flatMap(({ instances }) => instances),
+  };
+  for (const [kind, list] of Object.entries(lists)) {
+    const repeated = list.find((entry, index) => list.indexOf(entry) !== index);
+    if (repeated !== undefined) return `the ${kind} ${repeated} is listed twice`;
+  }
+  return undefined;
+}
+
+function isPort(port: number): boolean {
+  return Number.isInteger(port) && port > 0 && port < 65_536;
+}
+
+export function parseAddress(address: string): { readonly host: string; readonly port: number } {
+  const [, inBrackets, host = "", port] = ADDRESS.exec(address) ?? [];
+  return { host: inBrackets ?? host, port: Number(port) };
+}
+
+export function isLoopback(host: string): boolean {
+  return host === "localhost" || host === "::1" || /^127(\.\d+){3}$/.test(host);
+}
+
+/** Returns the `Role/id` of an instance's name. */
+export function nodeOfInstance(instance: string): string {
+  return instance.slice(0, instance.lastIndexOf("#"));
+}
+
+/** Returns the `Role/id` that a process belongs to. */
+export function nodeOfProcess({ instances: [first = ""] }: ClusterProcess): string {
+  return nodeOfInstance(first);
+}
+
+/** @throws Error when the cluster has no such process. */
+export function requireProcess({ name: cluster, processes }: ClusterFile, name: string): ClusterProcess {
+  const found = processes.find((process) => process.name === name);
+  if (found !== undefined) return found;
+  throw new Error(
+    `The cluster ${cluster} has no process ${name}. It has: ${processes.map((one) => one.name).join(", ")}.`,
+  );
+}
+
+/** A process, as the other processes see it. */
+export interface Placement {
+  readonly name: string;
+  readonly instances: readonly DeployedInstance[];
+  /** Undefined while the address is unknown. */
+  readonly address: { readonly host: string; readonly port: number } | undefined;
+}
+
+/** @throws Error unless the processes host exactly the instances of the deployment. */
+export function placeProcesses(deployment: Deployment, { processes }: ClusterFile): readonly Placement[] {
+  const unplaced = new Map(serverInstances(deployment).map((instance) => [printInstance(instance), instance]));
+  const fix = "Correct the file, or write it again with riven cluster plan.";
+  const placements = processes.map(({ name, address, instances }) => ({
+    name,
+    address: parseAddress(address),
+    instances: instances.map((text) => {
+      const instance = unplaced.get(text);
+      if (instance === undefined)
+        throw new Error(`The cluster file places ${text} in ${name}, but the system has no such instance. ${fix}`);
+      unplaced.delete(text);
+      return instance;
+    }),
+  }));
+  const [missing] = unplaced.keys();
+  if (missing !== undefined) throw new Error(`The cluster file places ${missing} in no process. ${fix}`);
+  return placements;
+}

@@ -1,0 +1,40 @@
+/**
+ * The processes of one node stand for one object, so they must start from equal values. Each evaluates the system's module by itself,
+ * and with `instances(Server, 1, process.env.SECRET ?? randomUUID())` each would sign with a secret of its own.
+ */
+import { digestsOf, type IsExempt, type StartingValue } from "../../kernel/constants/digests.ts";
+import { findConstant, isObject, mayChange } from "../../kernel/constants/moduleConstant.ts";
+import { roleSchemaOf } from "../../kernel/schema/inputRules.ts";
+import { isCopyable } from "../../kernel/schema/isCopyable.ts";
+import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
+import { initialStateOf } from "../../kernel/system/initialState.ts";
+import { printLogical, type DeployedNode } from "../../kernel/wire/address.ts";
+import { classOf, isInstance, kindOf } from "../../kernel/wire/codec/plainData.ts";
+
+/** The process must have constructed each component of the node, as `nodeShapeOf` does. */
+export function startingValuesOf(deployment: Deployment, node: DeployedNode): readonly StartingValue[] {
+  const constants = deployment.constants.flatMap((constant) => {
+    const nameOf = (path: readonly string[]): string => `${[constant.name, ...path].join(".")} of ${constant.file}`;
+    return digestsOf(findConstant(constant).value, nameOf, (_, path) => mayChange(constant, path));
+  });
+  return [...argumentsOf(deployment, node), ...constants, ...initialStateOf(node)];
+}
+
+function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonly StartingValue[] {
+  const { configurations, isSharedAt } = roles.get(node.role) as DeployedRole;
+  const values = configurations.get(node.id) ?? [];
+  const digests = values.flatMap((argument, index) => {
+    const parameter = roleSchemaOf(schema, node.role)?.parameters[index]?.name ?? String(index + 1);
+    const nameOf = (path: readonly string[]): string =>
+      `the argument ${[parameter, ...path].join(".")} of ${printLogical(node)}`;
+    // A collaborator, such as a logger, is passed by reference and is not analysed.
+    const isCollaborator: IsExempt = (value, path) =>
+      typeof value === "function" || (isOfClass(value) && (isSharedAt(index, path) || !isCopyable(value)));
+    return digestsOf(argument, nameOf, isCollaborator);
+  });
+  return [...digests, { name: `the number of arguments of ${printLogical(node)}`, digest: String(values.length) }];
+}
+
+function isOfClass(value: unknown): boolean {
+  return isObject(value) && (isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined));
+}

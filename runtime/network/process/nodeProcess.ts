@@ -1,0 +1,313 @@
+/** One server process, through all of its incarnations. `riven start`, `riven run` and `riven relay` all run this class. */
+import { setTimeout as elapse } from "node:timers/promises";
+import {
+  advance,
+  awaitedSiblings,
+  beginAgreement,
+  nodeIncarnation,
+  reportOf,
+  runsWith,
+  type Agreement,
+  type AgreementEvent,
+  type NodeShape,
+} from "../cluster/agreement.ts";
+import type { Placement } from "../cluster/clusterFile.ts";
+import { startingValuesOf } from "../cluster/startingValues.ts";
+import { ComponentHost } from "../../kernel/host/componentHost.ts";
+import type { Parts } from "../../kernel/parts/parts.ts";
+import { createTcpRuntime, type TcpRuntime } from "./tcpRuntime.ts";
+import { listen, type Address, type Connection, type Listener } from "../transport/connection.ts";
+import { readGreeting } from "../transport/handshake.ts";
+import { SILENCE_TICKS, TICK_MILLISECONDS } from "../transport/link.ts";
+import type { Endpoint, TcpTransportOptions } from "../transport/tcpTransport.ts";
+import type { DeployedInstance, DeployedNode } from "../../kernel/wire/address.ts";
+
+/** The durable side of a process. */
+export interface ProcessStore {
+  /** The data directory. */
+  readonly path: string;
+  /** Checks the logs before they are opened, and returns the next process incarnation once it is durable. */
+  beginIncarnation(): number | Promise<number>;
+  /** Is called after the logs have been opened, and before anything is handled. */
+  recordLogs(): void | Promise<void>;
+  /** True until {@link ProcessStore.recordJoin}. The logs of a new process do not mean that its node has run. @defaultValue false */
+  readonly isNew?: boolean;
+  /** Is called before the process lets its node run. The record must be durable on return. */
+  recordJoin?(): void;
+}
+
+export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness"> {
+  readonly parts: Parts;
+  /** Port 0 selects a free port. */
+  readonly address: Address;
+  /** All server processes, including this one. */
+  readonly placements: readonly Placement[];
+  /** See {@link NodeShape.stopsTogether}. @defaultValue true for a role with several nodes */
+  readonly stopsTogether?: boolean | undefined;
+  /** Called when the process cannot continue, because its storage has failed or its hosts cannot be recovered. */
+  readonly onFailure: (error: Error) => void;
+  /** Answers an operator's command. */
+  readonly onCommand?: ((connection: Connection, command: unknown) => Promise<void>) | undefined;
+  /** Called when the state of the process or of a link may have changed. */
+  readonly onChange?: (() => void) | undefined;
+  readonly onSync?: ((milliseconds: number) => void) | undefined;
+  /** Delays the first handler until it resolves. */
+  readonly gate?: Promise<void> | undefined;
+}
+
+/** One incarnation of a process. */
+export interface Incarnation extends TcpRuntime {
+  readonly number: number;
+  agreement: Agreement;
+  /** True once the hosts handle messages. */
+  isStarted: boolean;
+  /** The consecutive ticks in which some sibling was not running. */
+  unsettledTicks: number;
+}
+
+/** The longest that shutdown waits for queued work and for acknowledgements. */
+const DRAIN_MILLISECONDS = 2000;
+
+/**
+ * Constructs a host without storage, to learn what state an instance has.
+ *
+ * @throws Error from the constructor of the component.
+ */
+export function probeHost(
+  { deployment, parts }: Pick<NodeProcessOptions, "deployment" | "parts">,
+  instance: DeployedInstance,
+): { isVolatile: boolean; isDurable: boolean } {
+  const ignore = (): void => undefined;
+  let isDurable = false;
+  const storage = () => ((isDurable = true), { recover: () => [], append: ignore, snapshot: ignore, sync: ignore });
+  const host = new ComponentHost({
+    parts,
+    deployment,
+    instance,
+    storage,
+    emit: ignore,
+    onFailure: ignore,
+    onDeadLetter: ignore,
+  });
+  return { isVolatile: host.hasVolatileState, isDurable };
+}
+
+/** Finds the processes of a node, and those among them that lose state in a crash. */
+export function nodeShapeOf(
+  { deployment, parts, placements }: Pick<NodeProcessOptions, "deployment" | "parts" | "placements">,
+  node: DeployedNode,
+  stopsTogether = (deployment.roles.get(node.role)?.nodes.length ?? 0) > 1,
+): NodeShape {
+  const isVolatile = (instance: DeployedInstance): boolean => probeHost({ deployment, parts }, instance).isVolatile;
+  const firsts = deployment.instances.filter((instance) => instance.node === node && instance.partition === 0);
+  const components = new Set(firsts.filter(isVolatile).map(({ component }) => component));
+  const siblings = placements.filter(({ instances }) => instances.some((instance) => instance.node === node));
+  const namesOf = (some: readonly Placement[]): readonly string[] => some.map(({ name }) => name).sort();
+  return {
+    processes: namesOf(siblings),
+    volatile: namesOf(siblings.filter(({ instances }) => instances.some(({ component }) => components.has(component)))),
+    stopsTogether,
+  };
+}
+
+export class NodeProcess {
+  readonly shape: NodeShape;
+  readonly #options: NodeProcessOptions;
+  #placements: readonly Placement[];
+  #listener: Listener | undefined;
+  #store: ProcessStore | undefined;
+  /** Undefined before the first incarnation, and between two. */
+  #current: Incarnation | undefined;
+  /** The latest change of incarnation. */
+  #changing = Promise.resolve();
+  #ticker: NodeJS.Timeout | undefined;
+  #stopping: Promise<void> | undefined;
+
+  /** @throws Error from the constructor of a component. */
+  constructor(options: NodeProcessOptions) {
+    const { placements, instances, stopsTogether } = options;
+    this.#options = options;
+    this.#placements = placements;
+    this.shape = nodeShapeOf(options, (instances[0] as DeployedInstance).node, stopsTogether);
+  }
+
+  get current(): Readonly<Incarnation> | undefined {
+    return this.#current;
+  }
+
+  /** True while the process runs in a node incarnation. It does not depend on other nodes. */
+  get isRunning(): boolean {
+    return this.#current?.isStarted === true && this.#stopping === undefined;
+  }
+
+  /**
+   * Accepts connections, and returns the port.
+   *
+   * @throws Error when the port is unavailable.
+   */
+  async listen(): Promise<number> {
+    const { cluster, onCommand } = this.#options;
+    this.#listener = await listen({
+      ...this.#options,
+      onConnection: async (connection) => {
+        const { command } = await readGreeting(connection, cluster);
+        if (command !== undefined && onCommand !== undefined) await onCommand(connection, command);
+        else if (this.#current === undefined) connection.close("this process is not serving");
+        else await this.#current.transport.accept(connection);
+      },
+    });
+    return this.#listener.port;
+  }
+
+  /**
+   * Begins the first incarnation: recovers the hosts, and then waits for the siblings in the background.
+   *
+   * @throws Error when the hosts cannot be recovered.
+   */
+  run(store: ProcessStore): Promise<void> {
+    this.#store = store;
+    this.#ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
+    const begun = this.#begin();
+    this.#changing = begun.catch(() => undefined);
+    return begun;
+  }
+
+  /** Updates the addresses and instances of other processes. The instances of this node must not move. */
+  place(placements: readonly Placement[]): void {
+    this.#placements = placements;
+    this.#current?.transport.place(placements);
+  }
+
+  /** Stops granting credit, and completes the decided barrier rounds. */
+  async settle(): Promise<void> {
+    const current = this.#current;
+    current?.transport.drain();
+    if (current?.isStarted === true) await current.runtime.settle();
+  }
+
+  /**
+   * Disconnects, and syncs and seals the logs.
+   *
+   * @param drain First finishes the accepted work, for a limited time.
+   */
+  stop(drain: boolean): Promise<void> {
+    return (this.#stopping ??= (async () => {
+      clearInterval(this.#ticker);
+      this.#listener?.close();
+      await this.#changing;
+      if (drain) await this.settle();
+      const end = performance.now() + DRAIN_MILLISECONDS;
+      while (drain && this.#hasWork() && performance.now() < end) await elapse(10);
+      const current = this.#current;
+      this.#current = undefined;
+      await Promise.all([current?.runtime.stop(), this.#changing]);
+    })());
+  }
+
+  #hasWork(): boolean {
+    const current = this.#current;
+    if (current?.isStarted !== true) return false;
+    const { runtime, transport } = current;
+    return (
+      runtime.depth + runtime.held > 0 || [...transport.links].some((link) => link.makesProgress && !link.hasDelivered)
+    );
+  }
+
+  async #begin(): Promise<void> {
+    const store = this.#store;
+    if (store === undefined || this.#stopping !== undefined) return;
+    const { name, deployment, instances, onFailure, log } = this.#options;
+    const number = await store.beginIncarnation();
+    const created = createTcpRuntime({
+      ...this.#options,
+      incarnation: number,
+      data: store.path,
+      startingValues: startingValuesOf(deployment, (instances[0] as DeployedInstance).node),
+      onStorageFailure: onFailure,
+      siblings: {
+        report: () => reportOf(incarnation.agreement),
+        runsWith: (sibling) => runsWith(incarnation.agreement, sibling),
+        onReport: (from, report) => this.#advance(incarnation, { kind: "report", from, report }),
+      },
+    });
+    const hasPast = store.isNew !== true && created.runtime.hosts.some(({ recovered }) => recovered);
+    const agreement = beginAgreement(this.shape, name, number, hasPast);
+    const incarnation: Incarnation = { ...created, number, agreement, isStarted: false, unsettledTicks: 0 };
+    try {
+      await store.recordLogs();
+      // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
+      await created.runtime.opened();
+      this.#recordJoin(agreement);
+    } catch (error) {
+      await created.runtime.stop();
+      throw error;
+    }
+    this.#current = incarnation;
+    incarnation.transport.place(this.#placements);
+    if (agreement.isRunning) this.#startHosts(incarnation);
+    else log(`Incarnation ${String(number)} waits for ${awaitedSiblings(agreement).join(", ")}.`, "info");
+    this.#options.onChange?.();
+  }
+
+  #advance(incarnation: Incarnation, event: AgreementEvent): void {
+    if (incarnation !== this.#current) return;
+    const before = incarnation.agreement;
+    const after = advance(before, event);
+    if (after === "restart") {
+      const cause =
+        event.kind === "report"
+          ? "a sibling has lost its volatile state"
+          : "a sibling has been silent for three seconds";
+      this.#restart(incarnation, cause);
+      return;
+    }
+    try {
+      this.#recordJoin(after);
+    } catch (error) {
+      this.#options.onFailure(error as Error);
+      return;
+    }
+    incarnation.agreement = after;
+    if (JSON.stringify(reportOf(before)) !== JSON.stringify(reportOf(after))) incarnation.transport.announce();
+    if (after.isRunning && !before.isRunning) this.#startHosts(incarnation);
+  }
+
+  /** Ends the time in which a restart counts as a first start, before a sibling can run on the report of this agreement. */
+  #recordJoin(agreement: Agreement): void {
+    if (this.#store?.isNew === true && reportOf(agreement).phase !== "waiting") this.#store.recordJoin?.();
+  }
+
+  #startHosts(incarnation: Incarnation): void {
+    const { gate = Promise.resolve(), log, onChange } = this.#options;
+    void gate.then(() => {
+      if (incarnation !== this.#current || this.#stopping !== undefined) return;
+      const node = nodeIncarnation(incarnation.agreement);
+      incarnation.isStarted = true;
+      incarnation.runtime.start(node, incarnation.agreement.recovers);
+      incarnation.transport.serve();
+      log(`Incarnation ${String(incarnation.number)} is running, in node incarnation ${String(node)}.`, "info");
+      onChange?.();
+    });
+  }
+
+  /** Discards the hosts without exiting, because orchestrators penalize exits with back-off. */
+  #restart({ runtime, transport }: Incarnation, cause: string): void {
+    this.#options.log(`Discarding the volatile state, because ${cause}.`);
+    this.#current = undefined;
+    transport.abort();
+    this.#changing = runtime
+      .stop()
+      .then(() => this.#begin())
+      .catch((error: unknown) => this.#options.onFailure(error as Error));
+  }
+
+  #tick(): void {
+    const current = this.#current;
+    if (current?.agreement.isRunning !== true) return;
+    const siblings = [...current.transport.links].filter(({ peer }) => peer.kind === "sibling");
+    const isSettled = siblings.every(({ peer }) => runsWith(current.agreement, peer.name));
+    current.unsettledTicks = isSettled ? 0 : current.unsettledTicks + 1;
+    const ticks = Math.max(current.unsettledTicks, ...siblings.map(({ silentTicks }) => silentTicks));
+    if (ticks >= SILENCE_TICKS) this.#advance(current, { kind: "silence" });
+  }
+}

@@ -1,0 +1,188 @@
+/** The commands with which an operator inspects, formats and readmits the processes of a running cluster. */
+import { parseAddress, nodeOfProcess, requireProcess, type ClusterProcess } from "../cluster/clusterFile.ts";
+import { GATHER_AND_SCATTER } from "../../durable/durability/sharedLogs.ts";
+import { openAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
+import { dial, type Connection } from "../transport/connection.ts";
+import { greetingOf } from "../transport/handshake.ts";
+import { identityOf, OPERATOR } from "../transport/security.ts";
+
+export type Command =
+  | { readonly kind: "status" }
+  /** Formats a directory that has never served. Its first incarnation will follow `incarnation`. */
+  | { readonly kind: "format"; readonly incarnation: number; readonly generation?: string | undefined }
+  /** Lets a formatted process serve. */
+  | { readonly kind: "admit" };
+
+/** A process's answer to every command. */
+export interface ProcessReport {
+  readonly name: string;
+  /** `empty` and `formatted` precede `riven cluster init`. A process is `waiting` for its siblings. */
+  readonly state: "empty" | "formatted" | "waiting" | "running";
+  readonly incarnation: number;
+  /** Present while the process is running. */
+  readonly nodeIncarnation?: number | undefined;
+  /** See `History.generation`. */
+  readonly generation?: string | undefined;
+  readonly build: string;
+  readonly awaits: readonly string[];
+  /** The server processes that it should be connected to, but is not. */
+  readonly disconnected: readonly string[];
+  /** The latest incarnation that it has seen of each other process. */
+  readonly seen: { readonly [process: string]: number };
+  /** True if the process has a log. */
+  readonly isDurable: boolean;
+  /** The processes whose logs must agree with this one's, because they share durable replicated state. */
+  readonly sharesStateWith: readonly string[];
+}
+
+export type ProcessStatus =
+  ProcessReport | { readonly name: string; readonly state: "unreachable"; readonly problem: string };
+
+/** Fewer than a process admits at once, in case all addresses lead to one machine. */
+const CONCURRENCY = 32;
+
+function openOperator(options: AccessOptions): Access {
+  const access = openAccess(options);
+  if (access.security !== "insecure-loopback") access.security.require(OPERATOR);
+  return access;
+}
+
+/**
+ * Sends a command to a process, and returns its answer.
+ *
+ * @throws Error when the process is unreachable, or refuses the command.
+ */
+export function sendCommand(
+  { file, security }: Access,
+  process: ClusterProcess,
+  command: object,
+  signal?: AbortSignal,
+): Promise<object> {
+  return dial(parseAddress(process.address), security, signal, async (connection) => {
+    if (!isCertifiedFor(connection, process))
+      throw new Error(`its certificate is not that of ${nodeOfProcess(process)}`);
+    connection.writeJson({ ...greetingOf(file.id), command: { ...command, process: process.name } });
+    const answer = await connection.readJson();
+    connection.close("answered");
+    if ("refused" in answer) throw new Error(String(answer.refused));
+    return answer;
+  });
+}
+
+export function isCertifiedFor({ identities }: Connection, process: ClusterProcess): boolean {
+  const [role = "", ...id] = nodeOfProcess(process).split("/");
+  return identities?.includes(identityOf({ role, id: id.join("/") })) !== false;
+}
+
+async function ask(access: Access, process: ClusterProcess, command: Command): Promise<ProcessStatus> {
+  try {
+    return (await sendCommand(access, process, command)) as ProcessReport;
+  } catch (error) {
+    return { name: process.name, state: "unreachable", problem: (error as Error).message };
+  }
+}
+
+async function askAll(
+  access: Access,
+  processes: readonly ClusterProcess[],
+  command: Command,
+): Promise<readonly ProcessStatus[]> {
+  const answers: ProcessStatus[] = [];
+  for (let first = 0; first < processes.length; first += CONCURRENCY) {
+    const some = processes.slice(first, first + CONCURRENCY);
+    answers.push(...(await Promise.all(some.map((process) => ask(access, process, command)))));
+  }
+  return answers;
+}
+
+function requireAnswers(statuses: readonly ProcessStatus[], consequence: string): readonly ProcessReport[] {
+  const lines = statuses.flatMap((one) =>
+    one.state === "unreachable" ? [`${one.name} does not answer: ${one.problem}.`] : [],
+  );
+  if (lines.length > 0) throw new Error([...lines, consequence].join("\n"));
+  return statuses as readonly ProcessReport[];
+}
+
+function hasServed({ state }: ProcessStatus): boolean {
+  return state === "waiting" || state === "running";
+}
+
+/** Asks every process for its state, in the order of the cluster file. */
+export function queryCluster(options: AccessOptions): Promise<readonly ProcessStatus[]> {
+  const access = openOperator(options);
+  return askAll(access, access.file.processes, { kind: "status" });
+}
+
+/**
+ * Formats a cluster in which no process has served. No process is admitted before all are formatted, so an empty
+ * directory beside a serving process always means lost data, and an interrupted run can be repeated.
+ *
+ * @returns the names of the processes that were admitted.
+ * @throws Error when a process does not answer, or has lost its directory.
+ */
+export async function initCluster(options: AccessOptions): Promise<readonly string[]> {
+  const access = openOperator(options);
+  const { processes } = access.file;
+  const reports = requireAnswers(
+    await askAll(access, processes, { kind: "status" }),
+    "Nothing was changed. Start every process first.",
+  );
+  const empty = reports.filter(({ state }) => state === "empty").map(({ name }) => name);
+  if (empty.length > 0 && reports.some(hasServed)) {
+    throw new Error(
+      `The cluster has served before, but the directories of ${empty.join(", ")} are empty. Nothing was changed. ` +
+        `Restore them, or run riven cluster replace ${empty.join(" ")}.`,
+    );
+  }
+  const again = "Run riven cluster init again.";
+  const unformatted = processes.filter(({ name }) => empty.includes(name));
+  requireAnswers(await askAll(access, unformatted, { kind: "format", incarnation: 0 }), again);
+  const unadmitted = processes.filter((_, index) => !hasServed(reports[index] as ProcessReport));
+  requireAnswers(await askAll(access, unadmitted, { kind: "admit" }), again);
+  return unadmitted.map(({ name }) => name);
+}
+
+/**
+ * Readmits running processes whose directories are empty, above every incarnation that another process remembers.
+ *
+ * @throws Error when a process has data, a sibling does not answer, or the loss of durable state was not accepted.
+ */
+export async function replaceProcesses(
+  options: AccessOptions,
+  names: readonly string[],
+  acceptDataLoss: boolean,
+): Promise<void> {
+  const access = openOperator(options);
+  const { processes } = access.file;
+  const replaced = names.map((name) => requireProcess(access.file, name));
+  const statuses = await askAll(access, processes, { kind: "status" });
+  const nodes = new Set(replaced.map(nodeOfProcess));
+  const siblings = statuses.filter((_, index) => nodes.has(nodeOfProcess(processes[index] as ClusterProcess)));
+  const reports = requireAnswers(siblings, "Nothing was changed. Start every process of the node first.");
+  for (const report of reports.filter(({ name }) => names.includes(name))) {
+    const { name, isDurable, sharesStateWith } = report;
+    if (hasServed(report))
+      throw new Error(`${name} has its data, so there is nothing to replace. Nothing was changed.`);
+    if (!sharesStateWith.every((other) => names.includes(other))) {
+      throw new Error(
+        `${name} shares durable replicated state with ${sharesStateWith.join(", ")}, and cannot start empty beside them. ` +
+          `Nothing was changed. Restore its directory. To lose only its own entries, leave it empty, ${GATHER_AND_SCATTER}. ` +
+          "To lose everything, empty their directories too and replace all of them together.",
+      );
+    }
+    if (isDurable && !acceptDataLoss) {
+      throw new Error(
+        `Replacing ${name} discards durable state, including writes that were acknowledged. Nothing was changed. ` +
+          "Restore its directory if you can; otherwise add --accept-data-loss.",
+      );
+    }
+  }
+  const again = "Run riven cluster replace again.";
+  const generations = statuses.flatMap((one) => (one.state === "unreachable" ? [] : (one.generation ?? [])));
+  const generation = generations.sort().at(-1);
+  for (const process of replaced) {
+    const seen = statuses.map((one) => (one.state === "unreachable" ? 0 : (one.seen[process.name] ?? 0)));
+    requireAnswers([await ask(access, process, { kind: "format", incarnation: Math.max(...seen), generation })], again);
+  }
+  requireAnswers(await askAll(access, replaced, { kind: "admit" }), again);
+}

@@ -1,0 +1,253 @@
+/** Hosts one process of a cluster. */
+import { awaitedSiblings, nodeIncarnation } from "../cluster/agreement.ts";
+import {
+  nodeOfProcess,
+  parseAddress,
+  requireProcess,
+  type ClusterFile,
+  placeProcesses,
+  type Placement,
+} from "../cluster/clusterFile.ts";
+import { contractOf, type Contract } from "../cluster/contract.ts";
+import { loadParts } from "../../loading/loadParts.ts";
+import { deployMembership, type Program } from "../../kernel/system/membership.ts";
+import { memberOf } from "../../kernel/routing/fieldPaths.ts";
+import { digest } from "../../kernel/routing/tableVersion.ts";
+import type { Deployment } from "../../kernel/system/deployment.ts";
+import { openAccess, watchAccess, type AccessOptions } from "../transport/clusterAccess.ts";
+import type { Connection } from "../transport/connection.ts";
+import { refuse } from "../transport/handshake.ts";
+import { identityOf, OPERATOR } from "../transport/security.ts";
+import type { Log } from "../../kernel/wire/transport.ts";
+import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
+import { startMonitor, type Monitor } from "./monitor.ts";
+import { NodeProcess, probeHost } from "./nodeProcess.ts";
+import type { Command, ProcessReport } from "./operator.ts";
+import { PeerWitness } from "./peerWitness.ts";
+import { ProcessDirectory } from "./processDirectory.ts";
+
+/** The options of {@link startNode}. */
+export interface StartNodeOptions extends Program, AccessOptions {
+  /** The name of the process in the cluster file. */
+  readonly process: string;
+  /** The directory of this process. No other process may use it. */
+  readonly data: string;
+  /**
+   * Identifies the version of the code, such as a commit hash. Processes of one node connect only if theirs are equal.
+   *
+   * @defaultValue A digest of the source text of the component classes, which misses the functions that they import.
+   */
+  readonly build?: string | undefined;
+  /** Receives one line per event or problem. @defaultValue Writes JSON lines to standard error. */
+  readonly log?: Log | undefined;
+}
+
+/** A process of a cluster that runs inside this one. */
+export interface RunningNode {
+  /** True while the process runs in a node incarnation, as `/readyz` reports. */
+  readonly isReady: boolean;
+  /** Resolves after {@link stop}. Rejects if the storage fails or proves to be an old copy, after which the process serves nothing. */
+  readonly stopped: Promise<void>;
+  /** Finishes the accepted work, disconnects, and syncs and seals the logs. */
+  stop(): Promise<void>;
+}
+
+/** Returns a log that writes JSON lines to standard error. */
+export function jsonLog(fields: object): (line: string, level?: "info" | "error") => void {
+  return (message, level) =>
+    void process.stderr.write(
+      `${JSON.stringify({ time: new Date().toISOString(), level: level ?? "warn", ...fields, message })}\n`,
+    );
+}
+
+/** Computes the contract of the processes of one role. Their build covers the configuration and the restart policy. */
+function contractOfCluster(deployment: Deployment, file: ClusterFile, role: string, build?: string): Contract {
+  const classes = deployment.roles.get(role)?.components.map(({ componentClass }) => componentClass.toString());
+  const { configuration = null, configurations, stopsTogether = null } = file.roles[role] ?? {};
+  return contractOf(
+    deployment,
+    digest([build ?? classes, configuration, stopsTogether, ...(configurations ? [configurations] : [])]),
+  );
+}
+
+/** Implements `startNode` of `riven/runtime`, which documents it. */
+export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
+  const access = openAccess(options);
+  const { file, security } = access;
+  const described = requireProcess(file, options.process);
+  const { name } = described;
+  const deployment = deployMembership(options, file);
+  const placements = placeProcesses(deployment, file);
+  const { instances } = placements.find((one) => one.name === name) as Placement;
+  const { node } = instances[0] as DeployedInstance;
+  if (security !== "insecure-loopback") security.require(identityOf(node));
+  const { log = jsonLog({ cluster: file.name, process: name }) } = options;
+  const siblingsIn = (some: ClusterFile): string =>
+    JSON.stringify(
+      some.processes
+        .filter((one) => nodeOfProcess(one) === nodeOfProcess(described))
+        .map((one) => [one.name, one.instances]),
+    );
+  const { timeZone, locale } = Intl.DateTimeFormat().resolvedOptions();
+  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their time zone and locale.
+  const base = contractOfCluster(deployment, file, node.role, options.build);
+  const contract = {
+    ...base,
+    build: digest([base.build, siblingsIn(file), timeZone, locale]),
+  };
+  const parts = await loadParts(deployment, node.role);
+  const address = parseAddress(described.address);
+  const directory = new ProcessDirectory(options.data, deployment, file, described, instances);
+  let monitor: Monitor | undefined;
+  let unwatch = (): void => undefined;
+  let settle: (failure: Error | undefined) => void;
+  const stopped = new Promise<void>(
+    (resolve, reject) => (settle = (failure) => (failure ? reject(failure) : resolve())),
+  );
+  stopped.catch(() => undefined); // the caller need not be waiting yet
+  let stopping: Promise<void> | undefined;
+  const stop = (failure?: Error): Promise<void> =>
+    (stopping ??= (async () => {
+      unwatch();
+      witness.close();
+      if (failure !== undefined) process.current?.transport.abort();
+      // A log that has failed never completes its sync, so nothing is drained.
+      await process.stop(failure === undefined);
+      await commands;
+      monitor?.close();
+      directory.release();
+      settle(failure ?? storageFailure);
+    })());
+  let storageFailure: Error | undefined;
+  const fail = (error: Error): void => void stop((storageFailure ??= error));
+  const witness: PeerWitness = new PeerWitness({ access, name, directory, log, onFailure: fail });
+
+  const report = (): ProcessReport => {
+    const { record } = directory;
+    const { current, isRunning } = process;
+    const neighbours = current?.transport.neighbours ?? [];
+    const inView = process.shape.volatile.map((other, index) => [other, current?.agreement.view[index] ?? 0] as const);
+    const seen = new Map(neighbours.map(({ placement, link }) => [placement.name, link.incarnation]));
+    const recorded = Object.entries(record?.seen ?? {}).map(
+      ([other, { incarnation }]) => [other, incarnation] as const,
+    );
+    for (const [other, incarnation] of [...inView, ...recorded])
+      seen.set(other, Math.max(incarnation, seen.get(other) ?? 0));
+    return {
+      name,
+      state: record === undefined ? "empty" : !record.admitted ? "formatted" : isRunning ? "running" : "waiting",
+      incarnation: record?.incarnation ?? 0,
+      nodeIncarnation: isRunning && current ? nodeIncarnation(current.agreement) : undefined,
+      generation: record?.generation,
+      build: options.build ?? base.build,
+      awaits:
+        current === undefined
+          ? [record?.refusedBy ?? []].flat()
+          : current.agreement.isRunning
+            ? []
+            : awaitedSiblings(current.agreement),
+      disconnected: neighbours.filter(({ link }) => !link.isConnected).map(({ placement }) => placement.name),
+      seen: Object.fromEntries(seen),
+      isDurable: instances.some((instance) => probeHost({ deployment, parts }, instance).isDurable),
+      sharesStateWith: sharersOf(deployment, placements, instances).filter((other) => other !== name),
+    };
+  };
+  const execute = async (command: Command): Promise<void> => {
+    if (directory.record?.admitted === true || stopping !== undefined) return;
+    if (command.kind === "format") await directory.format(command.incarnation, command.generation);
+    if (command.kind !== "admit" || directory.record === undefined) return;
+    directory.admit();
+    await process.run(directory).catch(fail);
+  };
+  /** Commands run one at a time, and only after the directory has been opened. */
+  let commands = Promise.resolve();
+  const onCommand = async (connection: Connection, json: unknown): Promise<void> => {
+    const command = Object(json) as Command & { readonly process?: unknown };
+    // Two starting processes ask each other, so this cannot wait for the other commands.
+    if (command.process === name && "testimony" in command) {
+      witness.answer(connection, command);
+      return;
+    }
+    if (connection.identities?.includes(OPERATOR) === false) refuse(connection, "only an operator may send commands");
+    if (command.process !== name) refuse(connection, `the process at that address is ${name}`);
+    if (
+      command.kind === "format" &&
+      (!Number.isSafeInteger(command.incarnation) || typeof (command.generation ?? "") !== "string")
+    )
+      refuse(connection, "the command is malformed");
+    const done = commands.then(() => execute(command));
+    commands = done.catch(() => undefined);
+    await done.catch((error: unknown) => refuse(connection, (error as Error).message));
+    connection.writeJson(report());
+    connection.end("answered");
+  };
+  const process: NodeProcess = new NodeProcess({
+    parts,
+    ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
+    cluster: file.id,
+    stopsTogether: file.roles[node.role]?.stopsTogether,
+    onFailure: fail,
+    onSync: (milliseconds) => monitor?.onSync(milliseconds),
+  });
+
+  const open = async (): Promise<void> => {
+    await process.listen();
+    if (described.monitor !== undefined)
+      monitor = await startMonitor({ ...address, port: described.monitor }, security, () => process);
+    await directory.open();
+    if (directory.record?.admitted === true) await witness.confirm(() => process.run(directory));
+    else {
+      log(
+        `The data directory ${directory.path} is ${directory.record ? "not admitted yet" : "empty"}, so this process does not serve. ` +
+          `Run riven cluster init for a new cluster, or riven cluster replace ${name} after the loss of a disk.`,
+      );
+    }
+  };
+  const opened = open();
+  commands = opened.catch((error: unknown) => void stop(error as Error));
+  await opened.catch(async (error: unknown) => {
+    await stop(error as Error);
+    throw error;
+  });
+  unwatch = watchAccess(options, access, log, (changed) => {
+    if (siblingsIn(changed) !== siblingsIn(file))
+      throw new Error(`The instances of ${nodeOfProcess(described)} have moved.`);
+    process.place(placeProcesses(deployment, changed));
+    witness.file = changed;
+  });
+  return {
+    get isReady() {
+      return process.isRunning;
+    },
+    stopped,
+    stop: () => stop(),
+  };
+}
+
+/** Lists the processes whose logs must agree with those of `own`: a durable coordinated component, or the ends of logged channels. */
+function sharersOf(
+  { roles, table }: Deployment,
+  placements: readonly Placement[],
+  own: readonly DeployedInstance[],
+): readonly string[] {
+  const groupOf = ({ role, id, component }: DeployedInstance): string | undefined => {
+    const components = roles.get(role)?.components ?? [];
+    const deployed = components.find(({ name }) => name === component);
+    const receiver = components.find(
+      (one, i) =>
+        components.some(({ logsForwardsTo }) => logsForwardsTo === i) &&
+        (one === deployed || deployed?.logsForwardsTo === i),
+    );
+    if (receiver !== undefined) return printInstance({ role, id, component: receiver.name, partition: 0 });
+    const partitioned = deployed?.coordinates === undefined ? deployed : components[deployed.coordinates];
+    if (partitioned === undefined) return undefined;
+    const { coordinator, durable, name } = partitioned;
+    const replicates = table.roles[role]?.components[name]?.replicates ?? [];
+    const isShared = durable.some((field) => coordinator !== undefined || replicates.map(memberOf).includes(field));
+    return isShared ? printInstance({ role, id, component: name, partition: 0 }) : undefined;
+  };
+  const groups = new Set(own.flatMap((instance) => groupOf(instance) ?? []));
+  return placements
+    .filter(({ instances }) => instances.some((one) => groups.has(groupOf(one) ?? "")))
+    .map(({ name }) => name);
+}

@@ -1,0 +1,33 @@
+import { TcpTransport, type TcpTransportOptions } from "../transport/tcpTransport.ts";
+import { NodeRuntime, type NodeRuntimeOptions } from "../../kernel/host/nodeRuntime.ts";
+
+/** One incarnation of a process: its hosts and its links. */
+export interface TcpRuntime {
+  readonly runtime: NodeRuntime;
+  readonly transport: TcpTransport;
+}
+
+export type TcpRuntimeOptions = Omit<
+  NodeRuntimeOptions & TcpTransportOptions,
+  "transport" | "receive" | "events" | "wake"
+>;
+
+/**
+ * Constructs the hosts of a process on a TCP transport, and restores their durable state.
+ *
+ * @throws Error as the constructor of {@link NodeRuntime} does.
+ */
+export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
+  const created: TcpTransport[] = [];
+  try {
+    const runtime: NodeRuntime = new NodeRuntime({
+      ...options,
+      transport: (receive, events) =>
+        (created[0] = new TcpTransport({ ...options, receive, events, wake: () => runtime.wake() })),
+    });
+    return { runtime, transport: runtime.transport as TcpTransport };
+  } catch (error) {
+    created[0]?.abort();
+    throw error;
+  }
+}

@@ -1,0 +1,130 @@
+/**
+ * Connects clients in any language. The relay reads JSON lines from their sockets and routes the messages under their
+ * logical ids, so clients need no routing table. The system sees it as an ordinary client process.
+ */
+import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import type { Deployment } from "../../kernel/system/deployment.ts";
+import type { ComponentHost } from "../../kernel/host/componentHost.ts";
+import { printLogical, type LogicalAddress } from "../../kernel/wire/address.ts";
+import { MAX_FRAME_BYTES } from "../../kernel/wire/message.ts";
+import type { BackPressure } from "./backPressure.ts";
+import { InvalidLineError } from "./protocol.ts";
+import { RelayConnection } from "./relayConnection.ts";
+import { deployProxies, type ClientMessage } from "../../kernel/client/proxyDriver.ts";
+import { toTaggedJson } from "./taggedJson.ts";
+
+export interface RelayLimits {
+  /** Longer lines are rejected. */
+  readonly maxLineBytes: number;
+  /** Messages to a client are dropped while its unread output exceeds this size. */
+  readonly maxQueueBytes: number;
+}
+
+export const RELAY_LIMITS: RelayLimits = { maxLineBytes: MAX_FRAME_BYTES, maxQueueBytes: 16 * 1024 * 1024 };
+
+const HOST = "127.0.0.1";
+
+export class Relay {
+  /** The deployment with which this process must host its external nodes. */
+  readonly deployment: Deployment;
+  readonly #limits: RelayLimits;
+  readonly #hosts = new Map<string, ComponentHost>();
+  /** Keyed by the client's role and id. */
+  readonly #connections = new Map<string, RelayConnection>();
+  readonly #sockets = new Set<Socket>();
+  #server: Server | undefined;
+  #message: ClientMessage | undefined;
+  #problem: string | undefined;
+
+  /** @throws Error when the system has no external role. */
+  constructor(deployment: Deployment, limits: Partial<RelayLimits> = {}) {
+    this.#limits = { ...RELAY_LIMITS, ...limits };
+    this.deployment = deployProxies({
+      deployment,
+      relay: {
+        next: () => {
+          if (this.#message === undefined) throw new Error("The relay has no client message to send.");
+          return this.#message;
+        },
+        onProblem: (problem) => {
+          this.#problem = problem;
+        },
+      },
+      onMessage: (to, handler, payload, from) => {
+        this.#connections.get(printLogical(to))?.send({ from, handler, payload: toTaggedJson(payload) });
+      },
+    });
+  }
+
+  /**
+   * Starts accepting clients.
+   *
+   * @param hosts The hosts of the external nodes, created from {@link deployment}.
+   * @param backPressure Pauses clients while their messages wait for credit.
+   * @param port The port, or 0 for any free port.
+   * @returns the bound port.
+   * @throws Error when the port is unavailable.
+   */
+  listen(hosts: readonly ComponentHost[], backPressure: BackPressure, port: number): Promise<number> {
+    for (const host of hosts) this.#hosts.set(printLogical(host.instance), host);
+    const server = createServer({ noDelay: true }, (socket) => {
+      this.#accept(socket, backPressure);
+    });
+    this.#server = server;
+    return new Promise((resolve, reject) => {
+      server.once("error", (error) => {
+        reject(new Error(`The relay cannot listen on ${HOST}:${String(port)}: ${error.message}.`));
+      });
+      server.listen(port, HOST, () => {
+        resolve((server.address() as AddressInfo).port);
+      });
+    });
+  }
+
+  /** Stops listening and disconnects all clients. */
+  close(): void {
+    this.#server?.close();
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #accept(socket: Socket, backPressure: BackPressure): void {
+    this.#sockets.add(socket);
+    let id: string | undefined;
+    const connection = new RelayConnection(socket, {
+      ...this.#limits,
+      deployment: this.deployment,
+      onHello: (client) => {
+        id = printLogical(client);
+        this.#connections.get(id)?.end(`replaced by a new connection for ${client.id}`);
+        this.#connections.set(id, connection);
+      },
+      onMessage: (client, message) => {
+        this.#send(client, message);
+      },
+    });
+    socket.on("data", () => backPressure.throttle(socket));
+    socket.on("error", () => undefined); // "close" follows
+    socket.on("close", () => {
+      this.#sockets.delete(socket);
+      if (id !== undefined && this.#connections.get(id) === connection) this.#connections.delete(id);
+    });
+  }
+
+  /** @throws InvalidLineError when the payload cannot be sent. */
+  #send(client: LogicalAddress, message: ClientMessage): void {
+    const host = this.#hosts.get(printLogical(client));
+    if (host === undefined)
+      throw new InvalidLineError(`this relay's certificate does not permit ${printLogical(client)}`);
+    this.#message = message;
+    host.request(0);
+    this.#message = undefined;
+    const problem = this.#takeProblem();
+    if (problem !== undefined) throw new InvalidLineError(problem);
+  }
+
+  #takeProblem(): string | undefined {
+    const problem = this.#problem;
+    this.#problem = undefined;
+    return problem;
+  }
+}

@@ -1,0 +1,280 @@
+/** Opens and accepts connections that carry frames. */
+import { connect, createServer, type AddressInfo, type Socket } from "node:net";
+import { connect as connectTls, createServer as createTlsServer, Server as TlsServer, type TLSSocket } from "node:tls";
+import { isLoopback } from "../cluster/clusterFile.ts";
+import { MAX_FRAME_BYTES } from "../../kernel/wire/message.ts";
+import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
+import { identitiesOf, type Credentials } from "./security.ts";
+import type { Log } from "../../kernel/wire/transport.ts";
+
+/** The limits of a connection until its peer has been admitted. */
+export const HANDSHAKE_LIMITS = { bytes: 4096, milliseconds: 5000, connections: 64 } as const;
+
+/** Plain TCP authenticates nothing, so it is available only on loopback. */
+export type Security = Credentials | "insecure-loopback";
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A connection whose peer has a certificate of the cluster. It begins with the frames of a handshake, which are JSON. */
+export class Connection {
+  readonly socket: Socket;
+  /** The identities in the peer's certificate. Undefined on plain TCP, where the peer may claim any. */
+  readonly identities: readonly string[] | undefined;
+  /** Resolves with the reason when the connection has closed. */
+  readonly closed: Promise<string>;
+  /** True if bytes have arrived since the owner last cleared this flag. */
+  wasHeard = true;
+  readonly #reader: FrameReader;
+  #early: Uint8Array[] = [];
+  #onFrame: OnBody = (bytes, start, end) => {
+    // Admitted peers send only two frames of handshake and then their status before they hear an answer.
+    if (this.#early.push(bytes.subarray(start, end)) > 64) throw new FrameError("too many frames in its handshake");
+    if (this.identities?.length !== 0) this.#reader.maxBytes = MAX_FRAME_BYTES;
+    this.#onEarly();
+  };
+  #onEarly = (): void => undefined;
+  #onRead = (): void => undefined;
+  #reason: string | undefined;
+
+  constructor(socket: Socket, identities: readonly string[] | undefined) {
+    this.socket = socket;
+    this.identities = identities;
+    this.#reader = new FrameReader(HANDSHAKE_LIMITS.bytes, (bytes, start, end) => {
+      if (this.#reason === undefined) this.#onFrame(bytes, start, end);
+    });
+    socket.on("error", (error) => this.close(describeError(error)));
+    socket.on("data", (bytes: Buffer) => this.#read(() => this.#reader.push(bytes)));
+    this.closed = new Promise((resolve) => {
+      socket.once("close", () => {
+        resolve((this.#reason ??= "the peer disconnected"));
+        this.#onEarly();
+      });
+    });
+  }
+
+  get isOpen(): boolean {
+    return this.#reason === undefined;
+  }
+
+  /** @throws Error when the connection closes first, or the frame is not a JSON object. */
+  async readJson(): Promise<object> {
+    while (this.#early.length === 0 && this.isOpen) await new Promise<void>((resolve) => (this.#onEarly = resolve));
+    const body = this.#early.shift();
+    if (body === undefined) throw new Error(this.#reason);
+    try {
+      const json: unknown = JSON.parse(Buffer.from(body).toString());
+      if (typeof json === "object" && json !== null) return json;
+    } catch {
+      // Reported below.
+    }
+    throw new Error("it sent a frame that is not a Riven handshake");
+  }
+
+  writeJson(...values: readonly object[]): void {
+    const frames = new FrameBuffer(HANDSHAKE_LIMITS.bytes);
+    for (const value of values) frames.appendBody(Buffer.from(JSON.stringify(value)));
+    this.socket.write(frames.contents());
+  }
+
+  /** Ends the handshake. `onFrame` receives all later frames, and `onRead` is called after each read of the socket. */
+  attach(onFrame: OnBody, onRead: () => void): void {
+    [this.#onFrame, this.#onRead] = [onFrame, onRead];
+    this.#read(() => {
+      for (const body of this.#early.splice(0)) if (this.isOpen) onFrame(body, 0, body.length);
+    });
+  }
+
+  close(reason: string): void {
+    this.#reason ??= reason;
+    this.socket.destroy();
+  }
+
+  /** Sends what has been written, and closes. A peer that does not read delays the closing by at most a second. */
+  end(reason: string): void {
+    this.#reason ??= reason;
+    this.socket.end();
+    const timer = setTimeout(() => this.socket.destroy(), 1000);
+    void this.closed.then(() => clearTimeout(timer));
+  }
+
+  #read(work: () => void): void {
+    if (!this.isOpen) return;
+    this.wasHeard = true;
+    try {
+      work();
+    } catch (error) {
+      if (!(error instanceof FrameError)) throw error;
+      this.close(`it sent ${error.message}`);
+    }
+    this.#onRead();
+  }
+}
+
+function describeError(error: Error): string {
+  // The message of an OpenSSL error is a line of internal codes. That of several failed addresses is empty.
+  const { reason, code } = error as { readonly reason?: string; readonly code?: string };
+  return reason ?? (error.message || String(code));
+}
+
+/**
+ * Connects, resolving the host's name anew, and runs the handshake within the time limit.
+ *
+ * @throws Error when the address is unreachable, the peer's certificate is invalid, or `handshake` throws.
+ */
+export async function dial<T>(
+  { host, port }: Address,
+  security: Security,
+  signal: AbortSignal | undefined,
+  handshake: (connection: Connection) => Promise<T>,
+): Promise<T> {
+  requireLoopback(host, security);
+  const isPlain = security === "insecure-loopback";
+  // The caller checks the node that the certificate names, which is independent of the host's name.
+  const socket = isPlain
+    ? connect({ host, port })
+    : connectTls({ host, port, secureContext: security.context, checkServerIdentity: () => undefined });
+  const abort = (): void => void socket.destroy(new Error("the handshake timed out"));
+  const timer = setTimeout(abort, HANDSHAKE_LIMITS.milliseconds);
+  signal?.addEventListener("abort", abort);
+  try {
+    await new Promise((resolve, reject) => {
+      socket.once(isPlain ? "connect" : "secureConnect", resolve);
+      socket.once("error", (error: Error) => reject(new Error(describeError(error))));
+    });
+    socket.setNoDelay(true);
+    return await handshake(new Connection(socket, authenticate(socket, security)));
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  } finally {
+    clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
+  }
+}
+
+function authenticate(socket: Socket, security: Security): readonly string[] | undefined {
+  if (security === "insecure-loopback") return undefined;
+  return identitiesOf((socket as TLSSocket).getPeerX509Certificate(), security.cluster);
+}
+
+function requireLoopback(host: string, security: Security): void {
+  if (security === "insecure-loopback" && !isLoopback(host))
+    throw new Error(`Plain TCP is allowed only on loopback, and ${host} is not a loopback address. Use TLS.`);
+}
+
+/** A peer that restarts in the middle of a handshake has not been refused. */
+const PEER_LEFT = /^(socket hang up|the peer disconnected|(read|write) (ECONNRESET|EPIPE))$/;
+
+export interface Listener {
+  readonly port: number;
+  close(): void;
+}
+
+export interface ListenOptions {
+  /** The address at which peers reach this process. Unless it is on loopback, all interfaces are used. */
+  readonly address: Address;
+  readonly security: Security;
+  readonly log: Log;
+  /** Runs the handshake. If it throws, the connection is closed and the reason is logged. */
+  readonly onConnection: (connection: Connection) => Promise<void>;
+}
+
+/** @throws Error when the port is in use or privileged. */
+export async function listen({ address, security, log, onConnection }: ListenOptions): Promise<Listener> {
+  requireLoopback(address.host, security);
+  /** The connections whose handshake is incomplete, oldest first, by remote address. */
+  const pending = new Map<string, { readonly socket: Socket; readonly timer: NodeJS.Timeout }>();
+  const nameOf = (socket: Socket): string => `${socket.remoteAddress ?? "unknown"}:${String(socket.remotePort)}`;
+  const limited = rateLimited(log);
+  const release = (name: string): Socket | undefined => {
+    const { socket, timer } = pending.get(name) ?? {};
+    clearTimeout(timer);
+    pending.delete(name);
+    return socket;
+  };
+  const refuse = (name: string, reason: string): void => {
+    const socket = release(name);
+    if (socket !== undefined) limited(`Refused a connection from ${name}: ${reason}.`);
+    socket?.destroy();
+  };
+  const admit = (socket: Socket): void => {
+    const name = nameOf(socket);
+    const connection = new Connection(socket, authenticate(socket, security));
+    if (connection.identities?.length === 0) refuse(name, "its certificate belongs to another cluster");
+    else {
+      onConnection(connection).then(
+        () => release(name),
+        (error: unknown) => {
+          release(name);
+          const { message } = error as Error;
+          if (!PEER_LEFT.test(message)) limited(`Refused a connection from ${name}: ${message}.`);
+          connection.end("refused");
+        },
+      );
+    }
+  };
+  const server =
+    security === "insecure-loopback"
+      ? createServer({ noDelay: true })
+      : createTlsServer({ ...security.options, requestCert: true, rejectUnauthorized: true, noDelay: true });
+  let options = security === "insecure-loopback" ? undefined : security.options;
+  server.prependListener("connection", (socket: Socket) => {
+    if (server instanceof TlsServer && security !== "insecure-loopback" && options !== security.options)
+      server.setSecureContext((options = security.options));
+    // Refusing the newest instead would let idle connections lock every peer out.
+    const [oldest] = pending.keys();
+    if (oldest !== undefined && pending.size >= HANDSHAKE_LIMITS.connections) refuse(oldest, "too many handshakes");
+    const name = nameOf(socket);
+    release(name)?.destroy();
+    const timer = setTimeout(
+      () => refuse(name, "it did not complete the handshake in time"),
+      HANDSHAKE_LIMITS.milliseconds,
+    );
+    pending.set(name, { socket, timer });
+    socket.once("close", () => pending.get(name)?.socket === socket && release(name));
+  });
+  server.on(server instanceof TlsServer ? "secureConnection" : "connection", admit);
+  server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
+    const reason = (socket.authorizationError as Error | string | null) ?? describeError(error);
+    if (!PEER_LEFT.test(String(reason))) limited(`Refused a connection in its TLS handshake: ${String(reason)}.`);
+  });
+  return {
+    port: await listenOn(server, address),
+    close: () => {
+      server.close();
+      for (const name of pending.keys()) release(name)?.destroy();
+    },
+  };
+}
+
+/**
+ * Starts a server and returns its port. Port 0 selects a free one.
+ *
+ * @throws Error when the port is in use or privileged.
+ */
+export function listenOn(server: ReturnType<typeof createServer>, { host, port }: Address): Promise<number> {
+  return new Promise((resolve, reject) => {
+    server.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      const where = `${host}:${String(port)}`;
+      const inUse = `The port ${where} is in use. Stop the process that listens on it, or choose another port.`;
+      reject(new Error(code === "EADDRINUSE" ? inUse : `Cannot listen on ${where}: ${message}.`));
+    });
+    // In Kubernetes, a process's own name may not resolve yet.
+    server.listen({ port, ...(isLoopback(host) && { host }) }, () => resolve((server.address() as AddressInfo).port));
+  });
+}
+
+const LINES_PER_MINUTE = 20;
+
+/** Wraps a log so that a flood of connections cannot fill it. */
+export function rateLimited(log: Log): Log {
+  let [since, lines] = [0, 0];
+  return (line, level) => {
+    if (Date.now() - since > 60_000) [since, lines] = [Date.now(), 0];
+    if (++lines <= LINES_PER_MINUTE) log(line, level);
+    if (lines === LINES_PER_MINUTE) log("Further connection problems in this minute are not logged.", level);
+  };
+}

@@ -1,0 +1,66 @@
+/** The frames that the transport itself interprets. */
+import type { Report } from "../cluster/agreement.ts";
+import { objectOf } from "../cluster/clusterFile.ts";
+import { findMismatch } from "../../kernel/schema/findMismatch.ts";
+import { FrameError } from "./frame.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+
+/** The state of one end of a link. It is also the heartbeat, and is the only frame that is not part of the stream. */
+export interface Status {
+  readonly kind: "status";
+  /** The offset up to which the stream has arrived. A new connection resumes there. */
+  readonly received: number;
+  /** The offset up to which the messages have been handled. */
+  readonly handled: number;
+  /** False until the process runs. Its peers send no messages until then. */
+  readonly serving: boolean;
+  /** The total number of messages that a client may have sent on this link. */
+  readonly credit: number;
+  /** Positive while work waits too long, here or up to that many hops minus one away. */
+  readonly pressure: number;
+  /** Present between siblings. */
+  readonly report?: Report | undefined;
+}
+
+export type Control =
+  | Status
+  /** Assigns a number on this link to an external node. Clients come and go, so they have no global numbers. */
+  | { readonly kind: "name"; readonly slot: number; readonly role: string; readonly id: string }
+  /** The trace context of the next message. */
+  | { readonly kind: "trace"; readonly trace: string }
+  /** The reason why a message of a client was not accepted. */
+  | { readonly kind: "rejection"; readonly reason: string }
+  /** The process is stopping, and this incarnation will not reconnect. */
+  | { readonly kind: "goodbye" };
+
+const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
+const kind = (value: Control["kind"]) => ({ kind: "literal", value }) as const;
+const CONTROL = {
+  kind: "union",
+  members: [
+    objectOf({
+      kind: kind("status"),
+      received: NUMBER,
+      handled: NUMBER,
+      serving: { kind: "boolean" },
+      credit: NUMBER,
+      pressure: NUMBER,
+      "report?": objectOf({ view: { kind: "array", element: NUMBER }, phase: STRING, recovers: { kind: "boolean" } }),
+    }),
+    objectOf({ kind: kind("name"), slot: NUMBER, role: STRING, id: STRING }),
+    objectOf({ kind: kind("trace"), trace: STRING }),
+    objectOf({ kind: kind("rejection"), reason: STRING }),
+    objectOf({ kind: kind("goodbye") }),
+  ],
+} as const;
+
+/** @throws FrameError when the content is malformed. */
+export function readControl(content: Uint8Array): Control {
+  try {
+    const control = decodePayload(content, undefined, 0, true);
+    if (findMismatch(CONTROL, control) === undefined) return control as Control;
+  } catch {
+    // Reported below.
+  }
+  throw new FrameError("a malformed control frame");
+}

@@ -1,0 +1,43 @@
+import type { Outgoing } from "../../kernel/wire/message.ts";
+
+/** Messages that wait for credit. Their senders take turns, and the messages of one sender keep their order. */
+export class FairQueue {
+  size = 0;
+  /** The total size of the payloads. */
+  bytes = 0;
+  /** In the order of the senders' turns. */
+  readonly #queues = new Map<Outgoing["from"], Set<Outgoing>>();
+
+  add(message: Outgoing): void {
+    this.#queues.set(message.from, (this.#queues.get(message.from) ?? new Set<Outgoing>()).add(message));
+    this.size += 1;
+    this.bytes += message.payload.length;
+  }
+
+  /** Returns false if the message is not waiting. */
+  delete(message: Outgoing): boolean {
+    const queue = this.#queues.get(message.from);
+    if (queue?.delete(message) !== true) return false;
+    if (queue.size === 0) this.#queues.delete(message.from);
+    this.size -= 1;
+    this.bytes -= message.payload.length;
+    return true;
+  }
+
+  /** Removes up to `limit` messages, in turns. */
+  take(limit = Infinity): readonly Outgoing[] {
+    const taken: Outgoing[] = [];
+    // A new iterator of a set steps over all deleted members, so each sender keeps one.
+    const cursors = new Map<Set<Outgoing>, Iterator<Outgoing, undefined>>();
+    for (const [sender, queue] of this.#queues) {
+      if (taken.length >= limit) break;
+      const cursor = cursors.get(queue) ?? queue.values();
+      cursors.set(queue, cursor);
+      const message = cursor.next().value as Outgoing;
+      taken.push(message);
+      this.delete(message);
+      if (this.#queues.delete(sender)) this.#queues.set(sender, queue);
+    }
+    return taken;
+  }
+}

@@ -1,0 +1,372 @@
+/**
+ * A link joins two process incarnations, and outlives its connections. Each end retains its stream until the other has
+ * handled it, and a new connection resumes where the stream was cut, so messages arrive exactly once and in order.
+ */
+import { randomUUID } from "node:crypto";
+import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
+import type { Outgoing } from "../../kernel/wire/message.ts";
+import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
+import type { Connection } from "./connection.ts";
+import { readControl, type Control, type Status } from "./control.ts";
+import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
+import { SendQueue } from "./sendQueue.ts";
+import type { Delivery, Log, TransportCounters } from "../../kernel/wire/transport.ts";
+import { FairQueue } from "./fairQueue.ts";
+
+/**
+ * Timeouts count ticks instead of reading a clock, so a process that was paused itself does not blame its peers.
+ */
+export const TICK_MILLISECONDS = 250;
+/** A connection closes after three seconds without a heartbeat. */
+export const SILENCE_TICKS = 12;
+const HEARTBEAT_TICKS = 3;
+/** A peer that acknowledges nothing for one second makes no progress, and exerts no back-pressure. */
+const STALLED_TICKS = 4;
+
+/** Messages to a peer without progress are omitted beyond this much unacknowledged data. */
+export const MAX_QUEUE_BYTES = 64 * 1024 * 1024;
+/** Beyond this much unacknowledged data, a peer with progress holds clients back. */
+const CONGESTED_BYTES = 4 * 1024 * 1024;
+/** Bounds the messages of a client that ignores back-pressure, such as an open-loop load generator. */
+const MAX_AWAITING_CREDIT = 262_144;
+/** An acknowledgement is sent before the next tick once it releases this much data. */
+const ACKNOWLEDGE_BYTES = 256 * 1024;
+/** Limits the bytes handed to the socket, so that a status never waits behind a long backlog. */
+const MAX_UNSENT_BYTES = 256 * 1024;
+
+/** The services that the transport provides to its links. */
+export interface LinkOwner {
+  readonly numbering: Numbering;
+  readonly counters: TransportCounters;
+  readonly log: Log;
+  /** True in a client process, whose messages need credit. */
+  readonly isClient: boolean;
+  readonly maxQueueBytes: number;
+  /** Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. @defaultValue 1 */
+  readonly slowdown?: number | undefined;
+  /** Tests whether the restart agreement permits messages on a link between siblings. */
+  runsWith(sibling: string): boolean;
+  receive(delivery: Delivery, peer: Peer): void;
+  onAcknowledgement(acknowledgement: Acknowledgement): void;
+  /** Called after a read that advanced the incoming stream. */
+  onArrival(link: Link): void;
+  onStatus(link: Link, status: Status): void;
+  /** Called when a message of a client has received credit. It can no longer be withdrawn. */
+  onAdmitted(message: Outgoing): void;
+  onDisconnected(link: Link, reason: string | undefined): void;
+}
+
+/** The state that a new incarnation at either end discards. */
+export class Streams {
+  readonly queue = new SendQueue();
+  readonly encoder: LinkEncoder;
+  readonly decoder: LinkDecoder;
+  /** The offsets in the incoming stream, as in {@link Status}. */
+  received = 0;
+  handled = 0;
+  /** Messages of a client: the number sent, received and handled, and the credit that this end has granted. */
+  sentMessages = 0;
+  receivedMessages = 0;
+  handledMessages = 0;
+  granted = 0;
+  /** The furthest offset that any connection has been given. */
+  furthest = 0;
+
+  constructor(numbering: Numbering, peer: Peer) {
+    this.encoder = new LinkEncoder(numbering);
+    this.decoder = new LinkDecoder(numbering, peer);
+  }
+}
+
+export class Link {
+  readonly peer: Peer;
+  readonly counters = { dropped: 0, retransmittedBytes: 0 };
+  streams: Streams;
+  /** See `Hello.token`. */
+  token: string = randomUUID();
+  peerToken: string | undefined;
+  /** The latest known incarnation of the peer. */
+  incarnation = 0;
+  /** The latest status on the current connection. */
+  status: Status | undefined;
+  /** Ticks since the peer was last heard, and since it last sent a message. */
+  silentTicks = 0;
+  idleTicks = STALLED_TICKS;
+  readonly #owner: LinkOwner;
+  #connection: Connection | undefined;
+  readonly #awaitingCredit = new FairQueue();
+  #sent: Status | undefined;
+  #ticksSinceSent = 0;
+  #ticksSinceStatus = 0;
+  #ticksWithoutProgress = 0;
+  #isDropping = false;
+  #saidGoodbye = false;
+
+  constructor(peer: Peer, owner: LinkOwner) {
+    this.peer = peer;
+    this.#owner = owner;
+    this.streams = new Streams(owner.numbering, peer);
+  }
+
+  get isConnected(): boolean {
+    return this.#connection !== undefined;
+  }
+
+  /** The bytes that the peer has not acknowledged. */
+  get queuedBytes(): number {
+    return this.streams.queue.end - this.streams.queue.acknowledged + this.#awaitingCredit.bytes;
+  }
+
+  /** True if the whole stream has arrived at the peer. */
+  get hasDelivered(): boolean {
+    return this.streams.queue.end === (this.status?.received ?? this.streams.queue.acknowledged);
+  }
+
+  get makesProgress(): boolean {
+    return (
+      this.status?.serving === true && Math.max(this.#ticksWithoutProgress, this.#ticksSinceStatus) <= STALLED_TICKS
+    );
+  }
+
+  /** The peer's pressure. A client exerts none, because one slow reader must not hold back the others. */
+  get pressure(): number {
+    if (this.peer.kind === "client" || !this.makesProgress) return 0;
+    return this.queuedBytes > CONGESTED_BYTES ? Infinity : (this.status?.pressure ?? 0);
+  }
+
+  /** True if the peer has recently sent messages, so that it needs to hear of pressure. */
+  get isUpstream(): boolean {
+    return this.idleTicks < STALLED_TICKS;
+  }
+
+  get awaitsCredit(): boolean {
+    return this.#awaitingCredit.size > 0;
+  }
+
+  send(message: Outgoing): void {
+    const waiting = this.#awaitingCredit;
+    if (this.#isFull() || waiting.size >= MAX_AWAITING_CREDIT) {
+      if (message.stamp === undefined) this.#drop(); // a forward is retransmitted by its channel
+    } else if (!this.#owner.isClient) {
+      this.#append(message);
+    } else if (waiting.size === 0 && this.#hasCredit()) {
+      this.#append(message);
+      this.#owner.onAdmitted(message);
+    } else {
+      waiting.add(message);
+    }
+  }
+
+  /** Removes a message that still waits for credit. Returns false if it does not. */
+  withdraw(message: Outgoing): boolean {
+    return this.#awaitingCredit.delete(message);
+  }
+
+  /** Removes and returns all messages that wait for credit. */
+  withdrawAll(): readonly Outgoing[] {
+    return this.#awaitingCredit.take();
+  }
+
+  /** Ignores the limit, because an acknowledgement is small and the peer may be blocked on it. */
+  acknowledge(acknowledgement: Acknowledgement): void {
+    this.streams.queue.tail.appendAcknowledgement(acknowledgement);
+  }
+
+  reject(reason: string): void {
+    if (!this.#isFull()) appendControl(this.streams.queue.tail, { kind: "rejection", reason });
+  }
+
+  /** Discards both streams, because the peer has lost its end of them. */
+  reset(reason: string): void {
+    const lost = this.streams.queue.countFrames();
+    this.streams = new Streams(this.#owner.numbering, this.peer);
+    this.#ticksWithoutProgress = 0;
+    if (lost === 0 || (this.#saidGoodbye && this.peer.kind === "client")) return;
+    this.counters.dropped += lost;
+    this.#owner.counters.dropped += lost;
+    this.#owner.log(`${this.peer.name} ${reason}; up to ${String(lost)} messages to it are lost.`);
+  }
+
+  /** Replaces the connection. Nothing is written until the peer's first status tells where to resume. */
+  attach(connection: Connection): void {
+    this.disconnect();
+    this.#connection = connection;
+    this.#saidGoodbye = false;
+    this.silentTicks = 0;
+    let { received } = this.streams;
+    void connection.closed.then((reason) => {
+      if (this.#connection === connection) this.disconnect(reason);
+    });
+    connection.socket.on("drain", () => this.flush(undefined));
+    connection.attach(
+      (bytes, start, end) => this.#read(bytes, start, end),
+      () => {
+        if (this.#connection !== connection || received === this.streams.received) return;
+        received = this.streams.received;
+        this.idleTicks = 0;
+        this.#owner.onArrival(this);
+      },
+    );
+  }
+
+  /** Closes the connection, if there is one. Without a reason, the closing is expected and is not logged. */
+  disconnect(reason?: string): void {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+    [this.#connection, this.status, this.#sent] = [undefined, undefined, undefined];
+    connection.close(reason ?? "replaced");
+    this.#owner.onDisconnected(this, this.#saidGoodbye ? undefined : reason);
+  }
+
+  /** True if the peer has announced that it will not reconnect. */
+  get hasLeft(): boolean {
+    return this.#saidGoodbye;
+  }
+
+  /** Sends what is queued, says goodbye, and resolves when the connection has closed. */
+  async end(): Promise<void> {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+    this.flush(undefined);
+    this.#connection = undefined;
+    connection.socket.write(frameOf({ kind: "goodbye" }));
+    connection.end("this process is stopping");
+    await connection.closed;
+  }
+
+  /** Tests whether the peer must hear a status now, although no tick is due. */
+  isStatusUrgent(credit: number, pressure: number): boolean {
+    const sent = this.#sent;
+    if (sent === undefined) return this.#connection !== undefined;
+    return (
+      credit !== sent.credit || pressure !== sent.pressure || this.streams.handled - sent.handled >= ACKNOWLEDGE_BYTES
+    );
+  }
+
+  /** Advances the timeouts, and returns true if a heartbeat or an acknowledgement is due. */
+  tick(): boolean {
+    const connection = this.#connection;
+    const { queue, handled, received } = this.streams;
+    this.idleTicks++;
+    const step = 1 / (this.#owner.slowdown ?? 1);
+    this.#ticksSinceStatus += step;
+    this.#ticksWithoutProgress = queue.end > queue.acknowledged || !connection ? this.#ticksWithoutProgress + 1 : 0;
+    this.silentTicks = connection?.wasHeard === true ? 0 : this.silentTicks + step;
+    if (connection === undefined) return false;
+    connection.wasHeard = false;
+    if (this.silentTicks >= SILENCE_TICKS) this.disconnect("it sent no heartbeat for three seconds");
+    this.#ticksSinceSent += step;
+    return (
+      this.#ticksSinceSent >= HEARTBEAT_TICKS || handled !== this.#sent?.handled || received !== this.#sent.received
+    );
+  }
+
+  /** Writes a status, if one is given, and the unwritten part of the stream, in one system call. */
+  flush(status: Status | undefined): void {
+    const socket = this.#connection?.socket;
+    const { streams } = this;
+    const { queue } = streams;
+    const hasData = queue.written < queue.end && this.#mayTransmit();
+    if (socket === undefined || (!hasData && status === undefined)) return;
+    // Corking has a cost, and most turns write only one piece.
+    const isCorked = hasData && (status !== undefined || !queue.isInOnePiece);
+    if (isCorked) socket.cork();
+    // A peer that does not read must not make statuses accumulate.
+    if (status !== undefined && socket.writableLength < MAX_QUEUE_BYTES) {
+      socket.write(frameOf(status));
+      [this.#sent, this.#ticksSinceSent] = [status, 0];
+    }
+    if (hasData && socket.writableLength < MAX_UNSENT_BYTES) {
+      this.#owner.counters.writes++;
+      while (queue.written < queue.end && socket.writableLength < MAX_UNSENT_BYTES) socket.write(queue.take());
+      streams.furthest = Math.max(streams.furthest, queue.written);
+    }
+    if (isCorked) socket.uncork();
+  }
+
+  #mayTransmit(): boolean {
+    return this.status?.serving === true && (this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name));
+  }
+
+  #hasCredit(): boolean {
+    return this.makesProgress && this.streams.sentMessages < (this.status?.credit ?? 0);
+  }
+
+  #append(message: Outgoing): void {
+    const { streams } = this;
+    streams.sentMessages++;
+    this.#owner.counters.messages++;
+    streams.encoder.append(streams.queue.tail, message);
+  }
+
+  /** A burst to a peer that is reading is in memory already, and is never cut. */
+  #isFull(): boolean {
+    return this.#ticksWithoutProgress > STALLED_TICKS && this.queuedBytes >= this.#owner.maxQueueBytes;
+  }
+
+  #drop(): void {
+    this.counters.dropped++;
+    this.#owner.counters.dropped++;
+    if (this.#isDropping) return;
+    this.#isDropping = true;
+    this.#owner.log(
+      `The queue to ${this.peer.name} is full (${String(this.queuedBytes)} bytes); messages to it are dropped until it drains.`,
+    );
+  }
+
+  #read(bytes: Uint8Array, start: number, end: number): void {
+    const { streams } = this;
+    const frame = readFrame(bytes, start, end);
+    const control = frame.kind === "control" ? readControl(frame.content) : undefined;
+    if (control?.kind === "status") {
+      this.#readStatus(control);
+      return;
+    }
+    if (control?.kind === "goodbye") {
+      this.#saidGoodbye = true;
+      return;
+    }
+    const isAllowed = this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name);
+    if (this.#sent?.serving !== true || !isAllowed)
+      throw new FrameError("a message before this process could accept it");
+    if (frame.kind === "message") {
+      if (this.peer.kind === "client" && streams.receivedMessages >= streams.granted)
+        throw new FrameError("a message without credit");
+      this.#owner.receive(streams.decoder.message(frame), this.peer);
+      streams.receivedMessages++;
+    } else if (frame.kind === "acknowledgement") {
+      this.#owner.onAcknowledgement(streams.decoder.acknowledgement(frame.acknowledgement));
+    } else if (control?.kind === "name") streams.decoder.name(control.slot, control);
+    else if (control?.kind === "trace") streams.decoder.trace(control.trace);
+    else if (this.#owner.isClient) this.#owner.log(control?.reason ?? "");
+    else throw new FrameError("a rejection, which only clients receive");
+    streams.received += LENGTH_BYTES + end - start;
+  }
+
+  #readStatus(status: Status): void {
+    const { queue, furthest } = this.streams;
+    const { received, handled } = status;
+    const isOrdered = queue.acknowledged <= handled && handled <= received && received <= furthest;
+    if (!isOrdered || !Number.isInteger(handled) || !Number.isInteger(received))
+      throw new FrameError("an acknowledgement of data that was not sent");
+    if (this.status === undefined) {
+      this.counters.retransmittedBytes += furthest - received;
+      queue.written = received;
+    } else if (handled > queue.written) throw new FrameError("an acknowledgement of data that was not sent");
+    if (handled > queue.acknowledged || this.status === undefined) this.#ticksWithoutProgress = 0;
+    if (handled > queue.acknowledged) queue.acknowledge(handled);
+    if (this.queuedBytes < CONGESTED_BYTES) this.#isDropping = false;
+    [this.status, this.#ticksSinceStatus] = [status, 0];
+    const admitted = this.#hasCredit() ? this.#awaitingCredit.take(status.credit - this.streams.sentMessages) : [];
+    // All are appended first, so that no message that a callback sends overtakes one of them.
+    for (const message of admitted) this.#append(message);
+    for (const message of admitted) this.#owner.onAdmitted(message);
+    this.#owner.onStatus(this, status);
+  }
+}
+
+function frameOf(control: Control): Uint8Array {
+  const frames = new FrameBuffer(128);
+  appendControl(frames, control);
+  return frames.contents();
+}

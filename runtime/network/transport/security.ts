@@ -1,0 +1,155 @@
+/** Authenticates processes by mutual TLS. A certificate's URI names a logical node: `spiffe://<cluster>/<Role>/<id>`. */
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
+import type { LogicalAddress } from "../../kernel/wire/address.ts";
+import type { Log } from "../../kernel/wire/transport.ts";
+
+/** The names of the files in a TLS directory, which are those of a Kubernetes secret. */
+export const TLS_FILES = { ca: "ca.crt", cert: "tls.crt", key: "tls.key" } as const;
+
+/** The identity that may run `riven cluster`. */
+export const OPERATOR = "operator";
+
+/** Returns the path of a node's URI. */
+export function identityOf({ role, id }: LogicalAddress): string {
+  return `${encodeURIComponent(role)}/${encodeURIComponent(id)}`;
+}
+
+export function uriOf(cluster: string, identity: string): string {
+  return `spiffe://${cluster}/${identity}`;
+}
+
+/** Lists the identities that a certificate has in a cluster. Node escapes commas inside names, so splitting is safe. */
+export function identitiesOf(certificate: X509Certificate | undefined, cluster: string): readonly string[] {
+  const prefix = `URI:${uriOf(cluster, "")}`;
+  const names = certificate?.subjectAltName?.split(", ") ?? [];
+  return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+}
+
+/** Tests whether identities permit a client's id, which is a certificate's id with an optional `.suffix`. */
+export function permitsClient(identities: readonly string[], client: LogicalAddress): boolean {
+  const claimed = identityOf(client);
+  return identities.some((identity) => claimed === identity || claimed.startsWith(`${identity}.`));
+}
+
+/** The TLS files of one process, which are read again when they change. */
+export class Credentials {
+  readonly cluster: string;
+  readonly #directory: string;
+  #loaded: Loaded;
+  #lastProblem = "";
+
+  /** @throws Error when a file is missing, or the certificate is expired, foreign or without its key. */
+  constructor(directory: string, cluster: string) {
+    this.cluster = cluster;
+    this.#directory = directory;
+    this.#loaded = load(readFiles(directory), directory, cluster);
+  }
+
+  get identities(): readonly string[] {
+    return this.#loaded.identities;
+  }
+
+  get options(): SecureContextOptions {
+    return this.#loaded.options;
+  }
+
+  get context(): SecureContext {
+    return this.#loaded.context;
+  }
+
+  /** The end of the certificate's validity, in milliseconds since 1970. */
+  get expires(): number {
+    return this.#loaded.expires;
+  }
+
+  /** @throws Error unless the certificate has the identity. */
+  require(identity: string): void {
+    if (this.identities.includes(identity)) return;
+    throw new Error(
+      `The certificate in ${this.#directory} is for ${this.identities.join(" and ")}, not for ${identity}.`,
+    );
+  }
+
+  /** Adopts changed files for new connections. Unusable files, as in the middle of a rotation, are logged and ignored. */
+  reload(log: Log): void {
+    try {
+      const files = readFiles(this.#directory);
+      const { ca, cert, key } = this.#loaded.options;
+      if (files.ca === ca && files.cert === cert && files.key === key) return;
+      const loaded = load(files, this.#directory, this.cluster);
+      if (!this.identities.every((identity) => loaded.identities.includes(identity)))
+        throw new Error(`The new certificate in ${this.#directory} is for ${loaded.identities.join(" and ")}.`);
+      [this.#loaded, this.#lastProblem] = [loaded, ""];
+      log(`Reloaded the TLS files in ${this.#directory}.`, "info");
+    } catch (error) {
+      const { message } = error as Error;
+      if (message !== this.#lastProblem) log(`${message} The previous TLS files remain in use.`);
+      this.#lastProblem = message;
+    }
+  }
+}
+
+type Files = { readonly [name in keyof typeof TLS_FILES]: string };
+
+interface Loaded {
+  readonly options: SecureContextOptions;
+  readonly context: SecureContext;
+  readonly identities: readonly string[];
+  readonly expires: number;
+}
+
+function readFiles(directory: string): Files {
+  const read = (name: string): string => {
+    try {
+      return readFileSync(join(directory, name), "utf8");
+    } catch (error) {
+      const reason = (error as NodeJS.ErrnoException).code ?? "";
+      throw new Error(
+        `${join(directory, name)} cannot be read (${reason}). riven cluster certs creates the TLS files.`,
+        {
+          cause: error,
+        },
+      );
+    }
+  };
+  return { ca: read(TLS_FILES.ca), cert: read(TLS_FILES.cert), key: read(TLS_FILES.key) };
+}
+
+function load(files: Files, directory: string, cluster: string): Loaded {
+  const fail = (problem: string): never => {
+    throw new Error(`The certificate in ${directory} ${problem}.`);
+  };
+  const parse = (text: string): readonly X509Certificate[] => {
+    try {
+      return (text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map(
+        (pem) => new X509Certificate(pem),
+      );
+    } catch {
+      return [];
+    }
+  };
+  const chain = parse(files.cert);
+  const own = chain[0] ?? fail("is not in PEM format");
+  const expires = Date.parse(own.validTo);
+  if (expires < Date.now()) fail(`expired on ${own.validTo}; issue a new one`);
+  if (Date.parse(own.validFrom) > Date.now()) fail(`is not valid before ${own.validFrom}; check the clock`);
+  if (!parse(files.ca).some(({ publicKey }) => chain.some((certificate) => certificate.verify(publicKey))))
+    fail(`was not issued by the authority in ${TLS_FILES.ca}`);
+  const identities = identitiesOf(own, cluster);
+  if (identities.length === 0)
+    fail(`does not belong to the cluster ${cluster}: it names ${own.subjectAltName ?? "nothing"}`);
+  if (!hasKey(own, files.key)) fail(`does not match ${TLS_FILES.key}`);
+  const options = { ...files, minVersion: "TLSv1.3" } as const;
+  return { options, context: createSecureContext(options), identities, expires };
+}
+
+function hasKey(certificate: X509Certificate, key: string): boolean {
+  try {
+    return certificate.checkPrivateKey(createPrivateKey(key));
+  } catch {
+    return false;
+  }
+}

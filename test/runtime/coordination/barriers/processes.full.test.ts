@@ -1,0 +1,97 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { decodeRecord } from "../../../../runtime/durable/durability/durableRecord.ts";
+import { DurableReplay } from "../../../../runtime/durable/durability/durableReplay.ts";
+import { printRunResult } from "../../../../tools/cluster/printRunResult.ts";
+import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
+import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
+import { readWholeLog } from "../../../../runtime/durable/storage/fileLog.ts";
+import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
+import { register, rewrittenRegister } from "./register.ts";
+import { longOnly } from "../../../support/tier.ts";
+import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
+
+const data = mkdtempSync(join(tmpdir(), "riven-register-"));
+const log: string[] = [];
+const options: LaunchOptions = {
+  modulePath: join(__dirname, "register.run.ts"),
+  rewritten: rewrittenRegister({ durable: true, timer: true }),
+  rewrittenPath: join(__dirname, "register.rewritten.ts"),
+  clients: 2,
+  inflight: 8,
+  giveUpSeconds: 0.3,
+  data,
+  log: (line) => log.push(line),
+};
+const processNames = ["main.0", "main.1", "main.2", "coordinator.0"].map((instance) => `Register/register#${instance}`);
+
+/** Replays the log of an instance. */
+function stored(component: string, partition: number): ReadonlyMap<unknown, unknown> {
+  const replay = new DurableReplay();
+  const address = { role: "Register", id: "register", component, partition };
+  for (const record of readWholeLog(instanceDirectory(data, address))) replay.apply(decodeRecord(record));
+  return replay.fields;
+}
+
+describe("partitions and their coordinator, as processes", () => {
+  let running: RunningSystem;
+  beforeAll(async () => {
+    running = await RunningSystem.start(register, options);
+  });
+  afterAll(async () => {
+    await running.stop();
+    rmSync(data, { recursive: true, force: true });
+  });
+
+  async function expectProgress(): Promise<void> {
+    const result = await progressOf(
+      running,
+      ({ processes }) => processes.some((one) => one.rounds) && processes.some((one) => one.fragments),
+    );
+    expect(result.commands).toBeGreaterThan(0);
+    expect(result.processes.map(({ failures, deadLetters }) => failures + deadLetters)).toEqual([0, 0, 0, 0, 0]);
+    const coordinator = result.processes.find(({ name }) => name === "Register/register#coordinator.0");
+    const clients = result.processes.find(({ name }) => name === "clients.1");
+    expect(coordinator?.rounds).toBeGreaterThan(0);
+    expect(clients?.fragments).toBeGreaterThan(0);
+    expect(clients?.fragmentsDropped).toBeUndefined();
+  }
+
+  it.each(["Register/register#coordinator.0", ...longOnly("Register/register#main.1")])(
+    "restart as one node and make progress after %s is killed during rounds",
+    async (name) => {
+      expect(running.processes).toEqual(processNames);
+      await expectProgress();
+      await running.kill(name);
+      await running.elapse(0.2);
+      expect(await running.restart(name)).toEqual(processNames);
+      await expectProgress();
+      expect(log.filter((line) => !/is closed|has restarted|Discarding the volatile state/.test(line))).toEqual([]);
+    },
+  );
+
+  it("have applied every decision after a clean stop under load", async () => {
+    await running.stop();
+    const rounds = stored("coordinator", 0).get("#round");
+    expect(rounds).toBeGreaterThan(0);
+    const replicas = [0, 1, 2].map((partition) => stored("main", partition));
+    expect(replicas.map((replica) => replica.get("#round"))).toEqual([rounds, rounds, rounds]);
+    expect(new Set(replicas.map((replica) => replica.get("epoch"))).size).toBe(1);
+  });
+});
+
+describe("a run", () => {
+  it.each([1, 4])("in memory with %i partitions counts rounds and fragments", async (partitions) => {
+    const rewritten = rewrittenRegister({ durable: true, timer: true });
+    const fragments = partitions === 1 ? 0 : partitions;
+    const result = await measureProgress(
+      (seconds) => runInMemory(register, { rewritten, partitions, clients: 2, warmUpSeconds: 0, seconds }),
+      ({ processes }) => processes.every((one) => (one.rounds ?? 0) > 0 && (one.fragments ?? 0) >= fragments),
+    );
+    expect(result.commands).toBeGreaterThan(0);
+    expect(printRunResult(result)).toMatch(/^barriers {3}[1-9][0-9]* rounds/m);
+    expect(result.processes).toMatchObject([{ failures: 0, deadLetters: 0, rounds: expect.any(Number) as number }]);
+    expect(result.processes[0]?.fragments ?? 0).toBeGreaterThanOrEqual(fragments);
+  });
+});

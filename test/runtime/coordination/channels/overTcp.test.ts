@@ -1,0 +1,120 @@
+import { contractOf } from "../../../../runtime/network/cluster/contract.ts";
+import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
+import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import {
+  controlFrame,
+  frame,
+  handshake,
+  intrude,
+  Network,
+  select,
+  send,
+  until,
+  type TestProcess,
+} from "../../network/transport/network.ts";
+import { TcpProxy } from "../../network/transport/proxy.ts";
+import { hub, rewrittenHub } from "./hub.ts";
+
+const [MAIN, SHELF] = ["Hub/hub#main.0", "Hub/hub#shelf.0"];
+const puts = (count: number, from = 0): readonly object[] =>
+  Array.from({ length: count }, (_, n) => ({ id: String(from + n), n: from + n }));
+
+describe("over TCP", () => {
+  let proxy: TcpProxy | undefined;
+  let network: Network;
+  beforeEach(() => {
+    network = new Network();
+  });
+  afterEach(async () => {
+    await network.close();
+    await proxy?.close();
+  });
+
+  /** Starts the clients and the hub's two components, which communicate through a proxy. */
+  async function connected(
+    deployment: Deployment,
+  ): Promise<{ main: TestProcess; shelf: TestProcess; writers: TestProcess }> {
+    const main = await network.start(deployment, MAIN, { withHosts: true });
+    const shelf = await network.start(deployment, SHELF, { withHosts: true });
+    const writers = await network.start(deployment, "Writer");
+    proxy = await TcpProxy.to(shelf.port ?? 0);
+    const direct = shelf.port ?? 0;
+    shelf.port = proxy.port;
+    network.place();
+    const placements = writers.transport.neighbours.map(({ placement }) => placement);
+    writers.transport.place(
+      placements.map((one) => (one.name === SHELF ? { ...one, address: { host: "127.0.0.1", port: direct } } : one)),
+    );
+    await until(() => [main, writers].every(({ transport }) => transport.neighbours.every(({ link }) => link.status)));
+    return { main, shelf, writers };
+  }
+
+  it.each([
+    ["and both ends notice", false],
+    ["and only the dialling end notices", true],
+  ])("reconnects without losing or duplicating forwards when a connection breaks %s", async (_, silently) => {
+    const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("acknowledged") }));
+    for (let round = 0; round < 5; round++) {
+      const before = proxy?.connections ?? 0;
+      proxy?.cutAfter(500, silently);
+      send(writers, main, "put", ...puts(100, 100 * round));
+      await until(() => (proxy?.connections ?? 0) > before && writers.received.length === 100 * round + 100);
+    }
+    expect(writers.received.map(({ payload }) => decodePayload(payload))).toEqual(
+      Array.from({ length: 500 }, (_, n) => ({ id: String(n) })),
+    );
+    expect(shelf.runtime?.counters.activations).toBe(500);
+    expect(main.runtime?.hosts[0]?.channels).toMatchObject({ held: 0, unacknowledged: 0 });
+    expect(main.transport.counters.dropped).toBe(0);
+  });
+
+  it("sends the acknowledgements of a turn in one write", async () => {
+    const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("ordered") }));
+    send(writers, main, "put", ...puts(300));
+    await until(() => writers.received.length === 300 && main.runtime?.hosts[0]?.channels?.unacknowledged === 0);
+    expect(shelf.runtime?.counters.activations).toBe(300);
+    expect(shelf.transport.counters.writes).toBeLessThan(100);
+  });
+
+  describe("closes a connection that sends", () => {
+    const deployment = deploy(hub, { rewritten: rewrittenHub("ordered") });
+    const [main = 0, shelf = 0, writer = 0] = [MAIN, SHELF, "Writer"].map(
+      (name) => select(deployment, name)[0]?.number,
+    );
+    const store = deployment.handlers.indexOf("store");
+    const payload = encodePayload({ id: "a", n: 1 });
+    const named = controlFrame({ kind: "name", slot: 0, role: "Writer", id: "writer-1" });
+    const [asMain, asWriter] = [handshake(deployment, MAIN), handshake(deployment, "Writer")];
+    const otherBuild = handshake(deployment, MAIN, { contract: contractOf(deployment, "other") });
+
+    it.each([
+      ["the handshake of a sibling with another build", otherBuild, [], /different builds/],
+      ["a client's forward", asWriter, [0xfd, 0x7f, 1, writer, store, shelf, 1], /on the internal channel store/],
+      [
+        "a forward with a forged sender",
+        asMain,
+        [0xfd, 0x7f, 1, shelf, store, shelf, 0],
+        /a forward with a forged sender/,
+      ],
+      [
+        "a client's acknowledgement",
+        asWriter,
+        [0xff, 0x7f, 1, 1, shelf, writer],
+        /an acknowledgement with a forged sender/,
+      ],
+      [
+        "an acknowledgement for an instance hosted elsewhere",
+        asMain,
+        [0xff, 0x7f, 1, 1, main, main],
+        /an acknowledgement for instance/,
+      ],
+    ])("%s", async (_, introduction, body, reason) => {
+      const target = await network.start(deployment, SHELF);
+      network.place({ name: MAIN, instances: select(deployment, MAIN), address: undefined });
+      await intrude(await network.intruder(target), introduction, named, frame(...body, ...payload));
+      await until(() => target.log.length > 0);
+      expect([target.log, target.received]).toEqual([[expect.stringMatching(reason)], []]);
+    });
+  });
+});

@@ -1,0 +1,24 @@
+import { FileLog, readWholeLog } from "../../../../runtime/durable/storage/fileLog.ts";
+import { temporaryDirectory } from "../../../../runtime/durable/storage/temporaryDirectory.ts";
+
+it.each([
+  ["while it closes", false],
+  ["after it has closed", true],
+])("neither writes nor acknowledges a record that is appended %s", async (_when, waitsForClose) => {
+  const directory = temporaryDirectory("riven-log-");
+  const [onFailure, acknowledge] = [jest.fn(), jest.fn()];
+  try {
+    const log = new FileLog(directory.path, { onFailure });
+    log.recover();
+    log.append(Uint8Array.of(1));
+    const closed = log.close();
+    if (waitsForClose) await closed;
+    log.append(Uint8Array.of(2));
+    log.sync(acknowledge);
+    await Promise.all([closed, log.close()]);
+    expect(readWholeLog(directory.path).map((record) => [...record])).toEqual([[1]]);
+    expect([onFailure.mock.calls, acknowledge.mock.calls]).toEqual([[], []]);
+  } finally {
+    directory.release();
+  }
+});

@@ -1,0 +1,75 @@
+/** Real processes freeze their constants, and compare their arguments. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { buildSync } from "esbuild";
+import { writeFiles } from "../../../support/writeFiles.ts";
+import { repository } from "../../../tools/cli/riven.ts";
+
+const FILES = {
+  "p/protocol.ts": `import { Ask, Role } from "riven";
+    export const LIMITS = { perUser: 10 };
+    export class Tariff { fee(cents: number): number { return Math.ceil(cents / 100); } }
+    @Role({ external: true }) export abstract class Client {}
+    @Role() export class Till {
+      private readonly tariff = new Tariff();
+      private readonly paid = new Map<string, number>();
+      constructor(private readonly secret: string) {}
+      @Ask() pay(m: { account: string; cents: number }): string {
+        this.paid.set(m.account, m.cents);
+        return [this.secret, LIMITS.perUser, this.tariff.fee(m.cents)].join();
+      }
+    }`,
+  "p/riven.plan.ts": `import { plan } from "riven"; import { Till } from "./protocol.ts";
+    export default plan(Till, { main: { by: "account", into: 2 } });`,
+  "p/run.ts": `import { randomUUID } from "node:crypto"; import { instances, system } from "riven/runtime"; import { Till } from "./protocol.ts";
+    export default system({ name: "p", roles: [instances(Till, ["till"], randomUUID())] });`,
+  "app.mts": `import { instances, start, system } from "riven/runtime";
+    import { Client, LIMITS, Tariff, Till } from "./p/protocol.ts";
+    import rewritten from "./p/rewritten/index.ts";
+    const running = await start({ system: system({ name: "p", roles: [instances(Till, ["till"], "s")] }), rewritten });
+    try { LIMITS.perUser = 0; } catch (error) { console.log(String(error)); }
+    try { Tariff.prototype.fee = () => 0; } catch (error) { console.log(String(error)); }
+    console.log(await running.connect(Client).ask(Till, "till", "pay", { account: "a", cents: 500 }));
+    await running.stop();`,
+};
+
+mkdirSync(join(repository, "test/.tmp"), { recursive: true });
+const folder = mkdtempSync(join(repository, "test/.tmp/constants-"));
+
+function node(...argv: readonly string[]): string {
+  const loaders = ["--import", "tsx", "--import", "./tools/loader/register.ts"];
+  return execFileSync(process.execPath, [...loaders, ...argv], {
+    cwd: repository,
+    encoding: "utf8",
+    stdio: "pipe",
+    timeout: 200_000,
+  });
+}
+
+beforeAll(() => {
+  writeFiles(folder, FILES);
+  node("tools/cli/riven.ts", "build", join(folder, "p"));
+  const files = { entryPoints: [join(folder, "app.mts")], outfile: join(folder, "bundle.mjs") };
+  buildSync({ ...files, bundle: true, external: ["riven"], format: "esm", target: "node20", keepNames: true });
+});
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+it("names the declarations that the application changes, and answers as before", () => {
+  expect(node(join(folder, "app.mts")).trim().split("\n")).toEqual([
+    expect.stringMatching(/^TypeError: LIMITS of .* is frozen/),
+    expect.stringMatching(/^TypeError: Tariff.prototype of .* is frozen/),
+    "s,10,5",
+  ]);
+});
+
+it("refuses to start a bundle that was built without the plugin", () => {
+  expect(() => node(join(folder, "bundle.mjs"))).toThrow("A bundler needs riven/unplugin");
+});
+
+it("refuses to run partitions that have each drawn a secret", () => {
+  expect(() => node("tools/cli/riven.ts", "relay", join(folder, "p"), "--port", "0")).toThrow(
+    "differ in the argument secret of Till/till",
+  );
+});

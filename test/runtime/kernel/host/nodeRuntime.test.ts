@@ -1,0 +1,162 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
+import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
+import { ProcessClock } from "../../../../runtime/kernel/host/processClock.ts";
+import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
+import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
+import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
+import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
+import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { register, rewrittenRegister } from "../../coordination/barriers/register.ts";
+import { banking } from "./banking.ts";
+import { saving } from "../../durable/durability/vault.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "riven-runtime-"));
+afterAll(() => {
+  rmSync(folder, { recursive: true });
+});
+const vault = { role: "Vault", id: "vault", component: "main", partition: 0 };
+const quick = { clients: 2, inflight: 4, warmUpSeconds: 0, seconds: 0.1 };
+
+describe("a process with durable instances", () => {
+  it("recovers the state of the previous run", async () => {
+    for (const runs of [1, 2, 3]) {
+      const before = readJournal(folder, vault, "ledger").length;
+      const { commands, processes } = await runInMemory(saving, { ...quick, data: folder });
+      const after = readJournal(folder, vault, "ledger").length;
+      expect([runs, processes[0]?.failures]).toEqual([runs, 0]);
+      expect(after - before).toBeGreaterThanOrEqual(commands);
+    }
+  });
+
+  it("has opened once the first record of its log is stable", async () => {
+    const deployment = deploy(saving);
+    const runtime = new NodeRuntime({
+      parts: ALL_PARTS,
+      deployment,
+      instances: deployment.instances.filter(({ role }) => role === "Vault"),
+      data: join(folder, "opened"),
+      transport: (receive) => new MemoryTransport(receive),
+      log: () => undefined,
+    });
+    const before = runtime.syncs;
+    await runtime.opened();
+    expect([before, runtime.syncs]).toEqual([0, 1]);
+    await runtime.stop();
+  });
+
+  it("needs a data directory", () => {
+    const deployment = deploy(saving);
+    expect(
+      () =>
+        new NodeRuntime({
+          parts: ALL_PARTS,
+          deployment,
+          instances: deployment.instances,
+          transport: (receive) => new MemoryTransport(receive),
+          log: () => undefined,
+        }),
+    ).toThrow(/Vault\/vault#main\.0 has durable state, but no data directory is configured/);
+  });
+
+  it("stores nothing for a system without durable state", async () => {
+    const data = join(folder, "nothing");
+    await runInMemory(banking, { ...quick, data });
+    expect(readJournal(data, { ...vault, role: "Bank", id: "bank" }, "ledger")).toEqual([]);
+  });
+});
+
+it("begins no round while a partition is disconnected, and then begins those of the deferred messages", async () => {
+  jest.useFakeTimers();
+  const deployment = deploy(register, { rewritten: rewrittenRegister({ timer: true }) });
+  const instances = deployment.instances.filter(({ component }) => component === "coordinator");
+  const from = deployment.instances.find(({ role }) => role !== "Register")?.node;
+  const sent: Outgoing[] = [];
+  let isDown = true;
+  const runtime = new NodeRuntime({
+    parts: ALL_PARTS,
+    deployment,
+    instances,
+    log: () => undefined,
+    transport: (receive) => {
+      const payload = encodePayload({ id: "a", epoch: 1 });
+      setImmediate(() => from && receive({ to: instances[0]?.number ?? 0, handler: "open", from, payload }));
+      return Object.assign(new MemoryTransport(receive), {
+        send: (messages: readonly Outgoing[]) => sent.push(...messages),
+        isDisconnected: ({ partition }: DeployedInstance) => isDown && partition === 1,
+      });
+    },
+  });
+  runtime.start();
+  jest.advanceTimersByTime(1050);
+  expect(sent).toEqual([]);
+  isDown = false;
+  runtime.wake();
+  jest.advanceTimersByTime(10);
+  expect(sent.map(({ round }) => round)).toEqual([1, 1, 1]);
+  jest.advanceTimersByTime(150);
+  expect(sent.at(-1)?.round).toBe(2);
+  jest.useRealTimers();
+  await runtime.stop();
+});
+
+describe("the clock of a process", () => {
+  async function fired(use: (clock: ProcessClock) => void): Promise<readonly string[]> {
+    const log: string[] = [];
+    let end: () => void = () => undefined;
+    const ended = new Promise<void>((resolve) => (end = resolve));
+    const clock = new ProcessClock((handler, key) => {
+      if (handler === "end") end();
+      else log.push(`${handler} ${String(key)}`);
+      return true;
+    });
+    use(clock);
+    clock.set("end", undefined, 30); // timers fire in deadline order
+    await ended;
+    clock.stop();
+    return log;
+  }
+
+  it("fires each timer once, by handler and key", async () => {
+    expect(
+      await fired((clock) => {
+        clock.set("a", undefined, 1);
+        clock.set("a", "k", 2);
+        clock.set("b", "k", 3);
+      }),
+    ).toEqual(["a undefined", "a k", "b k"]);
+  });
+
+  it("resets and clears timers", async () => {
+    expect(
+      await fired((clock) => {
+        clock.set("a", "k", 1);
+        clock.set("b", "k", 3);
+        clock.set("a", "k", 5);
+        clock.set("c", "k", 1);
+        clock.clear("c", "k");
+        clock.clear("c", "other");
+      }),
+    ).toEqual(["b k", "a k"]);
+  });
+
+  it("fires nothing when it is stopped", () => {
+    jest.useFakeTimers();
+    try {
+      const log: string[] = [];
+      const clock = new ProcessClock((handler) => log.push(handler) > 0);
+      clock.set("before", undefined, 5);
+      jest.advanceTimersByTime(5);
+      clock.set("after", undefined, 5);
+      clock.stop();
+      jest.advanceTimersByTime(1000);
+      expect(log).toEqual(["before"]);
+    } finally {
+      jest.useRealTimers();
+    }
+  });
+});

@@ -1,0 +1,288 @@
+/** Runs clusters over TLS on loopback. `npm run test:faults` does the same with real processes and network faults. */
+import { Gauge } from "prom-client";
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { connect as connectTls } from "node:tls";
+import { NotSent, start, type Client } from "riven/runtime";
+import { parseAddress, requireProcess } from "../../../../runtime/network/cluster/clusterFile.ts";
+import { contractOf } from "../../../../runtime/network/cluster/contract.ts";
+import { deployMembership } from "../../../../runtime/kernel/system/membership.ts";
+import { inspectData } from "../../../../runtime/durable/durability/inspectData.ts";
+import { readLayout } from "../../../../runtime/durable/storage/layout.ts";
+import { initCluster, queryCluster, replaceProcesses } from "../../../../runtime/network/process/operator.ts";
+import * as counter from "../../../../samples/counter-service/counter/protocol.ts";
+import counterRewrite from "../../../../samples/counter-service/counter/rewritten/index.ts";
+import counterSystem from "../../../../samples/counter-service/counter/run.ts";
+import { createAuthority, writeCertificate } from "../../../../tools/cluster/certificates.ts";
+import { issueCertificates } from "../../../../tools/deploy/issueCertificates.ts";
+import { planCluster } from "../../../../tools/deploy/planCluster.ts";
+import { gather, moveInstance, scatter } from "../../../../tools/maintenance/transfer.ts";
+import { repartition } from "../../../../tools/repartition/repartition.ts";
+import { historyInvariants } from "../../../../runtime/kernel/system/invariants.ts";
+import { runWorker, Session, WORKLOADS } from "../../../faults/workloads.ts";
+import { closed, jsonFrame, until } from "../transport/network.ts";
+import { freePort, LocalCluster, withFreePorts } from "./localCluster.ts";
+
+const program = { system: counterSystem, rewritten: counterRewrite };
+const NAMES = ["a", "b", "c", "d", "e", "f", "g", "h"];
+const [FIRST, SECOND] = ["counters-main-0", "counters-main-1"];
+let cluster: LocalCluster;
+afterEach(() => cluster.close());
+
+async function increment(client: Client<counter.Client>, name: string, deadline = 60_000): Promise<number> {
+  return client.ask(counter.Counters, "counters", "increment", { name }, { deadline });
+}
+
+async function expectCounts(client: Client<counter.Client>, count: number): Promise<void> {
+  expect(await Promise.all(NAMES.map((name) => increment(client, name)))).toEqual(NAMES.map(() => count));
+}
+
+describe("a partitioned, durable node", () => {
+  beforeEach(async () => {
+    cluster = await LocalCluster.plan(program, { partitions: 2 });
+  });
+
+  it("serves only after riven cluster init, and reports that on its monitor", async () => {
+    await cluster.start(FIRST);
+    await expect(initCluster(cluster.operator)).rejects.toThrow(
+      /counters-main-1 does not answer: .*\nNothing was changed/,
+    );
+    expect([(await cluster.get(FIRST, "/livez")).status, (await cluster.get(FIRST, "/readyz")).status]).toEqual([
+      200, 503,
+    ]);
+    expect(readdirSync(cluster.dataOf(FIRST))).toEqual(["@lock"]);
+    expect(cluster.log).toEqual([
+      expect.stringMatching(/is empty, so this process does not serve\. Run riven cluster init/),
+    ]);
+    await cluster.up();
+    expect(await initCluster(cluster.operator)).toEqual([]);
+    await expectCounts(await cluster.connect(counter.Client), 1);
+    expect((await cluster.get(FIRST, "/readyz")).status).toBe(200);
+    new Gauge({ name: "of_the_author", help: "A metric of the default registry." }).set(7);
+    const { text } = await cluster.get(FIRST, "/metrics");
+    for (const line of [
+      /^of_the_author 7$/m,
+      /^riven_activations_total\{handler="increment"\} [1-7]$/m,
+      /^riven_process_incarnation 1$/m,
+      /^riven_sync_seconds_count [1-9]/m,
+      /^riven_peer_connections\{peer="clients"\} 1$/m,
+    ])
+      expect(text).toMatch(line);
+  });
+
+  it("keeps serving the other partitions while one is down, and sends nothing to that one", async () => {
+    await cluster.up();
+    const lost: string[] = [];
+    const client = await cluster.connect(counter.Client, { log: (line) => void lost.push(line) });
+    await cluster.stop(SECOND);
+    await until(() => lost.some((line) => line.startsWith(`Cannot connect to ${SECOND}`)));
+    const outcomes = await Promise.all(
+      NAMES.map((name) => increment(client, name, 1500).catch((error: unknown) => error)),
+    );
+    expect(new Set(outcomes.map((outcome) => (outcome instanceof NotSent ? "not sent" : outcome)))).toEqual(
+      new Set([1, "not sent"]),
+    );
+    await cluster.up();
+    expect(await Promise.all(NAMES.map((name) => increment(client, name)))).toEqual(
+      outcomes.map((outcome) => (outcome === 1 ? 2 : 1)),
+    );
+    expect([await cluster.status(FIRST), await cluster.status(SECOND)]).toMatchObject([
+      { incarnation: 1 },
+      { incarnation: 2 },
+    ]);
+  });
+
+  it("readmits a process that lost its disk only on request, above its earlier incarnations", async () => {
+    await cluster.up();
+    await until(async () => JSON.stringify(await cluster.status(FIRST)).includes(`"${SECOND}":1`));
+    await cluster.stop(SECOND);
+    rmSync(cluster.dataOf(SECOND), { recursive: true });
+    await cluster.start(SECOND);
+    await expect(initCluster(cluster.operator)).rejects.toThrow(
+      `Restore them, or run riven cluster replace ${SECOND}.`,
+    );
+    await expect(replaceProcesses(cluster.operator, [SECOND], false)).rejects.toThrow("add --accept-data-loss");
+    await expect(replaceProcesses(cluster.operator, [FIRST], true)).rejects.toThrow("has its data");
+    expect(await cluster.status(SECOND)).toMatchObject({ state: "empty" });
+    await replaceProcesses(cluster.operator, [SECOND], true);
+    expect(await cluster.status(SECOND)).toMatchObject({ state: "running", incarnation: 2 });
+  });
+
+  it("refuses bad input with one error, and changes nothing", async () => {
+    await cluster.up();
+    await cluster.stop(FIRST);
+    const snapshot = (): string => readFileSync(join(cluster.dataOf(FIRST), "process.json"), "utf8");
+    const [before, { file, root }] = [snapshot(), cluster];
+    const authority = {
+      cluster: file.name,
+      certificate: readFileSync(join(root, "certs/ca.crt"), "utf8"),
+      key: readFileSync(join(root, "certs/ca.key"), "utf8"),
+    };
+    await writeCertificate(authority, ["Counters/counters"], join(root, "expired"), -1);
+    await writeCertificate(await createAuthority("other"), ["Counters/counters"], join(root, "foreign"));
+    const [first, second] = [requireProcess(file, FIRST), requireProcess(file, SECOND)];
+    const placing = (...processes: typeof file.processes) => ({ cluster: { ...file, processes } });
+    for (const [changes, error] of [
+      [{ tls: join(root, "expired") }, /expired on/],
+      [{ tls: join(root, "foreign") }, /does not belong to the cluster counter/],
+      [{ tls: join(root, "certs/operator") }, /is for operator, not for Counters\/counters/],
+      [{ tls: join(root, "none") }, /ca\.crt cannot be read \(ENOENT\)/],
+      [{ tls: undefined }, /Give either the directory of the TLS files/],
+      [{ cluster: { ...file, id: "other" } }, /belongs to the cluster with the id/],
+      [{ cluster: { ...file, partitions: 3 } }, /places Counters\/counters#main\.2 in no process/],
+      [{ cluster: { ...file, partitions: "3" as never } }, /cluster\.partitions is "3", but must be a number/],
+      [{ data: cluster.dataOf(SECOND) }, /Another run uses the data/],
+      [placing({ ...first, address: second.address }, { ...second, address: first.address }), /is in use/],
+      [
+        placing({ ...first, instances: second.instances }, { ...second, instances: first.instances }),
+        /riven cluster move transfers/,
+      ],
+      [
+        { ...placing(first, { ...second, address: "db.example:1" }), tls: undefined, insecureLoopback: true },
+        /only on loopback/,
+      ],
+    ] as const)
+      await expect(cluster.start(FIRST, changes)).rejects.toThrow(error);
+    expect(snapshot()).toBe(before);
+    rmSync(join(cluster.dataOf(FIRST), "Counters"), { recursive: true });
+    await expect(cluster.start(FIRST)).rejects.toThrow(/The log of Counters\/counters#main\.0 cannot be read/);
+  });
+
+  it("admits only what a certificate names", async () => {
+    await cluster.up();
+    const { root, file } = cluster;
+    await expect(cluster.connect(counter.Client, { id: "webmaster" })).rejects.toThrow(
+      "does not permit the id Client/webmaster",
+    );
+    await cluster.connect(counter.Client, { id: "web.1" });
+    await expect(cluster.connect(counter.Client, { id: "web.1" })).rejects.toThrow(
+      "is already connected with the same id",
+    );
+    expect(() => queryCluster({ ...cluster.operator, tls: join(root, "certs/Client/web") })).toThrow(
+      "not for operator",
+    );
+    await writeCertificate(await createAuthority(file.name), ["operator"], join(root, "forged"));
+    const speak = async (tls: string | undefined, ...frames: readonly object[]): Promise<string> => {
+      const read = (name: string): Buffer | undefined =>
+        tls === undefined ? undefined : readFileSync(join(root, tls, name));
+      const socket = connectTls({
+        ...parseAddress(requireProcess(file, FIRST).address),
+        rejectUnauthorized: false,
+        cert: read("tls.crt"),
+        key: read("tls.key"),
+      });
+      let answer = "";
+      socket.on("error", () => undefined).on("data", (bytes: Buffer) => (answer += bytes.toString()));
+      socket.write(Buffer.concat(frames.map(jsonFrame)));
+      await closed(socket);
+      return answer;
+    };
+    const greeting = { riven: 9, cluster: file.id };
+    const command = { ...greeting, command: { kind: "status", process: FIRST } };
+    expect([await speak(undefined, command), await speak("forged", command)]).toEqual(["", ""]);
+    expect(await speak("certs/Client/web", command)).toContain("only an operator may send commands");
+    const contract = contractOf(deployMembership(program, file), "");
+    const hello = { name: SECOND, incarnation: 9, token: "t", instances: [1], clients: [], contract };
+    expect(await speak("certs/Client/web", greeting, hello)).toContain(
+      `the certificate for Client/web does not permit ${SECOND}`,
+    );
+    const admin = { ...hello, instances: [], clients: [{ role: "Client", id: "admin" }] };
+    expect(await speak("certs/Client/web", greeting, admin)).toContain("its certificate does not permit Client/admin");
+  });
+
+  it.each(["timeZone", "locale"] as const)("refuses a sibling with another %s", async (setting) => {
+    await cluster.up();
+    await cluster.stop(SECOND);
+    const here = Intl.DateTimeFormat().resolvedOptions();
+    const elsewhere = jest
+      .spyOn(Intl.DateTimeFormat.prototype, "resolvedOptions")
+      .mockReturnValue({ ...here, [setting]: `not ${here[setting]}` });
+    await cluster.start(SECOND).finally(() => elsewhere.mockRestore());
+    await until(() => cluster.log.some((line) => line.includes("different time zones")));
+  });
+
+  it("adopts a new certificate authority without a restart", async () => {
+    await cluster.up();
+    await issueCertificates(cluster.file, { directory: join(cluster.root, "next"), clients: ["Client/web"] });
+    cpSync(join(cluster.root, "next"), join(cluster.root, "certs"), { recursive: true });
+    await until(async () => (await queryCluster(cluster.operator)).every(({ state }) => state === "running"));
+    await expectCounts(await cluster.connect(counter.Client), 1);
+  });
+});
+
+it("moves an instance to a new process, and then reshards, without losing a count", async () => {
+  cluster = await LocalCluster.plan(program, { processes: 1 });
+  await cluster.up();
+  const client = await cluster.connect(counter.Client);
+  await expectCounts(client, 1);
+  const address = `127.0.0.1:${String(await freePort())}`;
+  await freePort(); // for the monitor
+  const move = {
+    instance: "Counters/counters#main.1",
+    process: "extra",
+    address,
+    from: cluster.dataOf("counters"),
+    to: cluster.dataOf("extra"),
+  };
+  await expect(moveInstance(cluster.file, move)).rejects.toThrow("Another run uses the data");
+  expect(existsSync(move.to)).toBe(false);
+  await cluster.stop("counters");
+  await moveInstance(cluster.file, move);
+  // The command was interrupted before it wrote the cluster file.
+  await expect(cluster.start("counters")).rejects.toThrow("riven cluster move");
+  cluster.file = await moveInstance(cluster.file, move);
+  await cluster.up();
+  await expectCounts(client, 2);
+
+  await cluster.stop("counters", "extra");
+  const [data, gathered] = [join(cluster.root, "data"), join(cluster.root, "gathered")];
+  const counters = counterRewrite.routing.roles["Counters"];
+  const main = { ...counters?.components["main"], owners: { counts: ([key]: [string]) => key.toUpperCase() } };
+  const routing = { ...counterRewrite.routing, roles: { Counters: { ...counters, components: { main } } } };
+  const rekeyed = deployMembership(
+    { ...program, rewritten: { ...counterRewrite, routing } as typeof counterRewrite },
+    cluster.file,
+  );
+  const stored = readLayout(cluster.dataOf("extra"));
+  expect(stored && inspectData(rekeyed, cluster.dataOf("extra"), stored).at(-1)?.text).toMatch("the key function of");
+  expect(contractOf(rekeyed, "").routing).not.toBe(contractOf(deployMembership(program, cluster.file), "").routing);
+  const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
+  await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
+  await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");
+  await expect(start({ ...program, data })).rejects.toThrow("holds the directories of the processes");
+  expect(await gather(cluster.file, data, gathered)).toBe(3);
+  cluster.file = await withFreePorts(planCluster(program, { target: "local", partitions: 2, id: cluster.file.id }));
+  rmSync(data, { recursive: true });
+  await expect(scatter(cluster.file, gathered, data)).rejects.toThrow("Run riven repartition first");
+  await repartition({ data: gathered, deployment: deployMembership(program, cluster.file) });
+  await scatter(cluster.file, gathered, data);
+  await cluster.up();
+  await expectCounts(await cluster.connect(counter.Client), 3);
+});
+
+it("elects another leader of Multi-Paxos when only the leader's collector is down, and stays linearizable", async () => {
+  const workload = WORKLOADS.paxos;
+  cluster = await LocalCluster.plan(workload.program, { partitions: 1 });
+  await cluster.up();
+  const session = new Session();
+  const worker = runWorker(workload, await cluster.connect(workload.role), session);
+  const progress = (goal = session.completed + 5): Promise<void> => until(() => session.completed >= goal);
+  await progress();
+  const metrics = await Promise.all([1, 2].map((n) => cluster.get(`proposer-${String(n)}-collector-0`, "/metrics")));
+  const [first = 0, second = 0] = metrics.map(({ text }) =>
+    Number(/activations_total\{handler="p2b"\} (\d+)/.exec(text)?.[1] ?? 0),
+  );
+  const leader = first > second ? "proposer-1" : "proposer-2";
+  await cluster.stop(`${leader}-collector-0`);
+  await progress();
+  await until(async () => (await cluster.status(`${leader}-main-0`))?.state === "waiting");
+  expect((await cluster.get(`${leader}-main-0`, "/readyz")).status).toBe(503);
+
+  await cluster.start(`${leader}-collector-0`, { build: "another" });
+  await until(() => cluster.log.some((line) => line.includes("belong to one node, but have different builds")));
+  await cluster.stop(`${leader}-collector-0`);
+  await cluster.up();
+  session.isOver = true;
+  await worker;
+  expect(historyInvariants(workload.program.system).filter(({ holds }) => !holds(session.history))).toEqual([]);
+});

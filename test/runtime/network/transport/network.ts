@@ -1,0 +1,221 @@
+/** Simulates the processes of a cluster within this process, on real sockets. */
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import type { Placement } from "../../../../runtime/network/cluster/clusterFile.ts";
+import { contractOf } from "../../../../runtime/network/cluster/contract.ts";
+import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
+import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
+import type { Deployment } from "../../../../runtime/kernel/system/deployment.ts";
+import { listen, type Listener } from "../../../../runtime/network/transport/connection.ts";
+import type { Control } from "../../../../runtime/network/transport/control.ts";
+import { greetingOf, readGreeting } from "../../../../runtime/network/transport/handshake.ts";
+import { appendControl } from "../../../../runtime/network/transport/linkCodec.ts";
+import { TcpTransport, type TcpTransportOptions } from "../../../../runtime/network/transport/tcpTransport.ts";
+import type { ChannelEvents, Delivery } from "../../../../runtime/kernel/wire/transport.ts";
+import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
+import { FrameBuffer } from "../../../../runtime/network/transport/frame.ts";
+import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+
+export const CLUSTER = "test";
+const host = "127.0.0.1";
+
+export interface TestProcess {
+  readonly name: string;
+  readonly transport: TcpTransport;
+  /** Present if the process was started with hosts. */
+  readonly runtime: NodeRuntime | undefined;
+  readonly instances: readonly DeployedInstance[];
+  readonly received: Delivery[];
+  readonly log: string[];
+  /** Undefined for a client. A test may point it at a proxy. */
+  port: number | undefined;
+  /** The messages that a process without hosts pretends not to have handled. */
+  depth: number;
+  /** Ends a turn. */
+  flush(): void;
+}
+
+export function select({ instances }: Deployment, selector: string): readonly DeployedInstance[] {
+  return instances.filter((instance) => instance.role === selector || printInstance(instance) === selector);
+}
+
+/** The processes of one test, which are closed together. Each is named by a role or an instance. */
+export class Network {
+  readonly #processes = new Map<string, TestProcess>();
+  readonly #closers: (() => unknown)[] = [];
+
+  /** Starts a process, which replaces an earlier one of that name in {@link place}. */
+  async start(
+    deployment: Deployment,
+    name: string,
+    options: Partial<TcpTransportOptions> & { withHosts?: true } = {},
+  ): Promise<TestProcess> {
+    const instances = select(deployment, name);
+    const [received, lines]: [Delivery[], string[]] = [[], []];
+    const log = (line: string, level?: "info"): void => {
+      if (level === undefined) lines.push(line);
+    };
+    const flush = (): void =>
+      runtime === undefined ? transport.flush({ depth: member.depth, held: 0 }) : runtime.wake();
+    const common = {
+      deployment,
+      instances,
+      log,
+      name,
+      cluster: CLUSTER,
+      security: "insecure-loopback",
+      incarnation: 1,
+    } as const;
+    const create = (handle?: (delivery: Delivery) => void, events?: ChannelEvents): TcpTransport =>
+      new TcpTransport({
+        ...common,
+        events,
+        contract: contractOf(deployment, ""),
+        receive: (delivery) => {
+          received.push(delivery);
+          handle?.(delivery);
+        },
+        wake: () => void setImmediate(flush),
+        ...options,
+      });
+    const runtime = options.withHosts && new NodeRuntime({ parts: ALL_PARTS, ...common, transport: create });
+    const transport = (runtime?.transport as TcpTransport | undefined) ?? create();
+    const isClient = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
+    const listener: Listener | undefined = isClient
+      ? undefined
+      : await listen({
+          ...common,
+          ...options,
+          address: { host, port: 0 },
+          onConnection: (connection) => readGreeting(connection, CLUSTER).then(() => transport.accept(connection)),
+        });
+    const member: TestProcess = {
+      name,
+      transport,
+      runtime,
+      instances,
+      received,
+      log: lines,
+      port: listener?.port,
+      depth: 0,
+      flush,
+    };
+    this.#processes.set(name, member);
+    this.#closers.push(
+      () => listener?.close(),
+      () => transport.abort(),
+      () => runtime?.stop(),
+    );
+    runtime?.start();
+    transport.serve();
+    return member;
+  }
+
+  /** Tells every process where the servers are. */
+  place(...unstarted: readonly Placement[]): void {
+    const placements = [...this.#processes.values()].flatMap(({ name, instances, port }) =>
+      port === undefined ? [] : [{ name, instances, address: { host, port } }],
+    );
+    for (const { transport } of this.#processes.values()) transport.place([...placements, ...unstarted]);
+  }
+
+  /** Connects all processes to each other. */
+  async join(): Promise<void> {
+    this.place();
+    await until(() =>
+      [...this.#processes.values()].every(({ transport }) => transport.neighbours.every(({ link }) => link.status)),
+    );
+  }
+
+  /** Opens a raw connection that need not follow the protocol. */
+  async intruder({ port = 0 }: TestProcess): Promise<Socket> {
+    const socket = connect({ host, port });
+    this.#closers.push(() => socket.destroy());
+    socket.on("error", () => undefined).resume();
+    await once(socket, "connect");
+    return socket;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#closers.map((close) => Promise.resolve(close())));
+  }
+}
+
+/** Sends messages between the first instances of two processes, in one turn. */
+export function send(
+  from: TestProcess,
+  to: TestProcess,
+  handler: string,
+  ...payloads: readonly unknown[]
+): readonly Outgoing[] {
+  const [[sender], [destination]] = [from.instances, to.instances];
+  if (sender === undefined || destination === undefined) throw new Error("A test process must host an instance.");
+  const messages = payloads.map((payload) => ({
+    destination,
+    handler,
+    from: sender.node,
+    payload: encodePayload(payload),
+    internal: false,
+  }));
+  from.transport.send(messages);
+  from.flush();
+  return messages;
+}
+
+/** Waits until `condition` holds, or until Jest's timeout. */
+export async function until(condition: () => unknown): Promise<void> {
+  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 2));
+}
+
+export function closed(socket: Socket): Promise<unknown> {
+  return new Promise((resolve) => (socket.destroyed ? resolve(undefined) : socket.once("close", resolve)));
+}
+
+export function frame(...body: number[]): Buffer {
+  const length = Buffer.alloc(4);
+  length.writeUInt32BE(body.length);
+  return Buffer.concat([length, Buffer.from(body)]);
+}
+
+export function jsonFrame(value: object): Buffer {
+  return frame(...Buffer.from(JSON.stringify(value)));
+}
+
+export function controlFrame(control: Control): Buffer {
+  const frames = new FrameBuffer(64);
+  appendControl(frames, control);
+  return frames.contents();
+}
+
+/** Encodes the handshake of the process with the given name. */
+export function handshake(deployment: Deployment, name: string, changes: object = {}): Buffer {
+  const instances = select(deployment, name);
+  const isClient = instances.some(({ role }) => deployment.roles.get(role)?.external === true);
+  const hosted = isClient
+    ? { instances: [], clients: instances.map(({ role, id }) => ({ role, id })) }
+    : { instances: instances.map(({ number }) => number), clients: [] };
+  const hello = {
+    name,
+    incarnation: 1,
+    token: "intruder",
+    contract: contractOf(deployment, ""),
+    ...hosted,
+    ...changes,
+  };
+  return Buffer.concat([jsonFrame(greetingOf(CLUSTER)), jsonFrame(hello)]);
+}
+
+/** Completes a handshake by hand, and then sends `bytes`. Resolves when the other end has closed the connection. */
+export async function intrude(
+  socket: Socket,
+  introduction: Buffer | undefined,
+  ...bytes: readonly Uint8Array[]
+): Promise<void> {
+  if (introduction !== undefined) {
+    socket.write(introduction);
+    await once(socket, "data");
+  }
+  socket.write(Buffer.concat(bytes));
+  await closed(socket);
+}

@@ -1,6 +1,6 @@
 /**
- * Connects modules to the host that runs them. Riven's loaders make a module read `Promise`, the timers, the clock and the
- * random sources from {@link ambient}, at each use. Outside an activation it supplies Node's own.
+ * Connects modules to the host that runs them. Riven's loaders make a module read `Promise`, the timers, the clock and
+ * the random sources from {@link ambient}, at each use. Outside an activation it supplies Node's own.
  */
 import type { LoadedModules } from "./constants.ts";
 
@@ -30,7 +30,10 @@ export function boundGlobals(): Pick<typeof globalThis, "Promise"> {
 /** Marks promises and timer handles. State may hold them, but only the host sees their content. */
 export const OPAQUE = Symbol.for("riven.opaque");
 
-/** The globals that run code later. The loaders bind them only where code names them, so the compiler refuses their aliases. */
+/**
+ * The globals that run code later. The loaders bind them only where code names them, so the compiler refuses their
+ * aliases.
+ */
 export const SCHEDULERS: readonly string[] = [
   ...["Promise", "queueMicrotask"],
   ...["setTimeout", "setInterval", "setImmediate", "clearTimeout", "clearInterval", "clearImmediate"],

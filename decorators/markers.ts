@@ -133,8 +133,8 @@ export function On(options: OnOptions = {}): MethodMarker {
  * Marks a public method as a message handler that replies with its result, which must be plain data. The method may be
  * `async`. A call on a reference returns a promise of the reply.
  *
- * The promise rejects when the handler throws, or when the deadline passes. After a deadline the outcome is unknown: the
- * handler may have run, or may still run.
+ * The promise rejects when the handler throws, or when the deadline passes. After a deadline the outcome is unknown:
+ * the handler may have run, or may still run.
  *
  * @throws RangeError when the deadline is not a positive, finite number.
  * @example
@@ -271,12 +271,12 @@ export function Forget(condition: ForgetCondition): FieldMarker {
 }
 
 /**
- * Declares an assumption about the messages that one node receives at this handler: messages with equal values in
- * the column or columns `from` have equal values in column `to`. The compiler may rely on it to route and reorder messages,
+ * Declares an assumption about the messages that one node receives at this handler: messages with equal values in the
+ * column or columns `from` have equal values in column `to`. The compiler may rely on it to route and reorder messages,
  * and every simulated run checks it. A handler may declare several assumptions.
  *
- * Separate declarations never combine: two handlers may map one slot to different commands. To state that their messages
- * also agree with each other, declare the assumption once and name the other handlers in `sharedWith`.
+ * Separate declarations never combine: two handlers may map one slot to different commands. To state that their
+ * messages also agree with each other, declare the assumption once and name the other handlers in `sharedWith`.
  *
  * Columns are named as in plans: `"slot"`, `"order.sku"`, `"from.id"`.
  *

@@ -1,7 +1,7 @@
 /**
- * Stores what decorators record, by class and member name. A mark never sits on a function, because another decorator may
- * replace that function. Standard decorators use `context.metadata`; legacy decorators use `reflect-metadata`, whose
- * `no-conflict` entry adds no methods to the global `Reflect`.
+ * Stores what decorators record, by class and member name. A mark never sits on a function, because another decorator
+ * may replace that function. Standard decorators use `context.metadata`; legacy decorators use `reflect-metadata`,
+ * whose `no-conflict` entry adds no methods to the global `Reflect`.
  */
 import { defineMetadata, getOwnMetadata } from "reflect-metadata/no-conflict";
 import { ownProperty } from "./constants.ts";
@@ -28,8 +28,8 @@ export interface OnOptions {
    */
   readonly parameters?: readonly string[];
   /**
-   * Accepts the message from the external roles although roles send it too. Without this option, such a handler accepts only
-   * those roles. A handler that takes a sender names its senders in the type of that parameter instead.
+   * Accepts the message from the external roles although roles send it too. Without this option, such a handler accepts
+   * only those roles. A handler that takes a sender names its senders in the type of that parameter instead.
    *
    * @defaultValue false
    * @example
@@ -50,7 +50,9 @@ export type Trigger =
   | { readonly kind: "start" }
   | { readonly kind: "recover" };
 
-/** A functional dependency between the columns of messages: equal values of all of `from` imply equal values of `to`. */
+/**
+ * A functional dependency between the columns of messages: equal values of all of `from` imply equal values of `to`.
+ */
 export interface Dependency {
   readonly from: readonly string[];
   readonly to: string;

@@ -22,7 +22,10 @@ type Messages<R> = {
   readonly [H in keyof R]: R[H] extends (...parameters: infer P) => void ? Extract<Payload<P, never>, object> : never;
 };
 
-/** Adds any column if one of the methods takes separate arguments. Types cannot name those, so only the compiler checks their use. */
+/**
+ * Adds any column if one of the methods takes separate arguments. Types cannot name those, so only the compiler checks
+ * their use.
+ */
 type WithListed<Message, Methods> =
   "listed" extends Listing<Methods>
     ? // oxlint-disable-next-line typescript/no-explicit-any -- a key function calls the methods of a column

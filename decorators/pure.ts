@@ -1,7 +1,7 @@
 /**
  * Declares the assumption that `fn` is deterministic, free of side effects, and total: it returns a result for every
- * argument of its type. Use it for code that the compiler cannot analyse, such as a library call. The compiler relies on one
- * declared result type, so call a generic or overloaded function from an arrow function with concrete types.
+ * argument of its type. Use it for code that the compiler cannot analyse, such as a library call. The compiler relies
+ * on one declared result type, so call a generic or overloaded function from an arrow function with concrete types.
  *
  * @returns `fn` itself.
  * @example
@@ -30,8 +30,9 @@ export function injective<A extends readonly unknown[], B>(fn: (...args: A) => B
 }
 
 /**
- * Declares the assumption that a decorator, or each decorator that a factory returns, leaves its class and the instances as
- * they are. It may record metadata that no handler reads. Use it for a decorator that the compiler cannot analyse.
+ * Declares the assumption that a decorator, or each decorator that a factory returns, leaves its class and the
+ * instances as they are. It may record metadata that no handler reads. Use it for a decorator that the compiler cannot
+ * analyse.
  *
  * @returns `decorator` itself.
  * @example

@@ -82,17 +82,25 @@ export interface RoleSchema {
   readonly rest?: NamedSchema;
   /** The optional arguments that the compiler has assumed to be omitted. A rewritten system refuses them. */
   readonly omitted?: Omitted;
-  /** The greatest number of intervals that the constructor starts, if no handler touches one. They run like `@Every()` methods. */
+  /**
+   * The greatest number of intervals that the constructor starts, if no handler touches one. They run like `@Every()`
+   * methods.
+   */
   readonly intervals?: number;
   /** The role uses promises or timers, possibly in a helper, and so cannot start without a loader. */
   readonly needsLoader?: true;
   /** The classes that no argument may hold, because their constructors start timers, which a copy would lack. */
   readonly uncopyable?: readonly string[];
-  /** For a map, the properties in which the compiler has assumed that every given or restored entry holds its key. A rewritten system checks them. */
+  /**
+   * For a map, the properties in which the compiler has assumed that every given or restored entry holds its key. A
+   * rewritten system checks them.
+   */
   readonly keyProperties?: { readonly [field: string]: readonly string[] };
   /** The `@Durable()` fields. */
   readonly durable: { readonly [field: string]: Schema };
-  /** Those of them that can share no object with other state: primitives, and `readonly` Maps and Sets of primitives. */
+  /**
+   * Those of them that can share no object with other state: primitives, and `readonly` Maps and Sets of primitives.
+   */
   readonly durablePrimitives?: readonly string[];
   /** The message handlers. */
   readonly handlers: { readonly [handler: string]: HandlerSchema };
@@ -120,14 +128,17 @@ export interface WorkloadSpec {
   readonly openers?: readonly string[];
 }
 
-/** Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process that set it. */
+/**
+ * Tests for the type of a timer's handle. No value from outside a node has it, since a timer belongs to the process
+ * that set it.
+ */
 export function isTimerSchema(schema: Schema): boolean {
   return schema.kind === "opaque" && /^(?:NodeJS\.)?(?:Timeout|Immediate)$/.test(schema.type);
 }
 
 /**
- * Tests for a type whose properties are all opaque, such as a logger with a property for each level. As a constructor argument, it
- * may be any object, and the compiler assumes nothing about it.
+ * Tests for a type whose properties are all opaque, such as a logger with a property for each level. As a constructor
+ * argument, it may be any object, and the compiler assumes nothing about it.
  */
 export function isOpaqueRecord({ class: name, properties, index }: ObjectSchema): boolean {
   const isOpaque = (schema: Schema): boolean =>
@@ -158,14 +169,16 @@ export function isPlainSchema(schema: Schema, definitions: Definitions, permitsC
 }
 
 /**
- * The arguments that the analysis leaves out. Each level includes the earlier ones. `wrappers` are the wrappers of a store that lie
- * inside another wrapper. `code` is whatever has an opaque type, such as a function. `instances` are those of the protocol's classes.
+ * The arguments that the analysis leaves out. Each level includes the earlier ones. `wrappers` are the wrappers of a
+ * store that lie inside another wrapper. `code` is whatever has an opaque type, such as a function. `instances` are
+ * those of the protocol's classes.
  */
 export type Omitted = "wrappers" | "code" | "instances";
 
 /**
- * Narrows the types of a constructor's parameters. The compiler analyses, and a rewritten system admits, only the result. The two
- * may name different parts of a recursive type, so the result must not depend on where the references are.
+ * Narrows the types of a constructor's parameters. The compiler analyses, and a rewritten system admits, only the
+ * result. The two may name different parts of a recursive type, so the result must not depend on where the references
+ * are.
  */
 export function omitting(
   omitted: Omitted | undefined,
@@ -181,8 +194,9 @@ export function omitting(
 const MAX_NESTING = 4;
 
 /**
- * A class that both implements and holds the interface of a store, as a logging store does, makes the type recursive, so that the
- * store has no fixed path. Returns the type with at most one such wrapper, or the same object if that changes nothing.
+ * A class that both implements and holds the interface of a store, as a logging store does, makes the type recursive,
+ * so that the store has no fixed path. Returns the type with at most one such wrapper, or the same object if that
+ * changes nothing.
  *
  * @param around The classes of the enclosing objects.
  */
@@ -222,7 +236,10 @@ function isCollection(schema: Schema): boolean {
   return ["map", "set", "array"].includes(schema.kind) || (schema.kind === "object" && schema.index !== undefined);
 }
 
-/** Requires the absence of each optional parameter or property that would hold an omitted value, so that its default applies. */
+/**
+ * Requires the absence of each optional parameter or property that would hold an omitted value, so that its default
+ * applies.
+ */
 function withDefaults(
   omitted: "code" | "instances",
   all: readonly NamedSchema[],
@@ -241,7 +258,10 @@ function withDefaults(
   });
 }
 
-/** Names the handler that runs all timers of a constructor, unless they are all periodic. No method can have such a name. */
+/**
+ * Names the handler that runs all timers of a constructor, unless they are all periodic. No method can have such a
+ * name.
+ */
 export const ALL_INITIAL_TIMERS = "constructor#timers";
 
 /** Names the n-th interval that a constructor starts, counting from 1. */
@@ -253,5 +273,7 @@ export function isInitialTimer(handler: string): boolean {
   return handler.startsWith("constructor#");
 }
 
-/** The properties of an error that a rejection carries, besides `name` and `message`. HTTP frameworks read the last two. */
+/**
+ * The properties of an error that a rejection carries, besides `name` and `message`. HTTP frameworks read the last two.
+ */
 export const ERROR_CODES: readonly string[] = ["code", "status", "statusCode"];

@@ -24,17 +24,17 @@ const TARGET = Symbol.for("riven.sinks.target");
 const MAX_DEPTH = 100;
 
 /**
- * Wraps a logger or a metric, so that handlers can use it without making it part of the protocol. A read of state that only
- * reaches a sink does not constrain a rewrite.
+ * Wraps a logger or a metric, so that handlers can use it without making it part of the protocol. A read of state that
+ * only reaches a sink does not constrain a rewrite.
  *
  * Nothing flows back through the wrapper. It passes copies of data and no functions, it discards exceptions, and each
- * property and result is another sink, whatever its type says. Calls take effect at once.
- * The simulator and the verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one,
- * so pass the method's result instead.
+ * property and result is another sink, whatever its type says. Calls take effect at once. The simulator and the
+ * verifier skip them. A sink runs no `toJSON` method, and gets a placeholder for an object that has one, so pass the
+ * method's result instead.
  *
- * Call it at the top of a module or in a constructor. Create the object itself in a module, or pass it as an argument, because the
- * verifier runs each constructor many times and denies it I/O. Without an object, the sink discards all calls, so an optional
- * logger needs no test. Keep the unwrapped object for code outside the handlers.
+ * Call it at the top of a module or in a constructor. Create the object itself in a module, or pass it as an argument,
+ * because the verifier runs each constructor many times and denies it I/O. Without an object, the sink discards all
+ * calls, so an optional logger needs no test. Keep the unwrapped object for code outside the handlers.
  *
  * @example
  * ```ts
@@ -158,7 +158,10 @@ function copy(given: unknown, copies = new Map<unknown, unknown>(), depth = 0): 
 
 const namesakes = new WeakMap<object, new () => object>();
 
-/** Creates an object whose class has the same name and no code. Loggers print that name, and recognise errors by their base. */
+/**
+ * Creates an object whose class has the same name and no code. Loggers print that name, and recognise errors by their
+ * base.
+ */
 function namesakeOf(instance: object): object {
   const prototype = Object.getPrototypeOf(instance) as object | null;
   if (prototype === null) return Object.create(null) as object;

@@ -12,8 +12,8 @@ export interface ExternalEvent {
   readonly message: string;
   readonly payload: unknown;
   /**
-   * Pairs a request to an `@Ask` handler `get` with its reply, whose name is `get@reply` and whose payload is `{ value }` or
-   * `{ error }`.
+   * Pairs a request to an `@Ask` handler `get` with its reply, whose name is `get@reply` and whose payload is
+   * `{ value }` or `{ error }`.
    */
   readonly request?: string;
 }

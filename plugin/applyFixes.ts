@@ -23,8 +23,8 @@ export interface FixResult {
 }
 
 /**
- * Applies fixes until none is left, validating each first and recompiling after it. This edits the open project in memory and
- * writes no file.
+ * Applies fixes until none is left, validating each first and recompiling after it. This edits the open project in
+ * memory and writes no file.
  */
 export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "fixes"> = {}): FixResult {
   let open = project;
@@ -50,8 +50,8 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
 }
 
 /**
- * Finds the first valid automatic fix of the first diagnostic that has one. The fixes of one rule of the language are tried
- * together first, because a compilation for each would take minutes on a large class.
+ * Finds the first valid automatic fix of the first diagnostic that has one. The fixes of one rule of the language are
+ * tried together first, because a compilation for each would take minutes on a large class.
  */
 function findValidFixes(
   open: OpenProject,

@@ -1,6 +1,6 @@
 /**
- * `riven/compiler`: the compiler as a library. {@link compile} returns everything that the command line shows: the model of
- * the protocol, the diagnostics, the rewrite with its proofs, and the files that `riven build` writes.
+ * `riven/compiler`: the compiler as a library. {@link compile} returns everything that the command line shows: the
+ * model of the protocol, the diagnostics, the rewrite with its proofs, and the files that `riven build` writes.
  *
  * @module
  */

@@ -62,18 +62,25 @@ export const PASSES = [
 /** The name of a compiler pass. */
 export type Pass = (typeof PASSES)[number];
 
-/** Receives the result of each pass and its duration in milliseconds. The shape of `result` is not a stable interface. */
+/**
+ * Receives the result of each pass and its duration in milliseconds. The shape of `result` is not a stable interface.
+ */
 export type Trace = (pass: Pass, result: unknown, milliseconds: number) => void;
 
 /** Options of {@link compile}. */
 export interface CompileOptions {
   /** Runs after each pass. */
   readonly trace?: Trace;
-  /** Runs between the steps of all work, including the tests of fixes. An editor throws from it to cancel obsolete work. */
+  /**
+   * Runs between the steps of all work, including the tests of fixes. An editor throws from it to cancel obsolete work.
+   */
   readonly checkCancelled?: () => void;
   /** Runs before each pass. */
   readonly beforePass?: (pass: Pass) => void;
-  /** Runs each time the analysis starts on a handler, with a name such as `Leader.vote`. It visits most handlers several times. */
+  /**
+   * Runs each time the analysis starts on a handler, with a name such as `Leader.vote`. It visits most handlers several
+   * times.
+   */
   readonly beforeHandler?: (name: string) => void;
   /** Runs before each compilation that tests a candidate fix. */
   readonly beforeFix?: () => void;
@@ -83,7 +90,10 @@ export interface CompileOptions {
    * @defaultValue true
    */
   readonly emit?: boolean;
-  /** The editor extension brings its own compiler, so it also analyses projects in which `riven` is not installed. @internal */
+  /**
+   * The editor extension brings its own compiler, so it also analyses projects in which `riven` is not
+   * installed. @internal
+   */
   readonly allowsMissingPackage?: boolean;
   /**
    * Type-checks the generated components and validates them against their proofs, which is the slowest pass.
@@ -98,15 +108,16 @@ export interface CompileOptions {
    */
   readonly explore?: boolean;
   /**
-   * Analyses every role precisely. Otherwise a large role is only summarised, if that is enough to prove its plan. The verdict is
-   * the same, but {@link CompileResult.protocol} then supports fewer other plans. {@link CompileOptions.explore} implies this.
+   * Analyses every role precisely. Otherwise a large role is only summarised, if that is enough to prove its plan. The
+   * verdict is the same, but {@link CompileResult.protocol} then supports fewer other plans.
+   * {@link CompileOptions.explore} implies this.
    *
    * @defaultValue false
    */
   readonly precise?: boolean;
   /**
-   * Searches for fixes and attaches those that work. Each candidate costs one compilation and rebuilds the project's syntax
-   * trees. Without this option, diagnostics carry only the fixes that need no validation.
+   * Searches for fixes and attaches those that work. Each candidate costs one compilation and rebuilds the project's
+   * syntax trees. Without this option, diagnostics carry only the fixes that need no validation.
    *
    * @defaultValue false
    */
@@ -114,8 +125,9 @@ export interface CompileOptions {
   /** Tells whether there is time to test another fix. Once it returns false, the diagnostics get no further fixes. */
   readonly hasTime?: () => boolean;
   /**
-   * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it. With `true`, the
-   * output has no run-time ownership check, which would stop most wrong rewrites before the verifier could check them.
+   * Builds the plan despite refusals. This exists only to test the verifier, and no command exposes it. With `true`,
+   * the output has no run-time ownership check, which would stop most wrong rewrites before the verifier could check
+   * them.
    *
    * @defaultValue false
    */
@@ -137,7 +149,10 @@ export interface CompileResult {
   /** The possible and the refused rewrites of each role. Empty without {@link CompileOptions.explore}. */
   readonly exploration: readonly RoleRewrites[];
   readonly diagnostics: readonly Diagnostic[];
-  /** True if the code does not parse or resolve. The diagnostics are then TypeScript's errors, and the other fields are unreliable. */
+  /**
+   * True if the code does not parse or resolve. The diagnostics are then TypeScript's errors, and the other fields are
+   * unreliable.
+   */
   readonly isUnreadable: boolean;
   /** The files that `riven build` would write. Empty if a diagnostic is an error. */
   readonly files: readonly EmittedFile[];
@@ -255,7 +270,9 @@ export function hasSummaries({ protocol }: CompileResult): boolean {
   return protocol.roles.some(({ isSummary }) => isSummary);
 }
 
-/** Tests whether a summary may be the cause of an error or of the warning that a role is opaque, or may hide a warning. */
+/**
+ * Tests whether a summary may be the cause of an error or of the warning that a role is opaque, or may hide a warning.
+ */
 function needsPrecision(result: CompileResult): boolean {
   if (!hasSummaries(result) || result.isUnreadable) return false;
   const isDoubtful = ({ body }: Handler): boolean =>
@@ -288,7 +305,10 @@ function isForced({ forceUnsafe = false }: CompileOptions): boolean {
   return forceUnsafe !== false;
 }
 
-/** Applies suppression comments, and offers one for each warning and hint. Emission reports only errors, so it can run later. */
+/**
+ * Applies suppression comments, and offers one for each warning and hint. Emission reports only errors, so it can run
+ * later.
+ */
 function applySuppressions(open: OpenProject, diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const offered = diagnostics.map((diagnostic) => offerDisabling(open, diagnostic));
   const texts = textsOf(open);
@@ -357,7 +377,10 @@ function isMissingPackage({ code, message }: EmittedError): boolean {
   return code === 2307 && message.includes("'riven/runtime'");
 }
 
-/** Generated files copy the author's code and the style of the author's imports, and with them any error that those have. */
+/**
+ * Generated files copy the author's code and the style of the author's imports, and with them any error that those
+ * have.
+ */
 function describeEmittedErrors(open: OpenProject, errors: readonly EmittedError[]): readonly Diagnostic[] {
   const hasTypeError = errors.some(({ code }) => code !== undefined);
   const causes = hasTypeError ? firstTypeErrors(open, [...modulesReached(open, isProjectImport).keys()]) : [];

@@ -61,8 +61,8 @@ export function compileWithoutPlan(open: OpenProject, protocol: Protocol): Compi
 }
 
 /**
- * Applies the first quick fix that makes a refused plan legal by changing only the protocol. Fixes that add an assumption
- * are left to the author.
+ * Applies the first quick fix that makes a refused plan legal by changing only the protocol. Fixes that add an
+ * assumption are left to the author.
  */
 export function compileWithFix(
   open: OpenProject,

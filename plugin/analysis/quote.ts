@@ -4,8 +4,8 @@ import type { Span } from "../model/span.ts";
 const MAX_LENGTH = 60;
 
 /**
- * Returns the source text of `span` on one line, in backquotes. Code is never truncated: if the text is unavailable or too
- * long for a sentence, this quotes `fallback` instead, which should be an identifier.
+ * Returns the source text of `span` on one line, in backquotes. Code is never truncated: if the text is unavailable or
+ * too long for a sentence, this quotes `fallback` instead, which should be an identifier.
  */
 export function quote(protocol: Protocol, span: Span, fallback: string): string {
   const source = protocol.modules.find((module) => module.file === span.file);

@@ -16,8 +16,8 @@ interface Saved {
 }
 
 /**
- * V8 compiles a function when it first runs, so a cache that `riven init` has saved lacks most of the compiler. A process that
- * has worked this many times as long replaces it.
+ * V8 compiles a function when it first runs, so a cache that `riven init` has saved lacks most of the compiler. A
+ * process that has worked this many times as long replaces it.
  */
 const MORE_WORK = 2;
 
@@ -28,7 +28,10 @@ export class CodeCache {
   readonly #modules = new Map<string, { exports: object }>();
   #hasMissed = false;
 
-  /** @param folder Holds the cache. It should be that of the code, so that write access to it grants no further privilege. */
+  /**
+   * @param folder Holds the cache. It should be that of the code, so that write access to it grants no further
+   * privilege.
+   */
   constructor(folder: string) {
     // The tag stands for V8's version and flags.
     this.#file = join(folder, `${String(cachedDataVersionTag())}.v8cache`);

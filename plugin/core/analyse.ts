@@ -1,6 +1,6 @@
 /**
- * The entry of the analysis. It evaluates the modules and each role's constructor, which gives the initial heap, and then
- * repeats the handlers until the heap stops changing.
+ * The entry of the analysis. It evaluates the modules and each role's constructor, which gives the initial heap, and
+ * then repeats the handlers until the heap stops changing.
  */
 import { omitting, type Omitted, type Schema } from "../../decorators/schema.ts";
 import type { Span } from "../model/span.ts";
@@ -23,8 +23,8 @@ import type { Declarations, Misuses, RoleDeclaration, AnalysedRole, Analysis } f
 import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
 
 /**
- * Analyses each role in a world of its own, so that its result does not depend on the others and an editor can keep it. Roles
- * share only the modules. If anything changes those, the roles are analysed together instead.
+ * Analyses each role in a world of its own, so that its result does not depend on the others and an editor can keep it.
+ * Roles share only the modules. If anything changes those, the roles are analysed together instead.
  */
 export function analyse(program: Program, declarations: Declarations, span: Span): Analysis {
   const unsettled: World["unsettled"] = new Map();
@@ -64,8 +64,8 @@ export function analyse(program: Program, declarations: Declarations, span: Span
 }
 
 /**
- * Analyses generated components in one world. The analysis of their roles has already chosen the arguments, and has found what
- * the application can change in the modules.
+ * Analyses generated components in one world. The analysis of their roles has already chosen the arguments, and has
+ * found what the application can change in the modules.
  */
 export function analyseComponents(program: Program, declarations: Declarations, span: Span): Analysis {
   const world = createWorld(program, declarations, new Map(), span);
@@ -92,8 +92,8 @@ function hasChoice(role: RoleDeclaration, declarations: Declarations): boolean {
 }
 
 /**
- * Analyses a role for all arguments or, if it is then opaque, for those that leave its injected code to the defaults. The
- * compiler cannot see the code that an application passes, but it can follow a default.
+ * Analyses a role for all arguments or, if it is then opaque, for those that leave its injected code to the defaults.
+ * The compiler cannot see the code that an application passes, but it can follow a default.
  */
 function chooseArguments(create: () => LoadedWorld, declared: RoleDeclaration, declarations: Declarations): Attempt {
   const { known } = declared;

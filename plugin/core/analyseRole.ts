@@ -65,7 +65,10 @@ import type {
 /** The heap is finite and only grows, so this bound is only a safeguard. */
 const MAX_PASSES = 64;
 
-/** Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a rewrite changes. */
+/**
+ * Whether the runtime lends a view of a constant depends on the class, the activation and the ownership check, which a
+ * rewrite changes.
+ */
 const COMPARED_CONSTANT = { what: "a comparison of the state with a constant by identity", fix: "compare a property" };
 const COMPARED_UNDECLARED = {
   what: "a comparison or a key whose value comes from an undeclared property, and so may be any object",

@@ -75,7 +75,9 @@ export interface FieldDeclaration {
   readonly schema: () => Schema;
   /** The names of the timers, if the field holds timers. */
   readonly timers: () => readonly string[];
-  /** Tests whether the declared type admits no function at any depth. Only diagnostics about unanalysed code rely on it. */
+  /**
+   * Tests whether the declared type admits no function at any depth. Only diagnostics about unanalysed code rely on it.
+   */
   readonly isData: () => boolean;
   readonly isDurable: boolean;
   /** The names of the classes that `@Durable` lists. `undefined` stands for any others. */
@@ -90,7 +92,9 @@ export interface HandlerDeclaration extends Message {
   readonly variant?: Variant;
   /** The handlers that replace this one, unless they all do the same. @defaultValue none */
   readonly variants?: readonly HandlerDeclaration[];
-  /** Fields that the plan moves. The handler also stays whole if its variants share a write to one. @defaultValue none */
+  /**
+   * Fields that the plan moves. The handler also stays whole if its variants share a write to one. @defaultValue none
+   */
   readonly moved?: readonly string[];
   /** Set if the handler is no method, but a timer of the constructor. */
   readonly timer?: TimerHandler;
@@ -100,12 +104,17 @@ export interface HandlerDeclaration extends Message {
 export interface Message {
   /** The type of the payload, the name of a one-shot timer, or undefined if the handler receives nothing. */
   readonly input: Schema | string | undefined;
-  /** The properties of the payload that the handler takes as its arguments. @defaultValue It takes the payload and the sender. */
+  /**
+   * The properties of the payload that the handler takes as its arguments. @defaultValue It takes the payload and the
+   * sender.
+   */
   readonly parameters?: readonly string[];
   readonly senders: readonly string[];
   /** A server may send the message, and may add properties to it. */
   readonly open: boolean;
-  /** The protocol's only internal role. Unless that role refers to its own nodes, no server sends the message after all. */
+  /**
+   * The protocol's only internal role. Unless that role refers to its own nodes, no server sends the message after all.
+   */
   readonly onlyServer?: string;
 }
 
@@ -122,7 +131,10 @@ export interface AnalysedRole {
   readonly closuresWithDurableState: readonly Span[];
   /** The timers of the constructor that may reach a durable object without passing the role. */
   readonly timersWithDurableState: readonly Span[];
-  /** The `async` calls of the constructor, if a field is durable. They are not analysed, so their locals may keep any initial object. */
+  /**
+   * The `async` calls of the constructor, if a field is durable. They are not analysed, so their locals may keep any
+   * initial object.
+   */
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];

@@ -17,7 +17,10 @@ export interface Trace {
   readonly viaLibrary?: boolean;
   /** The constructor runs the function too. */
   readonly constructs?: boolean;
-  /** The receiver of the call is certainly the node, and the function was read from the node. A component then runs its own copy. */
+  /**
+   * The receiver of the call is certainly the node, and the function was read from the node. A component then runs its
+   * own copy.
+   */
   readonly isOnNode?: boolean;
   /** The caller uses the function's result, which may be other than undefined. */
   readonly yields?: true;
@@ -26,7 +29,9 @@ export interface Trace {
   readonly events: readonly TraceEvent[];
   /** The values at entry of a statement's `uses`, or of a called closure's local `mentions`. */
   readonly variables: ReadonlyMap<Slot, TracedVariable>;
-  /** For a statement that may end its function, the values at its entry of the variables that the next statements use. */
+  /**
+   * For a statement that may end its function, the values at its entry of the variables that the next statements use.
+   */
   readonly later?: ReadonlyMap<Slot, VariableFacts>;
   /**
    * The results of the expressions that this statement or call evaluates directly, by the span of their instruction. A
@@ -49,7 +54,9 @@ export type TraceEvent = {
   | { readonly kind: "read"; readonly access: Access }
   | { readonly kind: "throw"; readonly site: ThrowSite }
   | { readonly kind: "comparison"; readonly span: Span }
-  /** A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call. */
+  /**
+   * A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call.
+   */
   | { readonly kind: "mutation"; readonly isOuter: boolean }
   /** Anything else that is not known to be without consequence, such as a loop that may not end. */
   | { readonly kind: "other" }

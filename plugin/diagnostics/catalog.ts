@@ -28,7 +28,9 @@ export interface DiagnosticEntry {
   readonly label: string;
   /** One sentence that says what to change, for diagnostics that have no help of their own. */
   readonly help: string;
-  /** How far the reported construct makes code opaque. The default is `dependents` for an error, and otherwise nowhere. */
+  /**
+   * How far the reported construct makes code opaque. The default is `dependents` for an error, and otherwise nowhere.
+   */
   readonly obscures?: Reach;
   /** The diagnostic reports opaque code, so one that reports the cause of that opacity replaces it. */
   readonly reportsOpacity?: true;

@@ -48,7 +48,9 @@ export interface Diagnostic {
   readonly fixes: readonly Fix[];
 }
 
-/** Tests whether `--fix` may apply a fix. Only the author can decide to add an assumption or to suppress a diagnostic. */
+/**
+ * Tests whether `--fix` may apply a fix. Only the author can decide to add an assumption or to suppress a diagnostic.
+ */
 export function isAutomatic({ addsAssumption, suppresses }: Fix): boolean {
   return addsAssumption !== true && suppresses !== true;
 }

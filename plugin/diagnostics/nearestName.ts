@@ -1,6 +1,6 @@
 /**
- * Finds the candidate closest to a misspelt name, ignoring case. Returns undefined if every candidate differs in more than
- * a third of its letters.
+ * Finds the candidate closest to a misspelt name, ignoring case. Returns undefined if every candidate differs in more
+ * than a third of its letters.
  */
 export function nearestName(name: string, candidates: Iterable<string>): string | undefined {
   let best: { readonly name: string; readonly distance: number } | undefined;

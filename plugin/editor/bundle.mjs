@@ -1,6 +1,6 @@
 /**
- * Bundles the editor integrations into CommonJS files: `node bundle.mjs DIST`. tsserver loads only CommonJS plugins, and
- * the analysis starts faster from one file than from hundreds.
+ * Bundles the editor integrations into CommonJS files: `node bundle.mjs DIST`. tsserver loads only CommonJS plugins,
+ * and the analysis starts faster from one file than from hundreds.
  *
  * A bundle locates other files relative to itself, so each has the same place in the package as its entry point.
  */

@@ -1,6 +1,6 @@
 /**
- * Checks that every name in a component means what it meant in the source. The check shares no logic with the emitter: it
- * asks TypeScript to resolve both programs, and relates them by the source map.
+ * Checks that every name in a component means what it meant in the source. The check shares no logic with the emitter:
+ * it asks TypeScript to resolve both programs, and relates them by the source map.
  */
 import { traceSegment, type TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
@@ -119,7 +119,10 @@ function writtenName(declaration: ts.Declaration): ts.Node {
   return ts.isComputedPropertyName(name) ? (name.expression.getLastToken() ?? name.expression) : name;
 }
 
-/** Returns the last name of a base class such as `api.Store`, given its first. The name of a copied base replaces the whole expression. */
+/**
+ * Returns the last name of a base class such as `api.Store`, given its first. The name of a copied base replaces the
+ * whole expression.
+ */
 function baseNamedBy(first: ts.Identifier): ts.Identifier | undefined {
   const around = ts.findAncestor(first.parent, (node) => !ts.isPropertyAccessExpression(node));
   const base = around !== undefined && ts.isExpressionWithTypeArguments(around) ? around.expression : first;

@@ -1,7 +1,7 @@
 /**
- * Analyses the generated classes like roles, and checks that each fits its proof: a component accesses only the state that
- * its share of the original handlers accessed, and each method sends the messages of its share and its forwards. No method
- * changes what a forward has carried.
+ * Analyses the generated classes like roles, and checks that each fits its proof: a component accesses only the state
+ * that its share of the original handlers accessed, and each method sends the messages of its share and its forwards.
+ * No method changes what a forward has carried.
  */
 import { posix } from "node:path";
 import { ts, type ClassDeclaration } from "ts-morph";
@@ -72,8 +72,8 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
 }
 
 /**
- * Tests whether a component is its whole role, with the original text of every instance member. `checkNames` has shown that its
- * names keep their meanings, so an analysis would only repeat that of the role.
+ * Tests whether a component is its whole role, with the original text of every instance member. `checkNames` has shown
+ * that its names keep their meanings, so an analysis would only repeat that of the role.
  */
 function isCopy(node: ClassDeclaration, { role, rewritten }: GeneratedClass, open: OpenProject): boolean {
   const original = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.node;

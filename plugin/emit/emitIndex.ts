@@ -90,8 +90,8 @@ export function emitIndex(
 }
 
 /**
- * Tests whether a module other than those of the roles imports itself, through others. The order in which such modules run depends
- * on which is imported first, so the roles' modules must be loaded before any generated file.
+ * Tests whether a module other than those of the roles imports itself, through others. The order in which such modules
+ * run depends on which is imported first, so the roles' modules must be loaded before any generated file.
  */
 function hasCycle(sources: Sources, roleFiles: readonly string[]): boolean {
   const importsOf = memoise((file: ts.SourceFile): readonly ts.SourceFile[] =>

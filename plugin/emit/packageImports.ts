@@ -94,7 +94,10 @@ export function packageImports(open: OpenProject, folder: string): ViaPackage {
   };
 }
 
-/** Returns the folder of the package that resolves a specifier that is no path. It is undefined for an alias and for a module of Node. */
+/**
+ * Returns the folder of the package that resolves a specifier that is no path. It is undefined for an alias and for a
+ * module of Node.
+ */
 function providerOf(specifier: string, from: string): string | undefined {
   if (specifier.startsWith("#")) return folderWith("package.json", from);
   const installed = posix.join("node_modules", ...specifier.split("/").slice(0, specifier.startsWith("@") ? 2 : 1));

@@ -1,8 +1,8 @@
 /**
- * A moved statement may rely on a test that stays upstream, as `m.user.nick` does after `if (m.user.nick === undefined)
- * return`. The value is the same, but TypeScript no longer knows its type. This pass asserts the type that the expression has
- * in the author's source, and repeats the author's directives that suppress an error. It runs only on files that do not
- * type-check, and the result is checked again.
+ * A moved statement may rely on a test that stays upstream, as `m.user.nick` does after
+ * `if (m.user.nick === undefined) return`. The value is the same, but TypeScript no longer knows its type. This pass
+ * asserts the type that the expression has in the author's source, and repeats the author's directives that suppress an
+ * error. It runs only on files that do not type-check, and the result is checked again.
  */
 import { decodedMappings, encodedMappings, originalPositionFor, TraceMap } from "@jridgewell/trace-mapping";
 import { posix } from "node:path";
@@ -80,8 +80,8 @@ function behaviourOf(text: string): string {
 }
 
 /**
- * The routing table declares keys by their primitive types, and a key function may accept fewer values, such as a union of
- * literals, or those that a test in the handler admits. The runtime tolerates an exception for the others.
+ * The routing table declares keys by their primitive types, and a key function may accept fewer values, such as a union
+ * of literals, or those that a test in the handler admits. The runtime tolerates an exception for the others.
  */
 function narrowKeyArguments(
   program: ts.Program,
@@ -131,7 +131,8 @@ function findInsertions(
   const visit = (node: ts.Node): readonly Insertion[] => {
     if (ts.isTypeNode(node) || (ts.isClassElement(node) && !errors.some((at) => node.pos <= at && at < node.end)))
       return [];
-    // A value that has the type of the role is `this`, but the component is another class, and may not see the role's members.
+    // A value that has the type of the role is `this`, but the component is another class, and may not see the role's
+    // members.
     if (ts.isPropertyAccessExpression(node) && errors.includes(node.name.getStart()) && isHidden(node.name, checker))
       return [
         insert(file, node.getStart(), "("),
@@ -227,8 +228,9 @@ function assertionFor(node: ts.Node, original: ts.Node, checker: ts.TypeChecker)
 }
 
 /**
- * Prints a type with the names that are in scope at a node. A component copies only the private types that its code names, and a
- * guard upstream may have been the only use of one. An alias is then expanded, and any other such type becomes `any`.
+ * Prints a type with the names that are in scope at a node. A component copies only the private types that its code
+ * names, and a guard upstream may have been the only use of one. An alias is then expanded, and any other such type
+ * becomes `any`.
  */
 function printInScope(type: ts.Type, node: ts.Node, checker: ts.TypeChecker): string {
   const isMissing = (part: ts.Node): boolean =>
@@ -246,7 +248,10 @@ function printInScope(type: ts.Type, node: ts.Node, checker: ts.TypeChecker): st
   return rewriteType(text, (part) => (isMissing(part) ? "any" : undefined));
 }
 
-/** Lets a directive of the author cover the parts of its line, which hoisting may have put on other lines and in two files. */
+/**
+ * Lets a directive of the author cover the parts of its line, which hoisting may have put on other lines and in two
+ * files.
+ */
 function restoreDirectives(
   program: ts.Program,
   root: string,
@@ -271,13 +276,17 @@ function isInsideToken(node: ts.Node, at: number): boolean {
   return ts.isToken(node) || node.forEachChild((child) => isInsideToken(child, at)) === true;
 }
 
-/** A directive may follow code on its line. A match inside a string is harmless, because it only suppresses a type error. */
+/**
+ * A directive may follow code on its line. A match inside a string is harmless, because it only suppresses a type
+ * error.
+ */
 const DIRECTIVE = /\/[/*]\s*@ts-(?:ignore|expect-error)/;
 const UNUSED_DIRECTIVE = 2578;
 
 /**
- * Tests for a forwarded value that has the receiver's type wherever the receiver uses it. The moved statement may be the one
- * that narrows the value, or knows that it is assigned. Two copies of an unexported nominal type, such as a brand, are also unrelated.
+ * Tests for a forwarded value that has the receiver's type wherever the receiver uses it. The moved statement may be
+ * the one that narrows the value, or knows that it is assigned. Two copies of an unexported nominal type, such as a
+ * brand, are also unrelated.
  */
 function isMistyped(value: ts.Expression, checker: ts.TypeChecker): boolean {
   const [actual, expected] = [checker.getTypeAtLocation(value), checker.getContextualType(value)];

@@ -9,8 +9,8 @@ import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.
 export type Compile = (open: OpenProject) => readonly Diagnostic[];
 
 /**
- * Returns a test of whether a fix removes a diagnostic without adding a Riven error or a type error. It compiles each set of edits
- * once, because several diagnostics often have the same fix.
+ * Returns a test of whether a fix removes a diagnostic without adding a Riven error or a type error. It compiles each
+ * set of edits once, because several diagnostics often have the same fix.
  *
  * @param before The diagnostics of the unedited protocol.
  */

@@ -16,7 +16,10 @@ const MAX_CHECKED_PER_DIAGNOSTIC = 8;
 
 const MAX_OFFERED = 3;
 
-/** Drops the fixes that the validators have attached, if they would add a type error. Usually one test covers all of them. */
+/**
+ * Drops the fixes that the validators have attached, if they would add a type error. Usually one test covers all of
+ * them.
+ */
 export function withoutBrokenFixes(
   open: OpenProject,
   diagnostics: readonly Diagnostic[],

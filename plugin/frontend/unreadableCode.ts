@@ -10,8 +10,8 @@ import { modulesReached } from "./project/modulesReached.ts";
 
 /**
  * Finds the errors that void an analysis: text that does not parse, in the protocol, its plan or the modules that they
- * import, and names in the protocol that do not resolve. TypeScript recovers from both by guessing, so a refusal would be
- * about its guess and not about the author's program.
+ * import, and names in the protocol that do not resolve. TypeScript recovers from both by guessing, so a refusal would
+ * be about its guess and not about the author's program.
  *
  * @param language The diagnostics of `validateLanguage`.
  * @returns The TypeScript errors to report in place of all other diagnostics; empty when the code can be analysed.
@@ -36,7 +36,10 @@ export function unreadableCode(open: OpenProject, language: readonly Diagnostic[
   return hasUnresolved ? typeErrors : [];
 }
 
-/** Reports the first of TypeScript's errors in each file. `validateLanguage` covers only the sources in the protocol's folder. */
+/**
+ * Reports the first of TypeScript's errors in each file. `validateLanguage` covers only the sources in the protocol's
+ * folder.
+ */
 export function firstTypeErrors(open: OpenProject, files: readonly ts.SourceFile[]): readonly Diagnostic[] {
   const program = open.project.getProgram().compilerObject;
   return files.flatMap((file) =>

@@ -52,7 +52,8 @@ export function warnOfOpaqueRoles(
 }
 
 function causesIn({ opaque, handlers, nameSpan }: Role): readonly OpaqueConstruct[] {
-  // Without an analysed constructor, every handler points at the class, or at a value that the constructor has made unknown.
+  // Without an analysed constructor, every handler points at the class, or at a value that the constructor has made
+  // unknown.
   const inHandlers = handlers
     .flatMap(({ body }) => body?.opaque ?? [])
     .filter(({ span, cause }) => opaque.length === 0 || (cause === undefined && !overlap(span, nameSpan)));

@@ -139,7 +139,9 @@ export interface Replication {
 }
 
 export interface ReplicatedHandler {
-  /** The treatment of each send, by `Role.message`, and of the reply, as `reply`. Sends that are not listed are `once`. */
+  /**
+   * The treatment of each send, by `Role.message`, and of the reply, as `reply`. Sends that are not listed are `once`.
+   */
   readonly sends: { readonly [message: string]: ReplicatedSend };
   /** The coordinator must read the time of day for the handler. */
   readonly readsClock?: boolean;
@@ -154,8 +156,8 @@ export type ReplicatedSend =
   | { readonly kind: "sealed"; readonly columns: readonly SealedColumn[] };
 
 /**
- * A column that lists partitioned entries. Merging concatenates lists and takes the union of maps, sets and records. A column
- * of a reply may count entries instead, and merging then adds the counts.
+ * A column that lists partitioned entries. Merging concatenates lists and takes the union of maps, sets and records. A
+ * column of a reply may count entries instead, and merging then adds the counts.
  */
 export interface SealedColumn {
   readonly path: readonly string[];

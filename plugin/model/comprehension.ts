@@ -26,8 +26,8 @@
  *
  * A loop statement has its source as an `ofLoop` guard, unless that is configuration, and then the list's conditions as
  * ordinary guards. A list derived from a sorted list has the `.toSorted` term as its first condition, and a loop has it
- * as its first `ofLoop` guard. In a comparison, the first argument has the smaller loop numbers. A comparison that mentions
- * the variable of an enclosing loop mentions at least two variables of its own, or is opaque.
+ * as its first `ofLoop` guard. In a comparison, the first argument has the smaller loop numbers. A comparison that
+ * mentions the variable of an enclosing loop mentions at least two variables of its own, or is opaque.
  */
 import type { Term } from "./term.ts";
 

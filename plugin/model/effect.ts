@@ -12,13 +12,16 @@ import { printCell, printTerm, type TermPrinter } from "./printTerm.ts";
 export interface Access {
   readonly cell: Cell;
   readonly span: Span;
-  /** The read only fetches the object in a field that handlers replace. Further reads list what the code observes of that object. */
+  /**
+   * The read only fetches the object in a field that handlers replace. Further reads list what the code observes of
+   * that object.
+   */
   readonly onlyLocates?: true;
   /** The number of preceding effects: the read observes all effects with smaller ids. Absent if unknown. */
   readonly after?: number;
   /**
-   * The enclosing loops and callbacks that know more than their statement does, as in `for (const x of entry?.list ?? [])`.
-   * An expression with this read may be safe only inside them. @defaultValue none
+   * The enclosing loops and callbacks that know more than their statement does, as in
+   * `for (const x of entry?.list ?? [])`. An expression with this read may be safe only inside them. @defaultValue none
    */
   readonly guardedBy?: readonly Span[];
   /** The enclosing loops and per-element callbacks, outermost first. @defaultValue none */
@@ -258,7 +261,9 @@ export interface ValueFacts {
   readonly mayBeMissing?: true;
   /** It holds no nested objects. */
   readonly flat: boolean;
-  /** It refers to a node. `field` is a `peers` field whose `at(id)` recovers it; the sender and a `peer()` have none. */
+  /**
+   * It refers to a node. `field` is a `peers` field whose `at(id)` recovers it; the sender and a `peer()` have none.
+   */
   readonly node?: { readonly field?: string };
   /** A noun phrase, such as "a function". Absent if the value's objects survive the codec unchanged. */
   readonly unserializable?: string;
@@ -293,14 +298,17 @@ export interface LocalUse {
   readonly columns: readonly string[] | undefined;
   /** One entry for each of `columns`. */
   readonly columnFacts: readonly ColumnFacts[];
-  /** The type, as text that is valid in the scope of the handler. It is `unknown` in code that no slice can begin with. */
+  /**
+   * The type, as text that is valid in the scope of the handler. It is `unknown` in code that no slice can begin with.
+   */
   readonly type: string;
   readonly term: Term | undefined;
   /** The term by which cells name the value, if it is the property in which an entry holds its key. */
   readonly asKey?: Term;
   readonly value: ValueFacts;
   /**
-   * The objects of this activation that the variable reaches, each by the calls and the expression that have created it.
+   * The objects of this activation that the variable reaches, each by the calls and the expression that have created
+   * it.
    * @defaultValue none
    */
   readonly creations?: readonly (readonly Span[])[];
@@ -341,8 +349,8 @@ export interface Operand {
   /** The property of an object literal that it initialises. */
   readonly property?: string;
   /**
-   * Evaluating it does nothing but read or throw, so doing that once is as good as doing it repeatedly. An effect, a draw, a
-   * change of a local variable and a loop that may not end all rule this out. @defaultValue false
+   * Evaluating it does nothing but read or throw, so doing that once is as good as doing it repeatedly. An effect, a
+   * draw, a change of a local variable and a loop that may not end all rule this out. @defaultValue false
    */
   readonly onlyReads?: boolean;
   /** The side effects of evaluating it, as in `this.next++`. @defaultValue none */
@@ -361,7 +369,9 @@ export function isHarmless({ onlyReads, throws }: Operand): boolean {
   return onlyReads === true && throws === undefined;
 }
 
-/** Tests whether an operand reads or steps a field of `this`. A getter has the same form, but its reads lie elsewhere. */
+/**
+ * Tests whether an operand reads or steps a field of `this`. A getter has the same form, but its reads lie elsewhere.
+ */
 export function isFieldAccess({ form, reads, span }: Operand): boolean {
   return form?.kind === "field" && form.path.length === 0 && reads.every((read) => contains(span, read.span));
 }
@@ -425,9 +435,13 @@ export interface HandlerBody {
   readonly inputs?: readonly InputSite[];
   /** The statements that may be inert. `dropSinks` decides, and leaves only those that are. @defaultValue none */
   readonly inert?: readonly InertStatement[];
-  /** The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none */
+  /**
+   * The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none
+   */
   readonly sinks?: readonly string[];
-  /** The first timer or request whose continuation may outlive the activation. It is volatile state of the component. */
+  /**
+   * The first timer or request whose continuation may outlive the activation. It is volatile state of the component.
+   */
   readonly continues?: Span;
   /** Each such continuation is a stored function, which needs no loader. */
   readonly onlyStoresFunctions?: true;
@@ -441,19 +455,28 @@ export interface HandlerBody {
    * location. See `exactly`.
    */
   readonly inexact: readonly OpaqueConstruct[];
-  /** Present if the handler replies, clears a timer, reads an aliased entry, has a `try` that cannot throw, or is `async`. See `sequentially`. */
+  /**
+   * Present if the handler replies, clears a timer, reads an aliased entry, has a `try` that cannot throw, or is
+   * `async`. See `sequentially`.
+   */
   readonly sequence?: {
     /** The constructs of `inexact` other than those, if the `async` code waits for no promise. */
     readonly inexact: readonly OpaqueConstruct[];
     /** True if an `async` function runs, so that effects may follow the return of the handler. */
     readonly isAsync: boolean;
-    /** The conditions that always hold. A guard that negates one belongs to the `catch` of a block that cannot throw. */
+    /**
+     * The conditions that always hold. A guard that negates one belongs to the `catch` of a block that cannot throw.
+     */
     readonly certain: readonly Term[];
     readonly reply: Reply | undefined;
   };
-  /** The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none */
+  /**
+   * The writes of a summary through aliases. Every other write changes only the cell that it names. @defaultValue none
+   */
   readonly untracked?: readonly UntrackedWrite[];
-  /** The reads of durable fields that no handler writes. `stack` lists the calls that lead to one. @defaultValue none */
+  /**
+   * The reads of durable fields that no handler writes. `stack` lists the calls that lead to one. @defaultValue none
+   */
   readonly storedConstants?: readonly {
     readonly field: string;
     readonly span: Span;

@@ -40,7 +40,8 @@ export function exactly(code: Code): Code | OpaqueConstruct {
 
 /**
  * Like {@link exactly}, but admits late throw sites. A guard is then necessary for its effect, but not sufficient: in
- * `a(); mayThrow(); b()`, the effects have equal guards, and only `a` may happen. Each caller says why it can allow that.
+ * `a(); mayThrow(); b()`, the effects have equal guards, and only `a` may happen. Each caller says why it can allow
+ * that.
  */
 export function exactlyUntilThrow<T extends Code>(code: T): Exact<T> | Inexact<T>;
 export function exactlyUntilThrow(code: Code): Code | OpaqueConstruct {
@@ -67,9 +68,11 @@ function findLateThrow({ throws, effects }: HandlerBody): OpaqueConstruct | unde
 }
 
 /**
- * Like {@link exactlyUntilThrow}, but also admits a reply, `clearTimeout`, a `try` whose block cannot throw, and `async` code that waits for no promise. Such a handler runs in program order and
- * ends within its activation, so its guards and terms are exact. It may also read, but not write, an aliased entry or a part of one. Other
- * handlers may then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`, and must not slice it.
+ * Like {@link exactlyUntilThrow}, but also admits a reply, `clearTimeout`, a `try` whose block cannot throw, and
+ * `async` code that waits for no promise. Such a handler runs in program order and ends within its activation, so its
+ * guards and terms are exact. It may also read, but not write, an aliased entry or a part of one. Other handlers may
+ * then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`, and must not
+ * slice it.
  */
 export function sequentially(handler: Handler): Exact<Handler> | Inexact {
   const { body } = handler;

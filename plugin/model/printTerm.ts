@@ -5,7 +5,9 @@ import { shortName } from "./pureForm.ts";
 import { printReason } from "./reason.ts";
 import { memoise, type Cell, type Term } from "./term.ts";
 
-/** Bounds the subterms that one printed term shows. Terms share subterms, so the full text may be exponentially long. */
+/**
+ * Bounds the subterms that one printed term shows. Terms share subterms, so the full text may be exponentially long.
+ */
 const MAX_PRINTED = 400;
 
 /** Prints a term for users, as close to TypeScript as possible: `m.id`, `hash(m.key) % 4`, `each participants`. */

@@ -15,8 +15,8 @@ export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "
  */
 export type Shape =
   /**
-   * `gives` is the primitive type of the value when it is present. It is absent for a union of several types. `isAliased` says that
-   * a write to a cell with another path may change the value.
+   * `gives` is the primitive type of the value when it is present. It is absent for a union of several types.
+   * `isAliased` says that a write to a cell with another path may change the value.
    */
   | ({ readonly kind: "scalar"; readonly gives?: Primitive; readonly isAliased?: true } & Presence)
   | ({ readonly kind: "map"; readonly value: Shape; readonly lattice?: Lattice } & Presence)
@@ -68,8 +68,8 @@ export interface Field {
    */
   readonly initial: Term;
   /**
-   * The initial value is opaque, but is meant to be an empty collection: the constructor creates only empty ones, or it belongs to
-   * an injected helper. A rule that relies on that must have the runtime check it.
+   * The initial value is opaque, but is meant to be an empty collection: the constructor creates only empty ones, or it
+   * belongs to an injected helper. A rule that relies on that must have the runtime check it.
    */
   readonly mayStartEmpty?: true;
   readonly type: string;
@@ -119,7 +119,9 @@ export interface Column {
   readonly collection?: Shape;
   /** The collection is a `Record<string, T>`, so each of its properties has been validated. */
   readonly isDictionary?: true;
-  /** For a tuple, the types of its required elements. Null stands for one that is not always the same kind of primitive. */
+  /**
+   * For a tuple, the types of its required elements. Null stands for one that is not always the same kind of primitive.
+   */
   readonly positions?: readonly (Primitive | null)[];
 }
 
@@ -155,7 +157,9 @@ export interface Handler {
   readonly from: (Parameter & { readonly roles: readonly string[] }) | undefined;
   /** The assumptions that the handler declares with `@Determines`. @defaultValue none */
   readonly determines?: readonly DeclaredDependency[];
-  /** For a forward, a term that has another value in each activation, and so determines all that the forward carries. */
+  /**
+   * For a forward, a term that has another value in each activation, and so determines all that the forward carries.
+   */
   readonly identifiedBy?: Term;
   /** Undefined for the handler of an external role, which is outside the system. */
   readonly body: HandlerBody | undefined;
@@ -184,7 +188,9 @@ export interface Role {
   readonly undeclared?: readonly string[];
   /** Riven's decorators on the class itself, which the emitter removes. */
   readonly decorators: readonly Span[];
-  /** Other decorators, anywhere on the class or its base classes. `opaque` lists those that the analysis cannot follow. */
+  /**
+   * Other decorators, anywhere on the class or its base classes. `opaque` lists those that the analysis cannot follow.
+   */
   readonly foreignDecorators: readonly Span[];
   /** The foreign decorators that may replace their member by code that uses any other. @defaultValue none */
   readonly wrappers?: readonly Span[];
@@ -197,9 +203,15 @@ export interface Role {
   readonly isSummary?: true;
   /** The optional arguments that the analysis has assumed to be omitted. Only a rewritten system enforces that. */
   readonly omitted?: Omitted;
-  /** The key properties that the analysis has assumed for given or restored entries, by field. A rewritten system checks them. */
+  /**
+   * The key properties that the analysis has assumed for given or restored entries, by field. A rewritten system checks
+   * them.
+   */
   readonly keyProperties?: { readonly [field: string]: readonly string[] };
-  /** Code that can tell durable state from its restored copy. The components that have durable state then restart together. */
+  /**
+   * Code that can tell durable state from its restored copy. The components that have durable state then restart
+   * together.
+   */
   readonly observesRestart?: RestartObservation;
   /** The fields that may start with another value in each instance. The runtime compares the others. */
   readonly mayDiffer?: readonly string[];
@@ -209,7 +221,9 @@ export interface RestartObservation {
   /** A noun phrase that describes the code. */
   readonly why: string;
   readonly span: Span;
-  /** The code is a `pure` function that is not analysed. Where a rule depends on it, it is assumed to observe nothing. */
+  /**
+   * The code is a `pure` function that is not analysed. Where a rule depends on it, it is assumed to observe nothing.
+   */
   readonly isSuspected?: true;
 }
 
@@ -295,7 +309,10 @@ const columnsByPath = memoise(
   (columns: readonly Column[]) => new Map(columns.toReversed().map((column) => [JSON.stringify(column.path), column])),
 );
 
-/** Finds a column. An element of a list or a dictionary of primitives, such as `stops.0` or `headers.host`, counts as an optional column. */
+/**
+ * Finds a column. An element of a list or a dictionary of primitives, such as `stops.0` or `headers.host`, counts as an
+ * optional column.
+ */
 export function findColumn(handler: Handler | undefined, path: readonly string[]): Column | undefined {
   const declared = handler?.payload && columnsByPath(handler.payload.columns).get(JSON.stringify(path));
   const name = path.at(-1);

@@ -76,7 +76,10 @@ export function shortName(name: string): string {
   return exported ?? unexported ?? name;
 }
 
-/** Escapes text for use in a template literal. The result is one well-formed line, which no indentation or encoding changes. */
+/**
+ * Escapes text for use in a template literal. The result is one well-formed line, which no indentation or encoding
+ * changes.
+ */
 export function escapeTemplate(text: string): string {
   return JSON.stringify(text)
     .slice(1, -1)

@@ -39,9 +39,9 @@ export type Term =
       readonly isCount?: true;
     }
   /**
-   * A loop variable, or the parameter of a per-element callback. See comprehension.ts. Each loop has its own `loop` number. These numbers and
-   * the `iterations` of effects come from one counter: an iteration's number is greater than that of its own variable,
-   * and less than those of the variables of nested loops.
+   * A loop variable, or the parameter of a per-element callback. See comprehension.ts. Each loop has its own `loop`
+   * number. These numbers and the `iterations` of effects come from one counter: an iteration's number is greater than
+   * that of its own variable, and less than those of the variables of nested loops.
    */
   | { readonly kind: "element"; readonly loop: number; readonly of: Term }
   /** A value read from the node's mutable state. `gives` is its primitive type when it is present. */
@@ -65,9 +65,15 @@ export type Term =
       readonly display?: string;
       /** The result type of a module function, if known. */
       readonly gives?: Primitive;
-      /** A place where a module function may fail for some values of its arguments, even if guards exclude them at this call. */
+      /**
+       * A place where a module function may fail for some values of its arguments, even if guards exclude them at this
+       * call.
+       */
       readonly failsAt?: Span;
-      /** A call that ends for the messages of the handler that makes it, but may not end for other arguments of the same kinds. */
+      /**
+       * A call that ends for the messages of the handler that makes it, but may not end for other arguments of the same
+       * kinds.
+       */
       readonly partialAt?: Span;
       /** For a message that the handler's guard or types exclude, the result may have another type than `gives`. */
       readonly givesOthers?: true;
@@ -78,8 +84,8 @@ export type Term =
   | { readonly kind: "record"; readonly spreads: readonly Term[]; readonly fields: { readonly [name: string]: Term } }
   /**
    * A deterministic function of `inputs`, its data and control dependences, that no other term expresses. Without
-   * `inputs`, it may depend on anything. `id` is unique within one handler's body, where one object represents the term.
-   * It equals only itself, and only within one loop iteration.
+   * `inputs`, it may depend on anything. `id` is unique within one handler's body, where one object represents the
+   * term. It equals only itself, and only within one loop iteration.
    */
   | {
       readonly kind: "opaque";
@@ -87,7 +93,9 @@ export type Term =
       readonly inputs: readonly Term[] | undefined;
       readonly why: Reason;
       readonly span: Span;
-      /** Set if the term is exactly the result of one call of the clock or of a random source. It then has no `inputs`. */
+      /**
+       * Set if the term is exactly the result of one call of the clock or of a random source. It then has no `inputs`.
+       */
       readonly input?: Input;
     };
 
@@ -232,8 +240,8 @@ export function mapSubterms(term: Term, map: (subterm: Term) => Term): Term {
 }
 
 /**
- * Caches a function of terms, or of other immutable objects, by identity. Terms share subterms, so a recursive function without a cache may take
- * exponential time.
+ * Caches a function of terms, or of other immutable objects, by identity. Terms share subterms, so a recursive function
+ * without a cache may take exponential time.
  */
 export function memoise<T, K extends object = Term>(compute: (term: K) => T): (term: K) => T {
   const known = new WeakMap<K, T>();

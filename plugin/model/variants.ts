@@ -1,6 +1,6 @@
 /**
- * A handler that switches on a discriminated union appears in the model once per variant, as `receive:deliver`. The variants
- * share a method and a message. Senders choose among them by the discriminant.
+ * A handler that switches on a discriminated union appears in the model once per variant, as `receive:deliver`. The
+ * variants share a method and a message. Senders choose among them by the discriminant.
  */
 import type { SendEffect } from "./effect.ts";
 import { findHandler, findRole, type Handler, type Protocol, type Role, type Variant } from "./protocol.ts";
@@ -21,7 +21,9 @@ export function methodsOf(role: Role, handlers: readonly string[]): readonly str
   return [...new Set(handlers.map((name) => messageOf(findHandler(role, name) ?? { name })))];
 }
 
-/** Lists the handlers that a send of `sender` may reach. A payload with a known discriminant reaches only that variant. */
+/**
+ * Lists the handlers that a send of `sender` may reach. A payload with a known discriminant reaches only that variant.
+ */
 export function receiversOf(protocol: Protocol, sender: Handler | undefined, send: SendEffect): readonly Handler[] {
   return send.roles.flatMap((name) => {
     const all = findRole(protocol, name)?.handlers.filter((handler) => messageOf(handler) === send.message) ?? [];

@@ -83,7 +83,10 @@ function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedF
   });
 }
 
-/** Reports two slices that share some statements, although neither contains the other. Statements without effects can cause that. */
+/**
+ * Reports two slices that share some statements, although neither contains the other. Statements without effects can
+ * cause that.
+ */
 function crossingSlices(drafts: readonly Draft[]): readonly Diagnostic[] {
   const slices = drafts.flatMap(({ name, forwarded }) =>
     forwarded.map(({ handler, slice }) => ({ name, handler, span: slice.region.span })),

@@ -1,6 +1,6 @@
 /**
- * The optimizer's third pass: enumerates the legal plans of a role. It combines the candidates, and then finds a key for
- * each component. The number of partitions does not affect legality, so it is left open.
+ * The optimizer's third pass: enumerates the legal plans of a role. It combines the candidates, and then finds a key
+ * for each component. The number of partitions does not affect legality, so it is left open.
  */
 import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";

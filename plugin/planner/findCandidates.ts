@@ -70,8 +70,9 @@ export function calledByClients(protocol: Protocol, role: Role): readonly string
 }
 
 /**
- * Returns the candidate of a field and all state that depends on it, with the timers and start handlers that use no other state.
- * Data flows only into it, as from the log of a replica into its state machine. There is none if that is all of the state.
+ * Returns the candidate of a field and all state that depends on it, with the timers and start handlers that use no
+ * other state. Data flows only into it, as from the log of a replica into its state machine. There is none if that is
+ * all of the state.
  */
 function downstreamOf(role: Role, field: string): readonly (readonly string[])[] {
   const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []).map(inferEffectFootprint);

@@ -1,4 +1,7 @@
-/** Finds the keys by which a refused component can be partitioned instead. Each one is decided by applying the changed plan. */
+/**
+ * Finds the keys by which a refused component can be partitioned instead. Each one is decided by applying the changed
+ * plan.
+ */
 import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, isKeyTerm, isRouteTerm, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 import { catalog } from "../diagnostics/catalog.ts";

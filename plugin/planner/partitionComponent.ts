@@ -71,7 +71,9 @@ export function partitionComponent(
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };
 }
 
-/** Gives the key of a method to those of its variants among `handlers` that have its columns, and no key of their own. */
+/**
+ * Gives the key of a method to those of its variants among `handlers` that have its columns, and no key of their own.
+ */
 function keysOfVariants(
   role: Role,
   by: RequestedComponent["by"],
@@ -98,8 +100,8 @@ function keysOf(by: RequestedComponent["by"], forwards: readonly Forward[]): Req
 }
 
 /**
- * Resolves a key that names both a column of the message and a local that a forward carries. The name means the local unless the
- * forward carries the message too. The rules check the key either way.
+ * Resolves a key that names both a column of the message and a local that a forward carries. The name means the local
+ * unless the forward carries the message too. The rules check the key either way.
  */
 function withLocalKeys(
   role: Role,

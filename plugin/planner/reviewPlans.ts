@@ -13,7 +13,9 @@ import { addHold } from "../rules/wording.ts";
 import { applyPlans } from "./applyPlans.ts";
 import { componentsConcerned, findLegalKeys, refusedPartitioning } from "./legalKeys.ts";
 
-/** Reports each cause once, adds call sites and legal keys to refusals, and warns of accepted steps that gain nothing. */
+/**
+ * Reports each cause once, adds call sites and legal keys to refusals, and warns of accepted steps that gain nothing.
+ */
 export function reviewPlans(
   protocol: Protocol,
   plans: readonly RequestedPlan[],
@@ -70,8 +72,8 @@ function withLegalKeys(protocol: Protocol, plans: readonly RequestedPlan[], diag
 }
 
 /**
- * The rules stop at the first kind of blocker of a partitioning. This function ignores the blamed handlers and asks again, so that
- * the author learns of all the handlers that must change before changing one.
+ * The rules stop at the first kind of blocker of a partitioning. This function ignores the blamed handlers and asks
+ * again, so that the author learns of all the handlers that must change before changing one.
  */
 function withFurtherBlockers(
   protocol: Protocol,
@@ -144,7 +146,9 @@ function callSiteOf({ roles }: Protocol, diagnostic: Diagnostic): readonly Relat
   return [{ message: `\`${found.name}\` reaches that code from here`, span: found.site }];
 }
 
-/** Finds a handler and its statement that lead to a diagnostic's span. A handler that the diagnostic names is preferred. */
+/**
+ * Finds a handler and its statement that lead to a diagnostic's span. A handler that the diagnostic names is preferred.
+ */
 function siteOf(
   handlers: readonly Handler[],
   { span, message, label = "", scenario, related }: Diagnostic,

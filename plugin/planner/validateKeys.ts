@@ -104,7 +104,10 @@ function validateColumns(
   });
 }
 
-/** The type of a key function cannot show that a handler lists its one object, so it offers that object's properties as columns. */
+/**
+ * The type of a key function cannot show that a handler lists its one object, so it offers that object's properties as
+ * columns.
+ */
 function suggestUnlisting(path: readonly string[], handlers: readonly Handler[]): string | undefined {
   return handlers.flatMap((handler) => {
     const [sole, ...others] = handler.payload?.parameters ?? [];
@@ -113,7 +116,9 @@ function suggestUnlisting(path: readonly string[], handlers: readonly Handler[])
   })[0];
 }
 
-/** Suggests the candidate nearest to a misspelled name, or else lists the choices. Returns undefined if there are none. */
+/**
+ * Suggests the candidate nearest to a misspelled name, or else lists the choices. Returns undefined if there are none.
+ */
 function suggest(name: string, candidates: readonly string[], choices: readonly string[]): string | undefined {
   const nearest = nearestName(name, candidates);
   if (nearest !== undefined) return `did you mean \`${nearest}\`?`;

@@ -1,6 +1,6 @@
 /**
- * The interfaces of rewrite rules. Each rule has its own file, with its precondition, mechanism and correctness argument. No
- * other code in the compiler knows a rule by name. A rule works on the model alone and fails closed.
+ * The interfaces of rewrite rules. Each rule has its own file, with its precondition, mechanism and correctness
+ * argument. No other code in the compiler knows a rule by name. A rule works on the model alone and fails closed.
  */
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectComponent.ts";
@@ -29,7 +29,8 @@ export interface Rule<Step, Outcome> {
   /**
    * Checks the rule's precondition.
    *
-   * @param purpose A survey only lists options, and applies none. The rule may then skip checks that merely confirm its proof.
+   * @param purpose A survey only lists options, and applies none. The rule may then skip checks that merely confirm its
+   * proof.
    */
   decide(step: Step, purpose?: "survey"): Verdict<Outcome>;
 }
@@ -161,7 +162,9 @@ export interface Composition {
   readonly codeOf: (component: string) => Role;
 }
 
-/** A safety condition on a whole plan. It re-proves a fact that one step relied on and another step could invalidate. */
+/**
+ * A safety condition on a whole plan. It re-proves a fact that one step relied on and another step could invalidate.
+ */
 export interface CompositionRule {
   readonly name: string;
   /** The condition in one sentence. The rule's file has the argument. */

@@ -95,7 +95,10 @@ function loopAround(region: Region, span: Span): Region | undefined {
 /** A round takes two trips to the coordinator, so a shorter period than this leaves the partitions little time. */
 const MIN_PERIOD_MS = 10;
 
-/** A replicated handler counts as frequent if its message names one key, as the keyed requests do, if the plan gives it a key, or if its timer is fast. */
+/**
+ * A replicated handler counts as frequent if its message names one key, as the keyed requests do, if the plan gives it
+ * a key, or if its timer is fast.
+ */
 function warnOfFrequentRounds({
   role,
   request,

@@ -13,12 +13,17 @@ import type { Ambiguity } from "../analysis/dependencies/compoundKeys.ts";
 
 const MAX_HEADLINE_LENGTH = 100;
 
-/** Returns the first wording that fits in a headline, or else the last. List the wordings from most to least specific. */
+/**
+ * Returns the first wording that fits in a headline, or else the last. List the wordings from most to least specific.
+ */
 export function headline(...wordings: readonly [string, ...string[]]): string {
   return wordings.find(({ length }) => length <= MAX_HEADLINE_LENGTH) ?? wordings.at(-1) ?? wordings[0];
 }
 
-/** Returns the headline "cannot move `subject` to `component`: reason". Long names displace the reason, then the component. */
+/**
+ * Returns the headline "cannot move `subject` to `component`: reason". Long names displace the reason, then the
+ * component.
+ */
 export function cannotMove(subject: string, component: string, reason: string): string {
   const refusal = `cannot move \`${subject}\` to \`${component}\``;
   return headline(`${refusal}: ${reason}`, refusal, `cannot move \`${subject}\``);
@@ -64,7 +69,10 @@ export function requestedAt(request: Span | undefined, what: string): readonly R
   return request === undefined ? [] : [{ message: `the plan requests ${what} here`, span: request }];
 }
 
-/** Returns the proof facts that every split shares: the values that each handler forwards, and the ownership of the state. */
+/**
+ * Returns the proof facts that every split shares: the values that each handler forwards, and the ownership of the
+ * state.
+ */
 export function describeSplit(step: DecouplingStep, { slices, receiver }: Split): readonly string[] {
   const forwards = [...new Set(slices.map(({ handler }) => handler))].map((handler) => {
     const own = slices.filter((one) => one.handler === handler).map(({ slice }) => slice);

@@ -65,7 +65,9 @@ export interface Alarm {
 
 /** The name under which the observer sees continuations. No field can have it. */
 const CELLS = "#continuations";
-/** The same for the promises of the constructor. One cell stands for all of them, although each instance has its own. */
+/**
+ * The same for the promises of the constructor. One cell stands for all of them, although each instance has its own.
+ */
 export const INITIAL_PROMISES = "#constructor";
 const NO_FAILURES: readonly unknown[] = [];
 /** A handler gets a warning once this many of its activations have each compared more containers than `SLOW_WORK`. */

@@ -26,7 +26,9 @@ export class Replaced implements Change {
     this.#length = Array.isArray(container) ? Number(before.get("length")) : 0;
   }
 
-  /** Leaves the entries before the first misplaced one where they are, because a suspended loop would visit them again. */
+  /**
+   * Leaves the entries before the first misplaced one where they are, because a suspended loop would visit them again.
+   */
   undo(): void {
     const { container, before } = this;
     const expected = [...before.keys()];

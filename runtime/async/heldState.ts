@@ -1,11 +1,12 @@
 /**
  * Tracks the state that the locals of continuations may hold across a suspension.
  *
- * A view reports its accesses in any activation, so it only has to keep its identity. But an activation uses the containers
- * that it creates, and small records, without a view. While a continuation may hold such a container, every handler
- * receives the container itself, and its content is compared before and after.
+ * A view reports its accesses in any activation, so it only has to keep its identity. But an activation uses the
+ * containers that it creates, and small records, without a view. While a continuation may hold such a container, every
+ * handler receives the container itself, and its content is compared before and after.
  *
- * The invariant is that all running code knows a container in one form. For the values of promises, see sharedValues.ts.
+ * The invariant is that all running code knows a container in one form. For the values of promises, see
+ * sharedValues.ts.
  */
 import type { ContainerLog } from "../kernel/parts/durablePart.ts";
 import type { StateTracker } from "../kernel/state/membraneTracker.ts";
@@ -109,7 +110,10 @@ export class HeldState {
     for (const container of seen) this.#watch(container);
   }
 
-  /** Merges a holder with those that have opened many of its containers, which would otherwise be lent whenever both run. */
+  /**
+   * Merges a holder with those that have opened many of its containers, which would otherwise be lent whenever both
+   * run.
+   */
   #joinOpeners(holder: Holder, turns: Turns): void {
     const held = new Set(leaderOf(holder).held.flatMap((reference) => reference.deref() ?? []));
     const openers = [...held].flatMap((container) => this.#idle.openedBy(container) ?? []);
@@ -148,8 +152,8 @@ export class HeldState {
   }
 
   /**
-   * Returns what a reaction receives for a value that has waited in a promise. The value, or parts of it, may have entered
-   * the state since, and handlers may by now know them by views.
+   * Returns what a reaction receives for a value that has waited in a promise. The value, or parts of it, may have
+   * entered the state since, and handlers may by now know them by views.
    *
    * @param giver The activation that settled the promise. No other one can know a part of the value that has no pin.
    */
@@ -189,7 +193,10 @@ export class HeldState {
     for (const change of changes) change.observe(tracker);
   }
 
-  /** An idle container that the log does not know, and that has one holder, needs no comparison until it is lent or logged. */
+  /**
+   * An idle container that the log does not know, and that has one holder, needs no comparison until it is lent or
+   * logged.
+   */
   #closeIdle(): void {
     this.#lendUsed();
     const pairs = new Map<Holder, number>();
@@ -208,7 +215,10 @@ export class HeldState {
     this.#log.onAdded ??= (container) => this.#disown(container);
   }
 
-  /** Lends the idle containers that have been changed or stored again, so that the commit does not take them for new ones. */
+  /**
+   * Lends the idle containers that have been changed or stored again, so that the commit does not take them for new
+   * ones.
+   */
   #lendUsed(): void {
     const { fresh } = this.#tracker;
     const found = new Set([...this.#listOpen(), ...(this.#turns?.passed ?? []), ...this.#idle.listChanged()]);
@@ -224,7 +234,9 @@ export class HeldState {
     if (owner !== undefined) this.#claim(container, [owner]);
   }
 
-  /** Lets the activations that have just run keep everything that they received or stored. Call it before the commit. */
+  /**
+   * Lets the activations that have just run keep everything that they received or stored. Call it before the commit.
+   */
   keepFor(ran: readonly Holder[]): void {
     const holders = ran.some((one) => one.leader !== undefined) ? [...new Set(ran.map(leaderOf))] : ran;
     const tracker = this.#tracker;

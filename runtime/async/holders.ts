@@ -31,8 +31,8 @@ export interface Holder {
   /** True if it has a timer that is not cleared, whose `refresh` runs the callback again even after it has fired. */
   readonly mayRevive?: boolean;
   /**
-   * Set once it has revived. Handlers may have received views of its containers in the meantime, and an activation must not
-   * receive a container in both forms. So the holder counts as dead until it resumes.
+   * Set once it has revived. Handlers may have received views of its containers in the meantime, and an activation must
+   * not receive a container in both forms. So the holder counts as dead until it resumes.
    */
   revival?: "due" | "resumed" | undefined;
   /** The containers of the state that its locals may refer to without views. */
@@ -65,7 +65,10 @@ export function leaderOf(holder: Holder): Holder {
   return holder.leader === undefined ? holder : (holder.leader = leaderOf(holder.leader));
 }
 
-/** Holders that keep sharing more containers than these are merged, because each would otherwise search them all in each turn. */
+/**
+ * Holders that keep sharing more containers than these are merged, because each would otherwise search them all in each
+ * turn.
+ */
 export const FEW_SHARED = 256;
 
 /** Makes two holders count as one, which holds whatever either of them does. That is always safe. */

@@ -1,6 +1,6 @@
 /**
- * The `Promise` of protocol code. Native promises cannot be drained synchronously, and cannot be unsettled by a rollback.
- * This one follows ECMA-262 step by step, without subclassing, so its reactions run in the same order.
+ * The `Promise` of protocol code. Native promises cannot be drained synchronously, and cannot be unsettled by a
+ * rollback. This one follows ECMA-262 step by step, without subclassing, so its reactions run in the same order.
  */
 import { isPromise } from "node:util/types";
 import { OPAQUE } from "../../decorators/ambient.ts";
@@ -84,7 +84,9 @@ export class HostedPromise {
     });
   }
 
-  /** Reads a promise without handling it. It is static so that protocol code sees only the members of a native promise. */
+  /**
+   * Reads a promise without handling it. It is static so that protocol code sees only the members of a native promise.
+   */
   static stateOf(promise: HostedPromise): PromiseState {
     return promise.#state;
   }

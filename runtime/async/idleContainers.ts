@@ -1,7 +1,7 @@
 /**
- * A worker or an interval holds every entry that it has ever stored, and rarely uses one again. Such *idle* containers keep a copy
- * of their content between activations, and are compared without being lent. That is much cheaper, and keeps the other handlers of
- * the activation from holding them too.
+ * A worker or an interval holds every entry that it has ever stored, and rarely uses one again. Such *idle* containers
+ * keep a copy of their content between activations, and are compared without being lent. That is much cheaper, and
+ * keeps the other handlers of the activation from holding them too.
  */
 import { isImmutable, isPlainRecord } from "../kernel/state/membraneViews.ts";
 import { mayCapture } from "../kernel/state/walkReferences.ts";
@@ -23,7 +23,8 @@ export class IdleContainers {
   resume(holder: Holder, areStale: boolean): void {
     holder.idle &&= holder.idle.filter((idle) => {
       if (idle.status === "open") return true;
-      // A stored function may have changed a volatile container without being lent it. The views would overwrite that change.
+      // A stored function may have changed a volatile container without being lent it. The views would overwrite that
+      // change.
       const isOutdated = idle.shown !== idle.stored && !hasEntries(idle, idle.stored);
       if (areStale || idle.status === "stale" || isOutdated) {
         holder.held.push(new Weak(idle.container));

@@ -8,11 +8,17 @@ export interface Pin {
   reference?: Reference;
   /** Oldest first. It may repeat a holder, and list dead ones. */
   holders: Holder[];
-  /** The length at which `holders` is pruned. Every pending timer may hold one record, so most changes must not visit them all. */
+  /**
+   * The length at which `holders` is pruned. Every pending timer may hold one record, so most changes must not visit
+   * them all.
+   */
   limit: number;
   /** The holders that know the container itself and are no longer listed, but may revive. */
   dormant?: WeakSet<Holder>;
-  /** The only holder, while it may use the container unwatched. Otherwise a loop would compare all its results in each iteration. */
+  /**
+   * The only holder, while it may use the container unwatched. Otherwise a loop would compare all its results in each
+   * iteration.
+   */
   owner?: Holder | undefined;
 }
 

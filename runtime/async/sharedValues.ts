@@ -1,10 +1,11 @@
 /**
- * Follows the values that promises pass between activations. Their containers need neither views nor comparisons while no field
- * holds them. But they may refer to state, and any activation that knows one may store it while another still has it in a local.
+ * Follows the values that promises pass between activations. Their containers need neither views nor comparisons while
+ * no field holds them. But they may refer to state, and any activation that knows one may store it while another still
+ * has it in a local.
  *
- * Before its code runs, a holder *takes* every such container that it may know: it searches the container for new parts, and
- * leaves a note with the previous holder, which takes it back in the same way. Only the last holder can therefore have changed
- * a container, and nothing is searched while one holder runs alone.
+ * Before its code runs, a holder *takes* every such container that it may know: it searches the container for new
+ * parts, and leaves a note with the previous holder, which takes it back in the same way. Only the last holder can
+ * therefore have changed a container, and nothing is searched while one holder runs alone.
  */
 import { replaceKeys } from "../kernel/state/membraneSettle.ts";
 import { childrenOf, isMutable } from "../kernel/state/walkReferences.ts";
@@ -32,7 +33,10 @@ interface Share {
   readonly reference: Reference | undefined;
 }
 
-/** Holders that keep exchanging values have ever more to take back. They are merged once that amount has grown this often. */
+/**
+ * Holders that keep exchanging values have ever more to take back. They are merged once that amount has grown this
+ * often.
+ */
 export const MAX_GROWTHS = 128;
 const MIN_CREDIT = 8;
 
@@ -87,7 +91,8 @@ export class SharedValues {
   }
 
   /**
-   * Records a holder for each container inside some values, and replaces the parts that are state with their current views.
+   * Records a holder for each container inside some values, and replaces the parts that are state with their current
+   * views.
    *
    * @param giver The holder of the values that have not been shared before.
    */

@@ -1,6 +1,6 @@
 /**
- * Follows the holders that take turns in one activation. One of them may put an object into a container without a view, and
- * the next may take it out again, as with a queue. No comparison would then show that both know the object.
+ * Follows the holders that take turns in one activation. One of them may put an object into a container without a view,
+ * and the next may take it out again, as with a queue. No comparison would then show that both know the object.
  *
  * As with shared values, a container is searched only when it passes from one holder to another.
  */

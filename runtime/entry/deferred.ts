@@ -35,7 +35,8 @@ export async function connect<C extends object>(role: RoleClass<C>, options: Con
 
 /**
  * Hosts one process of a cluster, as `riven start` does. It resolves once the process listens and has recovered its
- * state; the other processes may start in any order. With an empty directory, the process waits for `riven cluster init`.
+ * state; the other processes may start in any order. With an empty directory, the process waits for
+ * `riven cluster init`.
  *
  * @throws Error when the cluster file, the certificate, the data or a port is unusable. Nothing is changed then.
  * @example

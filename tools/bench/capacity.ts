@@ -1,6 +1,6 @@
 /**
- * Measures the capacity of each contender with a core for each process, which is that of its slowest process. The machine has
- * too few cores for that, so each process is measured alone, on its recorded traffic.
+ * Measures the capacity of each contender with a core for each process, which is that of its slowest process. The
+ * machine has too few cores for that, so each process is measured alone, on its recorded traffic.
  */
 import { chooseCores } from "../measure/cores.ts";
 import type { Workload } from "../measure/measurements.ts";
@@ -27,7 +27,10 @@ const WINDOWS = { recording: 20, warmUp: 1.25, replay: 0.25 };
 /** Launches of one process differ, so one that is this close to the slowest may be slower the next time. */
 const CLOSE = 0.85;
 const MOST_FINALISTS = 2;
-/** A real workload has some rejected requests. With more than this for each command, the result would be the cost of an error. */
+/**
+ * A real workload has some rejected requests. With more than this for each command, the result would be the cost of an
+ * error.
+ */
 const MOST_FAILURES = 0.5;
 
 interface Subject {

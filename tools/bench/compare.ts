@@ -1,6 +1,6 @@
 /**
- * Compares systems by two methods: their capacity with a core for each process, and their throughput as a whole under equal CPU
- * limits. Trials alternate between the systems, so that machine noise affects all of them.
+ * Compares systems by two methods: their capacity with a core for each process, and their throughput as a whole under
+ * equal CPU limits. Trials alternate between the systems, so that machine noise affects all of them.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";

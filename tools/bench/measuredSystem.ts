@@ -81,8 +81,8 @@ export class MeasuredSystem {
   }
 
   /**
-   * Warms the system up, then finds the load with the highest throughput under limits. The search windows are not reported as
-   * results, because the best of several noisy windows overestimates the system.
+   * Warms the system up, then finds the load with the highest throughput under limits. The search windows are not
+   * reported as results, because the best of several noisy windows overestimates the system.
    */
   async prepare(): Promise<void> {
     const { warmUpSeconds, seconds, cpuShare } = this.#options.settings;
@@ -103,7 +103,10 @@ export class MeasuredSystem {
     await this.#drain();
   }
 
-  /** Measures without limits first, because a process that was idle must touch its memory again, which is slow under a limit. */
+  /**
+   * Measures without limits first, because a process that was idle must touch its memory again, which is slow under a
+   * limit.
+   */
   async measureRound(): Promise<void> {
     await this.#wake();
     await this.#measureValidWindow("cost", closed(this.#inflight), WARM_LATENCY);

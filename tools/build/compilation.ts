@@ -1,4 +1,7 @@
-/** The compilation of a protocol on disk, which `check`, `build`, `verify` and the commands that run it share through a cache. */
+/**
+ * The compilation of a protocol on disk, which `check`, `build`, `verify` and the commands that run it share through a
+ * cache.
+ */
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {

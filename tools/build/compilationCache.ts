@@ -1,4 +1,7 @@
-/** Keeps the results of compiling a protocol between commands, for as long as all that the compiler has read stays the same. */
+/**
+ * Keeps the results of compiling a protocol between commands, for as long as all that the compiler has read stays the
+ * same.
+ */
 import { statSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";
 import { readCached, writeCached } from "../../plugin/internal.ts";
@@ -55,7 +58,9 @@ function withoutRepeats(observations: readonly Observation[]): readonly Observat
   return [...new Map(observations.map((one) => [JSON.stringify(one), one])).values()];
 }
 
-/** Every installation and every build of Riven writes the bundle anew. When Riven runs from its sources, there is none. */
+/**
+ * Every installation and every build of Riven writes the bundle anew. When Riven runs from its sources, there is none.
+ */
 function identifyBundle(): string | undefined {
   const bundle = new URL("../../plugin/bundle/compiler.cjs", import.meta.url);
   const stats = statSync(bundle, { throwIfNoEntry: false });

@@ -1,6 +1,6 @@
 /**
- * Records all that a synchronous computation learns from the disk. A list of the source files would not do: an import resolves
- * differently once a missing file appears, a `package.json` changes, or a symbolic link leads elsewhere.
+ * Records all that a synchronous computation learns from the disk. A list of the source files would not do: an import
+ * resolves differently once a missing file appears, a `package.json` changes, or a symbolic link leads elsewhere.
  */
 import { createHash } from "node:crypto";
 import fs from "node:fs";
@@ -74,8 +74,8 @@ function inspect(path: string, aspect: Observation["aspect"]): string {
 }
 
 /**
- * Lists what a search for sources may find in a folder. That leaves out logs, an editor's backups, and the output of a build,
- * which would otherwise make the first build of a protocol invalidate its own compilation.
+ * Lists what a search for sources may find in a folder. That leaves out logs, an editor's backups, and the output of a
+ * build, which would otherwise make the first build of a protocol invalidate its own compilation.
  */
 function entriesOf(folder: string): readonly string[] {
   if (basename(folder) === OUTPUT_FOLDER) return [];

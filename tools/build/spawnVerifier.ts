@@ -20,7 +20,10 @@ const TIMEOUT_MINUTES = 5;
 const TIMED_OUT = `The verifier did not end within ${String(TIMEOUT_MINUTES)} minutes.`;
 /** A runaway allocation fills a small heap sooner. */
 const HEAP_MEGABYTES = 1536;
-/** One fatal message ends two processes, one for the rewritten protocol and one for the original, in each of five passes. */
+/**
+ * One fatal message ends two processes, one for the rewritten protocol and one for the original, in each of five
+ * passes.
+ */
 const MAX_RESTARTS = 10;
 
 /** Returns the report, or an error message if the process produced none. */

@@ -1,4 +1,7 @@
-/** Tests the compiler's output against the original before it is written. The command line, bundlers and Jest share this step. */
+/**
+ * Tests the compiler's output against the original before it is written. The command line, bundlers and Jest share this
+ * step.
+ */
 import { join } from "node:path";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";

@@ -31,8 +31,8 @@ const protocols = new BuiltProtocols();
 
 /**
  * A Jest transformer that attaches the verified rewrite to systems that tests import or define, and maps failures in
- * generated code to the protocol's source. It binds promises, timers and inputs to the hosts, compiles TypeScript and JavaScript to CommonJS or ES modules, and throws
- * if a protocol or its plan has errors.
+ * generated code to the protocol's source. It binds promises, timers and inputs to the hosts, compiles TypeScript and
+ * JavaScript to CommonJS or ES modules, and throws if a protocol or its plan has errors.
  *
  * @example
  * ```js
@@ -126,7 +126,10 @@ function bind(source: Source, file: string, isCovered = false): Source {
   return bound === undefined ? source : { ...bound, code: `${bound.code}\n${PROTECT_AMBIENT}\n` };
 }
 
-/** After a test file, Jest empties the objects that it has stored in `globalThis`, although a timer of the file may still run. */
+/**
+ * After a test file, Jest empties the objects that it has stored in `globalThis`, although a timer of the file may
+ * still run.
+ */
 const PROTECT_AMBIENT =
   'Object(globalThis[Symbol.for("riven.ambient")])[Symbol.for("$$jest-protect-from-deletion")] = [];';
 

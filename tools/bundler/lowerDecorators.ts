@@ -4,8 +4,8 @@ import { compilerOptionsIn, hasDecorator } from "../../plugin/internal.ts";
 import { transpile } from "./transpile.ts";
 
 /**
- * Compiles the standard decorators of a module that uses Riven. Oxc, the compiler of Vite 8 and Rolldown, leaves them in
- * its output, which then does not parse. Legacy decorators are left to Oxc, which also emits their metadata.
+ * Compiles the standard decorators of a module that uses Riven. Oxc, the compiler of Vite 8 and Rolldown, leaves them
+ * in its output, which then does not parse. Legacy decorators are left to Oxc, which also emits their metadata.
  *
  * @returns undefined for a module that needs no change.
  */

@@ -31,8 +31,8 @@ const protocols = new BuiltProtocols();
 
 /**
  * A plugin for Vite, Rollup, esbuild, webpack and the other bundlers that unplugin supports. It attaches the verified
- * rewrite to systems that the application imports or defines, and rebuilds `rewritten/` when it is out of date. Errors in
- * a protocol or its plan fail the build.
+ * rewrite to systems that the application imports or defines, and rebuilds `rewritten/` when it is out of date. Errors
+ * in a protocol or its plan fail the build.
  *
  * @example
  * ```ts
@@ -111,7 +111,10 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
   };
 }
 
-/** Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's own compiler sees the source. */
+/**
+ * Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's
+ * own compiler sees the source.
+ */
 function bindModules(): UnpluginOptions {
   let loaders: BuildOptions["loader"];
   const handler = (code: string, file: string): { code: string; map: string | null } | undefined => {
@@ -119,7 +122,8 @@ function bindModules(): UnpluginOptions {
     return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
   };
   const config = (build: BuildOptions): void => {
-    // esbuild gives a module that another plugin has loaded to no further plugin, so its classes could lose their names.
+    // esbuild gives a module that another plugin has loaded to no further plugin, so its classes could lose their
+    // names.
     if ((build.plugins?.length ?? 0) > 1) build.keepNames = true;
     loaders = build.loader;
   };

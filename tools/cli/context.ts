@@ -20,7 +20,10 @@ interface SharedOptions {
 export interface Context {
   readonly io: Io;
   readonly colours: Colours;
-  /** Reports progress: on one self-overwriting line of a terminal, occasionally in a log, or line by line with --verbose. */
+  /**
+   * Reports progress: on one self-overwriting line of a terminal, occasionally in a log, or line by line with
+   * --verbose.
+   */
   readonly progress: (text: string) => void;
   /** Prints an intermediate outcome of a long-running command. The command returns its final outcome instead. */
   readonly show: (outcome: Outcome) => void;

@@ -7,7 +7,10 @@ export interface Io {
   readonly colour: boolean;
   /** True if `err` is a terminal, where a progress line can be redrawn. */
   readonly interactive: boolean;
-  /** Returns the seconds since the process started. Without it, a log gets no progress, and the search for fixes has no time limit. */
+  /**
+   * Returns the seconds since the process started. Without it, a log gets no progress, and the search for fixes has no
+   * time limit.
+   */
   readonly uptime?: () => number;
   /** The width of `out` in characters, if it is a terminal. */
   readonly columns?: number | undefined;

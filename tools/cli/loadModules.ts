@@ -72,7 +72,8 @@ export function requireDriver({ name, clients }: SystemDefinition): void {
 /** Without a role's types, its input would go unvalidated and its stored data could be misread. */
 function requireTypes(system: SystemDefinition, compiled: CompileResult | undefined, folder: string, io: Io): void {
   const path = displayPath(folder, io.cwd);
-  // In code that does not resolve, or with two roles of one name, the schema may describe other types than those that run.
+  // In code that does not resolve, or with two roles of one name, the schema may describe other types than those that
+  // run.
   const ambiguity = compiled?.diagnostics.find(({ code }) => compiled.isUnreadable || code === "RVN133");
   if (ambiguity !== undefined) throw unreadableProtocol(path, ambiguity);
   const schema = compiled === undefined ? undefined : system.schema;
@@ -151,7 +152,9 @@ async function loadSystemFrom(
   return { system: withModules(generated, source), compiled };
 }
 
-/** The schema names roles, so it would also match a subclass, or a class of the same name that is declared elsewhere. */
+/**
+ * The schema names roles, so it would also match a subclass, or a class of the same name that is declared elsewhere.
+ */
 function requireSameClasses(system: SystemDefinition, modules: readonly object[], file: string): void {
   const exported = modules.flatMap((module): unknown[] => Object.values(module));
   for (const { role } of system.roles) {
@@ -180,7 +183,10 @@ async function loadCurrentRewrite(
   return loadRewritten(folder, io);
 }
 
-/** Compares `rewritten/` with the output that a build would write now. Returns undefined if they match or cannot be compared. */
+/**
+ * Compares `rewritten/` with the output that a build would write now. Returns undefined if they match or cannot be
+ * compared.
+ */
 function findStaleness(
   folder: string,
   compiled: CompileResult | undefined,

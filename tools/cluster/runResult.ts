@@ -100,7 +100,10 @@ export function summariseRun(
   };
 }
 
-/** Tests whether activations failed, or messages were rejected or dropped without a crash. That invalidates the measurements. */
+/**
+ * Tests whether activations failed, or messages were rejected or dropped without a crash. That invalidates the
+ * measurements.
+ */
 export function hasFailed({ processes, restarts = 0 }: Pick<RunResult, "processes" | "restarts">): boolean {
   return processes.some(
     ({ failures, rejected = 0, dropped }) => failures + rejected + (restarts > 0 ? 0 : dropped) > 0,

@@ -12,7 +12,8 @@ export function balance<T>(items: readonly T[], count: number, loadOf: (item: T)
 }
 
 /**
- * Gives every node one machine, and each further machine to the node whose machines are busiest. No two nodes share one.
+ * Gives every node one machine, and each further machine to the node whose machines are busiest. No two nodes share
+ * one.
  *
  * @param nodes The processes of each node.
  * @returns For each node, the processes on each of its machines.

@@ -30,7 +30,10 @@ export type Target = (typeof TARGETS)[number];
 export interface PlanOptions {
   /** @defaultValue that of `before`, or `local` */
   readonly target?: Target | undefined;
-  /** The file in use. Its nodes, configuration, partition count, placement and addresses are kept where they still apply. */
+  /**
+   * The file in use. Its nodes, configuration, partition count, placement and addresses are kept where they still
+   * apply.
+   */
   readonly before?: ClusterFile | undefined;
   /** @defaultValue the system's name */
   readonly name?: string | undefined;
@@ -173,8 +176,8 @@ function namedTargetOf({ name: cluster, processes }: ClusterFile): Target | unde
 }
 
 /**
- * Gives each process its earlier address, unless the options ask for other hosts. A new process joins the machine of its
- * node, on the next free ports.
+ * Gives each process its earlier address, unless the options ask for other hosts. A new process joins the machine of
+ * its node, on the next free ports.
  */
 function keepAddresses(
   planned: readonly ClusterProcess[],

@@ -156,7 +156,9 @@ class Search<State, Input, Output> {
     return step.ok ? { ...from, state: step.state, order: { before: from.order, last: operation } } : undefined;
   }
 
-  /** Makes the operations pending that were invoked up to the earliest response. A tie makes two operations concurrent. */
+  /**
+   * Makes the operations pending that were invoked up to the earliest response. A tie makes two operations concurrent.
+   */
   #invokeMore(before: number, remaining: readonly number[]) {
     const pending = [...remaining];
     let deadline = pending.reduce((least, number) => Math.min(least, this.#completedAt(number).returned), Infinity);

@@ -1,9 +1,9 @@
 /**
- * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up `Promise`,
- * the timers, the clock and the random sources at each use: in the host during an activation, and otherwise in Node.
- * It also makes the module record its constants, which a rewritten system freezes.
- * Application code passes through it too, so all other text stays as it is, on its line.
- * The result imports nothing from Riven. See decorators/ambient.ts and runtime/kernel/scope/hostedGlobals.ts.
+ * The transformation that all of Riven's loaders share. It lowers `async` to generators, and makes a module look up
+ * `Promise`, the timers, the clock and the random sources at each use: in the host during an activation, and otherwise
+ * in Node. It also makes the module record its constants, which a rewritten system freezes. Application code passes
+ * through it too, so all other text stays as it is, on its line. The result imports nothing from Riven. See
+ * decorators/ambient.ts and runtime/kernel/scope/hostedGlobals.ts.
  */
 import { readFileSync } from "node:fs";
 import { basename, dirname, join, resolve, sep } from "node:path";
@@ -47,7 +47,10 @@ export function isRivenFile(file: string): boolean {
 
 const dependents = new Map<string, boolean>();
 
-/** Tests for a file of Riven, or of an installed package that does not depend on Riven. One that does may contain protocol code. */
+/**
+ * Tests for a file of Riven, or of an installed package that does not depend on Riven. One that does may contain
+ * protocol code.
+ */
 function isLibraryFile(file: string): boolean {
   const folder = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(file)?.[0];
   if (folder === undefined) return isRivenFile(file);

@@ -1,4 +1,6 @@
-/** The module hook of `riven/register`, in Node's two forms. It runs after the loaders that were registered before it. */
+/**
+ * The module hook of `riven/register`, in Node's two forms. It runs after the loaders that were registered before it.
+ */
 import type { LoadFnOutput, LoadHook, LoadHookContext } from "node:module";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";

@@ -1,6 +1,6 @@
 /**
- * The entry point `riven/register`. It binds the modules of a program to Riven's hosts, which roles need in order to use
- * `async`, promises and timers. It compiles no TypeScript, so it follows the loader that does.
+ * The entry point `riven/register`. It binds the modules of a program to Riven's hosts, which roles need in order to
+ * use `async`, promises and timers. It compiles no TypeScript, so it follows the loader that does.
  *
  * @example
  * ```sh

@@ -130,7 +130,8 @@ export interface MoveOptions {
 
 /**
  * Transfers an instance, with its log if it has one. A process starts only if its record lists exactly the instances
- * that the cluster file gives it, so no interruption lets an instance run twice, and running the command again finishes it.
+ * that the cluster file gives it, so no interruption lets an instance run twice, and running the command again finishes
+ * it.
  *
  * @returns the new cluster file, which the caller must write.
  * @throws Error when a process is running, or the directories or processes are not those of the instance's node.
@@ -231,7 +232,8 @@ function withMove(file: ClusterFile, { instance, process: name, address }: MoveO
 /**
  * Copies the directories of all processes, `<from>/<process>`, into one directory whose logs agree with each other.
  *
- * @param acceptDataLoss Accepts old copies, empty directories, and logs that are lost or disagree, and repairs the copy.
+ * @param acceptDataLoss Accepts old copies, empty directories, and logs that are lost or disagree, and repairs the
+ * copy.
  * @returns the number of logs.
  * @throws Error when a directory is missing or in use, data is lost and that was not accepted, or `to` is not empty.
  */
@@ -340,7 +342,10 @@ function listStoringInstances({ components }: Layout): readonly InstanceAddress[
   });
 }
 
-/** Tests whether a directory is an old copy. One that has never run proves nothing, because its scatter may have been abandoned. */
+/**
+ * Tests whether a directory is an old copy. One that has never run proves nothing, because its scatter may have been
+ * abandoned.
+ */
 function isSuperseded({ record }: Source, sources: readonly Source[]): boolean {
   return sources.some(
     ({ record: other }) =>
@@ -351,7 +356,8 @@ function isSuperseded({ record }: Source, sources: readonly Source[]): boolean {
 }
 
 /**
- * Copies one directory into a directory for each process, `<to>/<process>`. The cluster then needs no `riven cluster init`.
+ * Copies one directory into a directory for each process, `<to>/<process>`. The cluster then needs no
+ * `riven cluster init`.
  *
  * @returns the number of logs.
  * @throws Error when the data is in use or damaged, does not match the cluster's instances, or `to` is not empty.

@@ -13,8 +13,8 @@ export interface Workload {
 }
 
 /**
- * Attributes the runtime's activations of `message` to the compiler's handler `name`, if the column at `path` has a certain
- * value. Without a path, the activations resume that handler's continuations.
+ * Attributes the runtime's activations of `message` to the compiler's handler `name`, if the column at `path` has a
+ * certain value. Without a path, the activations resume that handler's continuations.
  */
 export interface Variant {
   readonly role: string;
@@ -158,7 +158,9 @@ export interface HandlerProfile {
   readonly operations: { readonly [field: string]: number };
   readonly timers: number;
   readonly records: number;
-  /** How often each combination of effects occurs in one activation: `send Role.message`, `read field`, `write field`. */
+  /**
+   * How often each combination of effects occurs in one activation: `send Role.message`, `read field`, `write field`.
+   */
   readonly paths: readonly { readonly effects: readonly string[]; readonly activations: number }[];
   /** The hot values of each column of the payload, and of `from.id`. The hottest comes first. */
   readonly columns: { readonly [column: string]: readonly HotValue[] };

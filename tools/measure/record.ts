@@ -9,8 +9,8 @@ import { sum, timeHandlers } from "./takeProfile.ts";
 
 const LEAST_COMMANDS = 1200;
 /**
- * Trial runs grow by this factor, until one takes this many seconds, or this share of the time for the recording. Cold code is
- * several times as slow, so a shorter trial would leave most of that time unused.
+ * Trial runs grow by this factor, until one takes this many seconds, or this share of the time for the recording. Cold
+ * code is several times as slow, so a shorter trial would leave most of that time unused.
  */
 const TRIAL = { growth: 4, seconds: 2, share: 0.25 };
 /** An instance with less than this share of the busiest one's time cannot be the slowest, even with its sockets. */
@@ -32,7 +32,8 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
       (one) => one === busiestFirst.find(({ role, component }) => role === one.role && component === one.component),
     )
     .filter((one) => trial.timeOf(one) >= NEGLIGIBLE * highest);
-  // At the rate of the busiest instance, timers fire as often for each command, and state lives as long, as at full capacity.
+  // At the rate of the busiest instance, timers fire as often for each command, and state lives as long, as at full
+  // capacity.
   const realistic = (WINDOWS * 1e6) / highest;
   const affordable = (options.seconds * 1e6) / trial.total;
   const commands = Math.round(Math.max(LEAST_COMMANDS, Math.min(realistic, affordable)));

@@ -12,7 +12,9 @@ export interface RecordingOptions extends Configuration {
   readonly workload: Workload;
   /** An upper limit. A short recording has fewer commands in flight. */
   readonly inFlight: number;
-  /** The CPU time that the recording may take, and the least that a replay spends on its warm-up and on its measurement. */
+  /**
+   * The CPU time that the recording may take, and the least that a replay spends on its warm-up and on its measurement.
+   */
   readonly recordingSeconds: number;
   readonly warmUpSeconds: number;
   readonly replaySeconds: number;

@@ -1,7 +1,8 @@
 /**
- * The inputs of one instance during a run of the whole system. They determine its behaviour, so a replay needs none of its peers'
- * handlers. A recording has two files: the script for the measured process, and the traffic for the stand-ins of its peers.
- * Each turn stays serialized until it is replayed, so that it does not burden the garbage collector.
+ * The inputs of one instance during a run of the whole system. They determine its behaviour, so a replay needs none of
+ * its peers' handlers. A recording has two files: the script for the measured process, and the traffic for the
+ * stand-ins of its peers. Each turn stays serialized until it is replayed, so that it does not burden the garbage
+ * collector.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { deserialize, serialize } from "node:v8";

@@ -1,7 +1,7 @@
 /**
- * Measures one process alone: a real runtime with real sockets and a real log, which stand-ins keep saturated with its recorded
- * traffic. Only its clock and its random numbers come from the recording. A process that waits for input pays more for each
- * command, so a run of many processes on few cores overstates their cost.
+ * Measures one process alone: a real runtime with real sockets and a real log, which stand-ins keep saturated with its
+ * recorded traffic. Only its clock and its random numbers come from the recording. A process that waits for input pays
+ * more for each command, so a run of many processes on few cores overstates their cost.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -80,7 +80,10 @@ export async function replay(deployment: Deployment, options: ReplayOptions, par
   };
 }
 
-/** One incarnation of the measured process. Its methods throw {@link Diverged} when it does not do what it did in the recording. */
+/**
+ * One incarnation of the measured process. Its methods throw {@link Diverged} when it does not do what it did in the
+ * recording.
+ */
 class Subject {
   readonly #script: Script;
   readonly #player: ScriptPlayer;

@@ -8,8 +8,8 @@ export const SUBJECT = "subject";
 export const standInName = (instance: number): string => `peer ${String(instance)}`;
 
 /**
- * A replay keeps its process saturated on purpose, and may share the core with others. This factor keeps admission control and
- * heartbeats from reacting to that.
+ * A replay keeps its process saturated on purpose, and may share the core with others. This factor keeps admission
+ * control and heartbeats from reacting to that.
  */
 const SLOWDOWN = 100;
 

@@ -1,6 +1,6 @@
 /**
- * Gives a real runtime its inputs in the recorded order. Messages arrive over many sockets, so their order would otherwise vary,
- * and the recorded answers would no longer fit the questions.
+ * Gives a real runtime its inputs in the recorded order. Messages arrive over many sockets, so their order would
+ * otherwise vary, and the recorded answers would no longer fit the questions.
  */
 import type {
   Acknowledgement,
@@ -56,7 +56,10 @@ export class ScriptPlayer {
     return this.#played >= this.limit;
   }
 
-  /** The arrivals that count as unhandled. While an input is missing none does, because its sender may be waiting for credit. */
+  /**
+   * The arrivals that count as unhandled. While an input is missing none does, because its sender may be waiting for
+   * credit.
+   */
   get backlog(): number {
     return this.#isStarved ? 0 : this.#queued;
   }
@@ -88,7 +91,10 @@ export class ScriptPlayer {
     }
   }
 
-  /** Passes on the arrivals of a turn, and returns false if one is missing. Acknowledgements come first, so none overtakes a message. */
+  /**
+   * Passes on the arrivals of a turn, and returns false if one is missing. Acknowledgements come first, so none
+   * overtakes a message.
+   */
   #release({ senders }: ScriptTurn, { receive, events }: Stage): boolean {
     for (; this.#position < senders.length; this.#position++) {
       const arrival = this.#queues[senders[this.#position] ?? 0]?.shift();

@@ -3,7 +3,9 @@ import type { InputSource } from "../../runtime/index.ts";
 /** The date at which every run begins. */
 const EPOCH = Date.UTC(2030, 0);
 
-/** Returns the virtual clock and a seeded generator, so that an instance draws the same values in every run and replay. */
+/**
+ * Returns the virtual clock and a seeded generator, so that an instance draws the same values in every run and replay.
+ */
 export function seededInputs(seed: number, now: () => number): InputSource {
   let [state, names] = [Math.imul(seed + 1, 0x85ebca6b), 0];
   // SplitMix32

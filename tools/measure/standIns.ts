@@ -1,6 +1,6 @@
 /**
- * Stands in for all peers of a measured process. Each has a real transport and socket, but runs no handlers: it sends what it
- * sent in the recording, once the messages that caused this have arrived.
+ * Stands in for all peers of a measured process. Each has a real transport and socket, but runs no handlers: it sends
+ * what it sent in the recording, once the messages that caused this have arrived.
  */
 import { setTimeout as elapse } from "node:timers/promises";
 import { type DeployedInstance, type Deployment, serverInstances, TcpTransport } from "../../runtime/index.ts";

@@ -123,7 +123,9 @@ export class Station {
     return this.host.channels?.takeAcknowledgements() ?? [];
   }
 
-  /** Yields the timers that are due. The caller applies each before it takes the next, because one may clear another. */
+  /**
+   * Yields the timers that are due. The caller applies each before it takes the next, because one may clear another.
+   */
   *dueTimers(): Generator<Timer> {
     const now = this.#surroundings.now();
     for (const tick of this.#ticks) {

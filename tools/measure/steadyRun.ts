@@ -1,20 +1,22 @@
 /**
  * Runs a whole system in one process under a steady closed-loop load. Each round gives every instance the messages of
- * the round before. The clock is virtual and advances with the completed commands, so a run does not depend on the speed
- * of the machine, and timers fire about as often as they would in production. The simulator's schedulers would fire them
- * arbitrarily.
+ * the round before. The clock is virtual and advances with the completed commands, so a run does not depend on the
+ * speed of the machine, and timers fire about as often as they would in production. The simulator's schedulers would
+ * fire them arbitrarily.
  */
 import type { DeployedInstance, Deployment, Outgoing, StateObserver } from "../../runtime/index.ts";
 import { Station, type Input } from "./station.ts";
 
 /** A run consists of this many windows, with equal numbers of commands and one virtual second each. */
 export const WINDOWS = 6;
-/** The windows before this one are warm-up: the compiler optimizes the code, and the first timeouts have not expired. */
+/**
+ * The windows before this one are warm-up: the compiler optimizes the code, and the first timeouts have not expired.
+ */
 export const FIRST_MEASURED = 3;
 
 /**
- * Drivers often choose an operation by `n % 100`. If the clients ran in step, a window would see only a few remainders. The
- * warm-up therefore spreads the clients over this many operation numbers, if it is long enough.
+ * Drivers often choose an operation by `n % 100`. If the clients ran in step, a window would see only a few remainders.
+ * The warm-up therefore spreads the clients over this many operation numbers, if it is long enough.
  */
 export const PERIOD = 100;
 

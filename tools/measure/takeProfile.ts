@@ -23,7 +23,9 @@ const EQUALLY_BUSY = 0.8;
 const HOT_SHARE = 0.005;
 /** A column drifts if this share of its messages have values that occur in only a part of the run. */
 const DRIFT = 0.1;
-/** A value of a drifting column is hot only above this many occurrences per command, which no operation number reaches. */
+/**
+ * A value of a drifting column is hot only above this many occurrences per command, which no operation number reaches.
+ */
 const HOT_WHILE_DRIFTING = 1.25 / PERIOD;
 const DEEPEST_COLUMN = 3;
 
@@ -242,7 +244,9 @@ class Counter implements Probe {
   }
 }
 
-/** Lists the values that stay frequent. A sequence number is frequent for a while, but spreads evenly over a long run. */
+/**
+ * Lists the values that stay frequent. A sequence number is frequent for a while, but spreads evenly over a long run.
+ */
 function findHotValues(values: Occurrences, messages: number, commands: number): readonly HotValue[] {
   const lasting = [...values].filter(([, { first, last }]) => first === FIRST_MEASURED && last === WINDOWS - 1);
   const drifts = sum(lasting.map(([, { count }]) => count)) < messages * (1 - DRIFT);

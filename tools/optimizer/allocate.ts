@@ -1,9 +1,10 @@
 /**
- * The fifth pass: chooses a plan for each role and a number of partitions for each component, within a budget of machines.
+ * The fifth pass: chooses a plan for each role and a number of partitions for each component, within a budget of
+ * machines.
  *
  * Given a bound on the busiest process, each role needs a minimum number of machines, whatever the other roles do.
- * Bisection on the bound is therefore exact without the flush term, which couples neighbours. Moving single machines then
- * accounts for that term.
+ * Bisection on the bound is therefore exact without the flush term, which couples neighbours. Moving single machines
+ * then accounts for that term.
  */
 import type { Trial } from "../../plugin/internal.ts";
 import type { Calibration } from "../measure/measurements.ts";
@@ -218,7 +219,9 @@ function identify(options: Options, choices: readonly Choice[], withPartitions: 
   );
 }
 
-/** Finds the lowest bound that the budget can meet, without the flush term. Returns undefined if the plans do not fit. */
+/**
+ * Finds the lowest bound that the budget can meet, without the flush term. Returns undefined if the plans do not fit.
+ */
 function bisect(options: Options, budget: number, conditions: Conditions): readonly Choice[] | undefined {
   const meet = (bound: number): readonly Choice[] | undefined => {
     const choices = options.flatMap((own) =>
@@ -304,7 +307,9 @@ function neighbours(choices: readonly Choice[], change: 1 | -1): readonly (reado
   );
 }
 
-/** Rounds all counts to multiples of a number near one of them, which saves links between components that share a key. */
+/**
+ * Rounds all counts to multiples of a number near one of them, which saves links between components that share a key.
+ */
 function aligned(choices: readonly Choice[]): readonly (readonly Choice[])[] {
   const counts = choices.flatMap(({ partitions }) => partitions).filter((count) => count > 1);
   const units = counts.length < 2 ? [] : [...new Set(counts.flatMap((count) => [count - 1, count, count + 1]))];

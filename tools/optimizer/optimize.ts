@@ -1,6 +1,6 @@
 /**
- * The optimizer's passes, in order: profile, find candidates, enumerate legal plans, price and allocate. The
- * optimizer is not trusted. Its result is the text of an ordinary plan, which the compiler reads and checks like any other.
+ * The optimizer's passes, in order: profile, find candidates, enumerate legal plans, price and allocate. The optimizer
+ * is not trusted. Its result is the text of an ordinary plan, which the compiler reads and checks like any other.
  */
 import { basename } from "node:path";
 import { setImmediate as yieldToSignals } from "node:timers/promises";

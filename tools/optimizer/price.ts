@@ -3,8 +3,8 @@
  *
  *     share(n) × work + flush × min(links ÷ commands per event-loop iteration, messages ÷ 2)
  *
- * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the handler,
- * the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
+ * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the
+ * handler, the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
  */
 import { describeFragments, type Fragment } from "../../plugin/internal.ts";
 import { type Component, findHandler, type Role } from "../../plugin/model/index.ts";
@@ -32,8 +32,9 @@ export const FITTED_MACHINES = 46;
 const STATEFUL = 1.7;
 
 /**
- * The profile does not time single functions, so their division among fragments is a guess, and gets this margin. Otherwise
- * `verify(…); reply(sign(…))` would seem to split in equal halves, and beat a partitioning whose shares have been counted.
+ * The profile does not time single functions, so their division among fragments is a guess, and gets this margin.
+ * Otherwise `verify(…); reply(sign(…))` would seem to split in equal halves, and beat a partitioning whose shares have
+ * been counted.
  */
 const GUESSED_SHARE = 1.25;
 

@@ -1,4 +1,7 @@
-/** Runs the compiler's two passes of the optimizer, which find candidates and enumerate legal plans, with a profile as their guide. */
+/**
+ * Runs the compiler's two passes of the optimizer, which find candidates and enumerate legal plans, with a profile as
+ * their guide.
+ */
 import { calledByClients, type Candidates, enumeratePlans, findCandidates, type Trial } from "../../plugin/internal.ts";
 import type { Protocol, Role } from "../../plugin/model/index.ts";
 import type { RoleOption } from "./allocate.ts";
@@ -44,8 +47,8 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
 }
 
 /**
- * Lists the handlers that `--one-address` keeps in one process. A handler that only roles called in the profile is exempt,
- * although its type may permit clients.
+ * Lists the handlers that `--one-address` keeps in one process. A handler that only roles called in the profile is
+ * exempt, although its type may permit clients.
  */
 export function entriesOf({ protocol, role, profile, oneAddress }: ProfiledRole): readonly string[] {
   const isInternal = (handler: string): boolean => {

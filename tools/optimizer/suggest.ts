@@ -1,6 +1,6 @@
 /**
- * Suggests the next change to the protocol. It prices each refused rewrite of the bottleneck's role as if it were legal,
- * and then finds what blocks those that would gain the most. None of these plans is ever written.
+ * Suggests the next change to the protocol. It prices each refused rewrite of the bottleneck's role as if it were
+ * legal, and then finds what blocks those that would gain the most. None of these plans is ever written.
  */
 import { type Diagnostic, helpOf } from "../../plugin/diagnostics/index.ts";
 import {
@@ -199,7 +199,9 @@ function concernsProtocol({ code }: Diagnostic): boolean {
   return code !== "RVN226" && code !== "RVN338" && !code.startsWith("RVN4");
 }
 
-/** Returns the operations per command on a blocking field. Other blockers come first, because they hide further ones. */
+/**
+ * Returns the operations per command on a blocking field. Other blockers come first, because they hide further ones.
+ */
 function usesOf({ profile }: SearchedRole, blocker: Blocker): number {
   if (blocker.kind !== "field") return Number.MAX_VALUE;
   return total(Object.values(profile.handlers), ({ operations }) => operations[blocker.field] ?? 0);

@@ -114,8 +114,9 @@ export function stageComponent(
 }
 
 /**
- * Tests whether entries of different partitions hold one object, of which each partition would get a copy. That is harmless for
- * a shared default, but not for a link that an earlier version has stored. The log does not say which of the two it is.
+ * Tests whether entries of different partitions hold one object, of which each partition would get a copy. That is
+ * harmless for a shared default, but not for a link that an earlier version has stored. The log does not say which of
+ * the two it is.
  */
 export function separatesAliases({ owners = {}, partitions }: ComponentRoute, { fields }: PartitionState): boolean {
   const split = Object.entries(owners).map(

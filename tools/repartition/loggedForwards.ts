@@ -25,8 +25,8 @@ export function requireDelivered(data: string, stored: Layout, node: Node): void
 }
 
 /**
- * Returns the runtime's fields for a new log of a sender. Its numbers must continue above all that the receiver has applied,
- * or the receiver would skip new forwards.
+ * Returns the runtime's fields for a new log of a sender. Its numbers must continue above all that the receiver has
+ * applied, or the receiver would skip new forwards.
  */
 export function continueNumbering(data: string, stored: Layout, node: Node): ReadonlyMap<string, unknown> {
   const applied = [...readLogs(data, stored, node).values()].flatMap((fields) =>

@@ -52,7 +52,9 @@ export function withPart(object: unknown, [name, ...rest]: readonly string[], pa
   return copy;
 }
 
-/** Copies a helper object with the property that `source` has at a path, or without the property if `source` lacks it. */
+/**
+ * Copies a helper object with the property that `source` has at a path, or without the property if `source` lacks it.
+ */
 export function withPartOf(object: unknown, path: readonly string[], source: unknown): unknown {
   const [name, ...rest] = path;
   if (name === undefined) return source;

@@ -42,8 +42,8 @@ export const ROUND = "#round";
 const OWN = "#";
 
 /**
- * Returns the state of the partitions without the runtime's coordination entries. When the coordinator and all partitions
- * agree on the round, the component is quiescent, so rounds can be numbered from the start again.
+ * Returns the state of the partitions without the runtime's coordination entries. When the coordinator and all
+ * partitions agree on the round, the component is quiescent, so rounds can be numbered from the start again.
  *
  * @throws MaintenanceRefusal when a partition has not applied every decision.
  */

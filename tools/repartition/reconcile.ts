@@ -1,6 +1,7 @@
 /**
- * Makes the logs of a node agree again after some were lost, or replaced by old copies. The partitions of a component must
- * share their replicated fields and their coordinator's round, and the sender of a logged channel must not reuse a number.
+ * Makes the logs of a node agree again after some were lost, or replaced by old copies. The partitions of a component
+ * must share their replicated fields and their coordinator's round, and the sender of a logged channel must not reuse a
+ * number.
  */
 import {
   addressOfLog,
@@ -56,7 +57,8 @@ interface Member {
 }
 
 /**
- * Lists the logs that must be rewritten. It is empty for whatever a crash leaves, because the next start completes that.
+ * Lists the logs that must be rewritten. It is empty for whatever a crash leaves, because the next start completes
+ * that.
  *
  * @throws MaintenanceRefusal when a lost partition cannot be given its replicated fields.
  */
@@ -134,7 +136,9 @@ function repair({ instance }: Member, problem: string, state: PartitionState | u
   return { instance, reason: `The log of ${printInstance(instance)} ${problem}.`, state };
 }
 
-/** Takes the replicated fields and the round from the most advanced partition, preferring one that is not an old copy. */
+/**
+ * Takes the replicated fields and the round from the most advanced partition, preferring one that is not an old copy.
+ */
 function repairReplicas(
   logs: Logs,
   partitions: readonly InstanceAddress[],
@@ -207,7 +211,10 @@ function withReplicas(
   return { fields, journals: own?.journals ?? [] };
 }
 
-/** Raises the number of a sender to the last one that its receiver has applied. The receiver would otherwise skip new forwards. */
+/**
+ * Raises the number of a sender to the last one that its receiver has applied. The receiver would otherwise skip new
+ * forwards.
+ */
 function repairSenders(
   logs: Logs,
   partitions: readonly InstanceAddress[],

@@ -27,7 +27,10 @@ export interface RepartitionOptions extends ExchangeOptions {
   readonly deployment: Deployment;
   /** Restricts the command to the components of this name. */
   readonly component?: string | undefined;
-  /** Keeps one copy of an entry that two partitions have, and accepts a key function that moves no entry that can be checked. */
+  /**
+   * Keeps one copy of an entry that two partitions have, and accepts a key function that moves no entry that can be
+   * checked.
+   */
   readonly acceptDataLoss?: boolean | undefined;
   readonly progress?: ((text: string) => void) | undefined;
 }

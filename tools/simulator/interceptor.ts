@@ -13,8 +13,8 @@ import type { Arrival, Packet } from "./network.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 
 /**
- * Middleware around the events of one simulated run. Each hook receives an event and a function `next` that performs the
- * default behaviour. A hook may observe the event, change it, repeat it, or suppress it by not calling `next`.
+ * Middleware around the events of one simulated run. Each hook receives an event and a function `next` that performs
+ * the default behaviour. A hook may observe the event, change it, repeat it, or suppress it by not calling `next`.
  */
 export interface Interceptor {
   /** A process is created, at the start of the run or after a crash. `next` recovers its state from the log. */

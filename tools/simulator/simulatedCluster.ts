@@ -372,8 +372,8 @@ function positionOf(
 }
 
 /**
- * A round or a logged forward records its number even if its writes change nothing, as when it clears an empty map. The runtime's
- * fields begin with `#`, and the number of a forward is stored under the name of its sender.
+ * A round or a logged forward records its number even if its writes change nothing, as when it clears an empty map. The
+ * runtime's fields begin with `#`, and the number of a forward is stored under the name of its sender.
  */
 function changesFields(record: ReturnType<typeof decodeRecord>, { instances }: Deployment): boolean {
   const isOwn = (container: number, name: unknown): boolean =>

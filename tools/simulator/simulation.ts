@@ -56,10 +56,11 @@ const FAULTY_STEPS = 5_000;
  * Runs a system in this process until it is quiescent, has taken `maxSteps` steps, or violates ownership.
  *
  * The scheduler resolves all nondeterminism: which message arrives next, when a timer fires, when a client issues an
- * operation, when a sync completes, and which faults occur. Hosts and routing are those of the real runtime, and payloads
- * pass through the real codec.
+ * operation, when a sync completes, and which faults occur. Hosts and routing are those of the real runtime, and
+ * payloads pass through the real codec.
  *
- * @throws HostCallError if a handler performs I/O, or uses the clock, a timer or a random source in a module that no loader has bound.
+ * @throws HostCallError if a handler performs I/O, or uses the clock, a timer or a random source in a module that no
+ * loader has bound.
  * @throws Error if a class cannot be constructed.
  * @example
  * const deployment = deploy(system, { clients: 2 });

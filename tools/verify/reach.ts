@@ -1,4 +1,6 @@
-/** Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise. */
+/**
+ * Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise.
+ */
 import { inspect } from "node:util";
 import { coordinationKind, type Deployment, printInstance, resumptionOf } from "../../runtime/index.ts";
 import type { SimulatedRun } from "../simulator/index.ts";

@@ -36,8 +36,9 @@ export function isPartitionedState(deployment: Deployment, { cell, instance }: A
 }
 
 /**
- * Tests whether an access is to a container that lies above the routing key, such as a row of a `Tally` that is partitioned by
- * source. Each partition creates its own copy of the container, so only the entries in it are cells of the original.
+ * Tests whether an access is to a container that lies above the routing key, such as a row of a `Tally` that is
+ * partitioned by source. Each partition creates its own copy of the container, so only the entries in it are cells of
+ * the original.
  */
 export function isAboveRoutingKey(deployment: Deployment, { cell, instance }: Access): boolean {
   let depth = 0;
@@ -75,8 +76,8 @@ export function isCoordinator(deployment: Deployment, instance: DeployedInstance
 }
 
 /**
- * Tests whether a role repeats logged forwards after a restart. Its activations may then span several incarnations, in any
- * order. Such a role claims to have only durable state, so the place of a restart in the replay should not matter.
+ * Tests whether a role repeats logged forwards after a restart. Its activations may then span several incarnations, in
+ * any order. Such a role claims to have only durable state, so the place of a restart in the replay should not matter.
  */
 export function logsForwards({ table }: Deployment, role: string): boolean {
   return Object.values(table.roles[role]?.components ?? {}).some(({ logsForwardsTo }) => logsForwardsTo !== undefined);

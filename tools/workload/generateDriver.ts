@@ -245,7 +245,10 @@ function isRecord(value: unknown): value is object {
   return typeof value === "object" && value !== null && !(Symbol.iterator in value);
 }
 
-/** Lists the properties of a payload and of the records nested in it. The last element of a list counts as the list's property. */
+/**
+ * Lists the properties of a payload and of the records nested in it. The last element of a list counts as the list's
+ * property.
+ */
 function propertiesIn(payload: unknown): readonly (readonly [string, unknown])[] {
   return Object.entries(isRecord(payload) ? payload : {}).flatMap(([name, value]: [string, unknown]) => {
     const last: readonly unknown[] = Array.isArray(value) ? value.slice(-1) : [];

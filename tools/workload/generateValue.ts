@@ -1,4 +1,6 @@
-/** Generates values from schemas. Choosing 0 every time gives the simplest value, so shrinking choices shrinks values. */
+/**
+ * Generates values from schemas. Choosing 0 every time gives the simplest value, so shrinking choices shrinks values.
+ */
 import type { Definitions, NamedSchema, Schema } from "../../decorators/schema.ts";
 import type { Choose } from "../../runtime/index.ts";
 

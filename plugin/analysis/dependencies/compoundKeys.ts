@@ -13,11 +13,12 @@
  *   writes each element of an array as exactly one value, or throws.
  * - A call of a function that is declared `injective`.
  *
- * A template may also begin or end with configuration, and configuration may choose between two forms of one key. Both are
- * fixed for all entries of a node, provided that every access uses the same configuration. Senders need not know it.
+ * A template may also begin or end with configuration, and configuration may choose between two forms of one key. Both
+ * are fixed for all entries of a node, provided that every access uses the same configuration. Senders need not know
+ * it.
  *
- * Templates may differ in a tag before or after a separator, as `hits:${user}` and `lock:${user}` do. Their segments are found
- * by counting separators, so one function recovers them from all these keys.
+ * Templates may differ in a tag before or after a separator, as `hits:${user}` and `lock:${user}` do. Their segments
+ * are found by counting separators, so one function recovers them from all these keys.
  *
  * A segment is recovered as a value of its type, so it must have the same type in every access to the collection.
  */
@@ -216,7 +217,10 @@ function compoundOfTemplate(handler: Handler | undefined, { texts, values }: Pie
   return { id: name(texts), family, segments, texts };
 }
 
-/** The text at one end of a template, reduced to the separator that borders on the segments and the number of its occurrences. */
+/**
+ * The text at one end of a template, reduced to the separator that borders on the segments and the number of its
+ * occurrences.
+ */
 interface Tag {
   readonly separator: string;
   readonly count: number;
@@ -305,7 +309,10 @@ function isDelimited(type: Spelling | undefined, neighbour: string | undefined):
   return alphabet !== undefined && neighbour !== undefined && !alphabet.test(neighbour);
 }
 
-/** Returns a term that extracts a segment from any key `whole` of the family, or undefined if that is not a parsable template. */
+/**
+ * Returns a term that extracts a segment from any key `whole` of the family, or undefined if that is not a parsable
+ * template.
+ */
 export function readSegment(compound: Compound, index: number, whole: Term): Term | undefined {
   const { before, after, inner } = tagsOf(compound.texts);
   const keep = (text: Term, { separator }: Tag, ...range: readonly number[]): Term =>

@@ -1,7 +1,7 @@
 /**
- * Dependencies that a handler declares. `@Determines("a", "b")` states that messages with equal `a` have equal `b`,
- * so `b` is an unknown function of `a`, specific to the handlers that the declaration names. State that only they access may then be
- * keyed by `a` although its messages are routed by `b`.
+ * Dependencies that a handler declares. `@Determines("a", "b")` states that messages with equal `a` have equal `b`, so
+ * `b` is an unknown function of `a`, specific to the handlers that the declaration names. State that only they access
+ * may then be keyed by `a` although its messages are routed by `b`.
  *
  * The senders guarantee the assumption. However, they may be able to do so only because the component gives all of them
  * the same answer, as when the first writer wins. Partitioning would then break it, because each partition would have
@@ -62,8 +62,8 @@ export interface ComponentSends {
 }
 
 /**
- * Finds a message-flow path to one of `targets` from a send that depends on the component's state. The send may run in another
- * component, which received the value in a forward and may have stored it.
+ * Finds a message-flow path to one of `targets` from a send that depends on the component's state. The send may run in
+ * another component, which received the value in a forward and may have stored it.
  */
 export function findStateDependentPath(
   component: ComponentSends,

@@ -82,7 +82,10 @@ function isReadingOf(compound: Compound, index: number, term: Term): boolean {
   return readings.some((reading) => sameTerm(reading, written)) || isSplitOff(term, compound, index);
 }
 
-/** Rewrites `substring` as `slice`. They agree without negative positions, because the separators exist and are in order. */
+/**
+ * Rewrites `substring` as `slice`. They agree without negative positions, because the separators exist and are in
+ * order.
+ */
 function withSlices(term: Term): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map(withSlices);

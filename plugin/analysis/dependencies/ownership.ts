@@ -1,7 +1,7 @@
 /**
  * An ownership is the function that maps an entry's key to its routing key: the identity, a segment of a compound key,
- * or a function of the key or of its segments. An entry has one key, so it has one partition under any ownership. The rules must show that
- * every handler that accesses the entry is routed by the value of this function.
+ * or a function of the key or of its segments. An entry has one key, so it has one partition under any ownership. The
+ * rules must show that every handler that accesses the entry is routed by the value of this function.
  */
 import type { KeySegment } from "../../model/component.ts";
 import type { Handler } from "../../model/protocol.ts";
@@ -74,13 +74,18 @@ function extractions(handler: Handler | undefined, key: Term, whole: Term): read
   });
 }
 
-/** Expresses a function of several segments in terms of `KEY`. A function of a single segment has a simpler ownership. */
+/**
+ * Expresses a function of several segments in terms of `KEY`. A function of a single segment has a simpler ownership.
+ */
 function overSegments(handler: Handler | undefined, key: Term, route: Term): Term {
   const used = extractions(handler, key, KEY).filter(({ of, is }) => replaceTerm(route, of, is) !== route);
   return used.length > 1 ? used.reduce((image, { of, is }) => replaceTerm(image, of, is), route) : route;
 }
 
-/** Tests whether `image` has one value per entry, given that 0 and -0 are the same key. `variable` stands for `term` in it. */
+/**
+ * Tests whether `image` has one value per entry, given that 0 and -0 are the same key. `variable` stands for `term` in
+ * it.
+ */
 export function isZeroSafe(handler: Handler | undefined, term: Term, image: Term, variable = KEY): boolean {
   return primitiveIfPresent(handler, term) === "string" || ignoresSignOfZero(image, variable);
 }

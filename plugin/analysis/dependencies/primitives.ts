@@ -104,8 +104,8 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
 }
 
 /**
- * Tests for `JSON.stringify(list)` or `list.join("/")`, if every message has that list of strings, numbers or booleans. The
- * result then depends only on values that serialization preserves.
+ * Tests for `JSON.stringify(list)` or `list.join("/")`, if every message has that list of strings, numbers or booleans.
+ * The result then depends only on values that serialization preserves.
  */
 export function isTextOfList(
   handler: Handler | undefined,

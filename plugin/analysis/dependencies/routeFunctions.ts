@@ -1,11 +1,11 @@
 /**
  * The functions that senders may evaluate to choose a partition. The sender must compute the value that the receiver
- * would compute, and it should not fail, because all messages without a key share one partition.
- * These functions are therefore total and printable (printableKey.ts), and take only strings,
- * numbers, bigints and booleans, or the text of a list of those, which serialization preserves. The term of a module function says whether it
- * may fail for any values of its arguments, because the guards and the `try` of a handler do not protect a sender.
- * Wrapping a function in `pure` or `injective` declares that it does not. These checks miss some failures that a guard
- * hides, so the runtime also tolerates an exception (`partitionOfMessage`).
+ * would compute, and it should not fail, because all messages without a key share one partition. These functions are
+ * therefore total and printable (printableKey.ts), and take only strings, numbers, bigints and booleans, or the text of
+ * a list of those, which serialization preserves. The term of a module function says whether it may fail for any values
+ * of its arguments, because the guards and the `try` of a handler do not protect a sender. Wrapping a function in
+ * `pure` or `injective` declares that it does not. These checks miss some failures that a guard hides, so the runtime
+ * also tolerates an exception (`partitionOfMessage`).
  */
 import { tupleOf } from "../../model/comprehension.ts";
 import { pureForm } from "../../model/pureForm.ts";
@@ -63,7 +63,8 @@ function isTotal(handler: Handler, term: Term): boolean {
     case "module":
       return term.args.every((arg) => hasOneType(handler, arg)); // `thrownByFunctions` checks their bodies
     case "method":
-      // With constant arguments, as in `replace(/\s/g, "")` or `toFixed(2)`, no message makes a method of a primitive fail.
+      // With constant arguments, as in `replace(/\s/g, "")` or `toFixed(2)`, no message makes a method of a primitive
+      // fail.
       if (
         term.args.slice(1).every(isConstant) &&
         (types[0] !== "unknown" || (form.name === "join" && holdsPrimitives(handler, term.args[0])))
@@ -89,12 +90,16 @@ function isTotal(handler: Handler, term: Term): boolean {
   }
 }
 
-/** Tests whether an argument has the type for which its function was analysed, which a guard may have narrowed otherwise. */
+/**
+ * Tests whether an argument has the type for which its function was analysed, which a guard may have narrowed
+ * otherwise.
+ */
 function hasOneType(handler: Handler, term: Term): boolean {
   if (termsWithin(term).some((one) => one.kind === "pure" && one.givesOthers === true)) return false;
   if (term.kind !== "pure" || term.args.length === 0 || primitiveOfTerm(handler, term) !== "unknown") return true;
   const form = pureForm(term.name, term.args.length);
-  // A function is analysed again for all values of a column that is its argument, but not of a column inside an argument.
+  // A function is analysed again for all values of a column that is its argument, but not of a column inside an
+  // argument.
   if (form?.kind === "tuple")
     return term.args.every((arg) =>
       arg.kind === "pure" ? hasOneType(handler, arg) : primitiveOfTerm(handler, arg) !== "unknown",
@@ -142,7 +147,10 @@ export function withArgumentTypes(handler: Handler | undefined, term: Term): Ter
   return { ...term, args, ...(isFunction && { takes: args.map((arg) => primitiveOfTerm(handler, arg)) }) };
 }
 
-/** Marks the functions to which another handler would pass other types. Nothing is known about such a call, which may not end. */
+/**
+ * Marks the functions to which another handler would pass other types. Nothing is known about such a call, which may
+ * not end.
+ */
 export function forOtherTypes(handler: Handler | undefined, term: Term, span: Span): Term {
   if (term.kind !== "pure") return term;
   const args = term.args.map((arg) => forOtherTypes(handler, arg, span));

@@ -1,9 +1,10 @@
 /**
  * Removes logs and metrics from the handlers, because they are not part of the history.
  *
- * A counter is a volatile field of numbers and flags that only inert statements access. A statement is inert if it writes nothing but
- * counters; see `InertStatement`. The largest sets that satisfy both conditions are correct: whatever such a statement
- * reads, the activation continues after it in the same state, apart from the counters, and no other statement reads those.
+ * A counter is a volatile field of numbers and flags that only inert statements access. A statement is inert if it
+ * writes nothing but counters; see `InertStatement`. The largest sets that satisfy both conditions are correct:
+ * whatever such a statement reads, the activation continues after it in the same state, apart from the counters, and no
+ * other statement reads those.
  */
 import type { Access, HandlerBody, InertStatement, Operand, Region } from "../../model/effect.ts";
 import { startsEmpty, type Field, type Protocol, type Role, type Shape } from "../../model/protocol.ts";
@@ -53,7 +54,9 @@ function mayCount({ is, durable }: Field): boolean {
   return !durable && is.kind === "state" && isBounded(is.shape);
 }
 
-/** A partition starts without the durable entries of other partitions, even those that its type says are always there. */
+/**
+ * A partition starts without the durable entries of other partitions, even those that its type says are always there.
+ */
 function mayBeTrimmed(role: Role, { cell: { field, keys } }: Access): boolean {
   const isDurable = role.fields.some(({ name, durable }) => durable && name === field.split(".")[0]);
   return isDurable && !startsEmpty(role, field) && keys.some(({ kind }) => kind === "literal");

@@ -4,7 +4,10 @@ import { memoise } from "../../model/term.ts";
 import { inferFootprint, stateFields } from "./inferFootprints.ts";
 
 export interface ExactPart {
-  /** The role without its inexact and opaque handlers. It may have late throw sites; see uniqueKeys.ts and inferGates.ts. */
+  /**
+   * The role without its inexact and opaque handlers. It may have late throw sites; see uniqueKeys.ts and
+   * inferGates.ts.
+   */
   readonly exact: Exact<Role>;
   /** Tests whether one of those handlers may access a field. The exact part has every access to any other field. */
   readonly unclear: (field: string) => boolean;

@@ -19,7 +19,9 @@ export interface StateAccess {
   /** Undefined for a read. */
   readonly write: WriteOperation | undefined;
   readonly span: Span;
-  /** The code names one entry. The access covers the field only because the entry's object may be stored elsewhere too. */
+  /**
+   * The code names one entry. The access covers the field only because the entry's object may be stored elsewhere too.
+   */
   readonly isAliased?: true;
   /** The code only reads a value that the constructor has drawn, which counts as a write. */
   readonly isDrawn?: true;
@@ -75,7 +77,8 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
     const write = writeOf(effect);
     return write === undefined ? [] : [{ ...write, span: effect.span }];
   });
-  // A replacement of a collection conflicts with every access to its entries, so fetching the collection adds no conflict.
+  // A replacement of a collection conflicts with every access to its entries, so fetching the collection adds no
+  // conflict.
   const isImplied = ({ onlyLocates, cell: { field } }: Access): boolean => {
     const is = onlyLocates && findStateField(role, field)?.is;
     const isCollection = is?.kind === "state" && (is.shape.kind === "map" || is.shape.kind === "set");

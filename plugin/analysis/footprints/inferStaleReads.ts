@@ -13,7 +13,10 @@ export interface Causes {
   readonly effects: readonly number[] | undefined;
 }
 
-/** Finds a shortest message path from one of `causes` to one of the handlers `inputs` of the same role, or to a reply that one awaits. */
+/**
+ * Finds a shortest message path from one of `causes` to one of the handlers `inputs` of the same role, or to a reply
+ * that one awaits.
+ */
 export function findPath(
   flow: MessageFlow,
   role: Role,

@@ -1,12 +1,14 @@
-/** Finds the statement that an author must change, when a refusal is about a value or an access that shows up elsewhere. */
+/**
+ * Finds the statement that an author must change, when a refusal is about a value or an access that shows up elsewhere.
+ */
 import { sortOf } from "../../model/comprehension.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { sameTerm, termsWithin, type Cell, type Term } from "../../model/term.ts";
 
 /**
- * Finds the last statement that gave an offending value to a local variable on which an effect depends. Returns undefined if the
- * effect computes that value itself.
+ * Finds the last statement that gave an offending value to a local variable on which an effect depends. Returns
+ * undefined if the effect computes that value itself.
  */
 export function originOf({ root }: HandlerBody, id: number, offends: (value: Term) => boolean): Span | undefined {
   const path = pathTo(root, ({ effects }) => effects.includes(id));

@@ -11,8 +11,8 @@ export function isDurable(role: Role, effect: Effect): boolean {
 }
 
 /**
- * Lists a handler's reads of fields that may depend on a record. A field does if a handler writes it that makes a record, or that
- * reads such a field.
+ * Lists a handler's reads of fields that may depend on a record. A field does if a handler writes it that makes a
+ * record, or that reads such a field.
  *
  * @param code A role, projected onto one component.
  * @param counts Selects the handlers whose records matter.

@@ -1,6 +1,7 @@
 /**
- * A handler may create an entry under a random id that it draws. No sender can route by that id, so the handler instead draws
- * again until the id belongs to the partition on which it runs. rules/partitioning/dependencies.ts has the argument.
+ * A handler may create an entry under a random id that it draws. No sender can route by that id, so the handler instead
+ * draws again until the id belongs to the partition on which it runs. rules/partitioning/dependencies.ts has the
+ * argument.
  */
 import type { Draw } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -15,7 +16,9 @@ import type { KeyPolicy } from "./inferKeys.ts";
 import type { KeyProblem } from "./keyProblem.ts";
 import { hasKeysAt, keySegmentOf } from "./keyTerms.ts";
 
-/** With fewer bits, two draws may collide, and losing some bits to the choice of a partition would make that likelier. */
+/**
+ * With fewer bits, two draws may collide, and losing some bits to the choice of a partition would make that likelier.
+ */
 export const MIN_BITS = 120;
 
 export interface DrawBlocker {
@@ -92,7 +95,9 @@ function withIdColumn(handler: Handler | undefined): Handler | undefined {
 
 const ENCODINGS = ["hex", "base64", "base64url"] as const;
 
-/** Replaces the one input of a key by {@link ID}. Returns undefined unless it is the text of a draw with enough bits. */
+/**
+ * Replaces the one input of a key by {@link ID}. Returns undefined unless it is the text of a draw with enough bits.
+ */
 function withId(key: Term): { readonly key: Term; readonly source: Pick<Draw, "encoding"> } | undefined {
   const [draw, ...others] = leavesOf(key).filter((leaf) => leaf.kind === "opaque");
   if (draw?.input === undefined || draw.input.bits < MIN_BITS || others.length > 0) return undefined;

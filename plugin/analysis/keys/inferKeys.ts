@@ -126,7 +126,8 @@ export function solveKeys(
 /**
  * Extends a partial policy by one choice, recursively, until it is complete or contradicts an access.
  *
- * @param checked The number of leading `keys` whose handlers have a place for each field, and match it. No later choice changes that.
+ * @param checked The number of leading `keys` whose handlers have a place for each field, and match it. No later choice
+ * changes that.
  */
 function extend(
   problem: KeyProblem,

@@ -127,7 +127,8 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
   if (key !== undefined && sameTerm(term, key) && computed !== undefined) {
     return { kind: "two-forms", access: bad, route: key, other: computed };
   }
-  // An access under the routing key does have a key if another handler routes by a function of it. That case is reported below.
+  // An access under the routing key does have a key if another handler routes by a function of it. That case is
+  // reported below.
   if (key === undefined || (sameTerm(term, key) && isIdentity(place.ownership)))
     return { kind: "keyless", access: bad };
   const sameHandler = accessesWith(problem, mismatch.handler, key, term);

@@ -73,8 +73,9 @@ export function routesFor(problem: KeyProblem, access: StateAccess, place: KeyPl
 }
 
 /**
- * Returns the functions of columns that occur in a handler's state keys and that its senders can evaluate, and the elements of
- * lists and dictionaries that occur there. An element that may be missing is no key, but its refusal is the relevant one.
+ * Returns the functions of columns that occur in a handler's state keys and that its senders can evaluate, and the
+ * elements of lists and dictionaries that occur there. An element that may be missing is no key, but its refusal is the
+ * relevant one.
  */
 export function functionKeys(problem: KeyProblem, handler: Handler): readonly KeyTerm[] {
   if (problem.scope === undefined || handler.trigger.kind !== "message") return [];

@@ -22,7 +22,10 @@ function rank(handler: Handler, key: RouteTerm): number {
   return cells.some(({ keys: [first] }) => first !== undefined && sameTerm(first, key)) ? 0 : 1;
 }
 
-/** Tests whether a column's type lists its values, or the handler acts only on messages in which it equals a fixed value. */
+/**
+ * Tests whether a column's type lists its values, or the handler acts only on messages in which it equals a fixed
+ * value.
+ */
 export function hasFewValues(handler: Handler, key: Term): boolean {
   if (key.kind === "payload" && findColumn(handler, key.path)?.listed === true) return true;
   return (

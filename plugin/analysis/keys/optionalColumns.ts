@@ -5,8 +5,9 @@ import type { Term } from "../../model/term.ts";
 import { replaceTerm } from "../dependencies/equations.ts";
 
 /**
- * Gives each column a fallback where a test has shown that it is present, as in `m.zone?.trim() ?? "none"`. The result fails for
- * the same messages as the key, and its parts have definite types. It serves only for checks, and is never printed.
+ * Gives each column a fallback where a test has shown that it is present, as in `m.zone?.trim() ?? "none"`. The result
+ * fails for the same messages as the key, and its parts have definite types. It serves only for checks, and is never
+ * printed.
  */
 export function withFallbacks(handler: Handler, term: Term): Term {
   if (term.kind !== "pure") return term;
@@ -27,8 +28,8 @@ export function withFallbacks(handler: Handler, term: Term): Term {
 }
 
 /**
- * Omits the columns that may be missing: those that have a fallback, that are only tested or printed, or that a module function
- * receives (`thrownByFunctions` covers their absence). The columns that remain are required.
+ * Omits the columns that may be missing: those that have a fallback, that are only tested or printed, or that a module
+ * function receives (`thrownByFunctions` covers their absence). The columns that remain are required.
  */
 export function withoutOptionalColumns(term: Term): Term {
   if (term.kind !== "pure") return term;

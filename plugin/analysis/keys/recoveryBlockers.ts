@@ -117,10 +117,15 @@ function isOwnKey(term: Term | undefined): term is OwnKey {
 
 type OwnKey = Extract<Term, { readonly kind: "element" }> & { readonly of: Extract<Term, { readonly kind: "read" }> };
 
-/** The functions by which a delay may depend on the clock. No reading of it decides whether their result is infinite. */
+/**
+ * The functions by which a delay may depend on the clock. No reading of it decides whether their result is infinite.
+ */
 const DELAY_FUNCTIONS: ReadonlySet<string> = new Set(["-", "Math.max", "Math.min"]);
 
-/** Lists the terms of an effect, apart from the clock in a delay. A timer may fire at any moment, so nothing observes that reading. */
+/**
+ * Lists the terms of an effect, apart from the clock in a delay. A timer may fire at any moment, so nothing observes
+ * that reading.
+ */
 function observedTermsOf(effect: Effect): readonly Term[] {
   const withoutClock = (term: Term): readonly Term[] => {
     if (term.kind === "opaque" && isWallClock(term.input)) return [];

@@ -134,8 +134,8 @@ export function isTestedAt(tested: readonly Term[], written: readonly Term[], co
 }
 
 /**
- * Tests whether a guard of a handler is one of `others`. The same test before and after a write that may change its result
- * is two guards.
+ * Tests whether a guard of a handler is one of `others`. The same test before and after a write that may change its
+ * result is two guards.
  */
 export function isSharedGuard(
   component: ComponentView,

@@ -79,7 +79,8 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
       ) &&
       guards.every((one) => impliedBy([one], writtenGuards(mark)) || isOfElement(one));
     if (!isRepeated) return done(notMonotone(item, guard));
-    // Each size of the element's own set is seen once after an addition. A new element need not change the size of any other.
+    // Each size of the element's own set is seen once after an addition. A new element need not change the size of any
+    // other.
     const set = { field: cell.field, keys: cell.keys.slice(0, -1) };
     const isNewSize = (one: Cell): boolean => isSamePlace(one, set) && mark.effect.id < item.handler.after(one);
     once ??= exact.length > 0 && tested.every(isNewSize) ? { keys: set.keys, mark } : undefined;
@@ -110,7 +111,8 @@ export function controlDependenceOf(component: ComponentView, item: EffectView):
 function notMonotone(item: EffectView, { formula, span }: Guard): OrderBlocker {
   const [term] = termsIn(formula);
   const negated = absentCell(formula) !== undefined;
-  // The operands of `&&` share the span of their condition, and only one of them is at fault. A comparison has no span of its own.
+  // The operands of `&&` share the span of their condition, and only one of them is at fault. A comparison has no span
+  // of its own.
   const isOperand = item.guards.some((other) => other.span === span && other.formula !== formula);
   const cells = termsIn(formula).flatMap(cellsRead);
   const read = item.effect.reads.find(

@@ -71,8 +71,8 @@ export function mayMatchInitially(
 }
 
 /**
- * Tests whether a restart keeps a count but loses its mark. The count may then start at the threshold, and whether the effect
- * happens again depends on which message is first.
+ * Tests whether a restart keeps a count but loses its mark. The count may then start at the threshold, and whether the
+ * effect happens again depends on which message is first.
  */
 export function outlivesMark({ role, monotoneState }: ComponentView, { formula }: Guard, { mark }: Once): boolean {
   const size = exactSize(formula, monotoneState)?.size;

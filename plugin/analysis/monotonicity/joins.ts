@@ -24,7 +24,10 @@ export type Update =
    * Stores the same function of the key every time. `replacesInitial` is set if the cell may start with another value.
    */
   | { readonly kind: "value"; readonly value: Term; readonly replacesInitial: boolean }
-  /** Keeps a maximum. `of` is equal for writes that compute the same maximum. `rises` is set if `>=` sees the cell only rise. */
+  /**
+   * Keeps a maximum. `of` is equal for writes that compute the same maximum. `rises` is set if `>=` sees the cell only
+   * rise.
+   */
   | { readonly kind: "max"; readonly of: string; readonly rises: boolean }
   /** Increments a counter. `from` names the default that it starts from, if the write gives one. */
   | { readonly kind: "count"; readonly by: number; readonly from: string }

@@ -68,7 +68,10 @@ export function findNotOfKey(
   return find(term);
 }
 
-/** Names keys by position. A compound key determines the segments that can be recovered from it, which are named after it. */
+/**
+ * Names keys by position. A compound key determines the segments that can be recovered from it, which are named after
+ * it.
+ */
 export function bindKeys(handler: Handler, keys: readonly Term[]): readonly Binding[] {
   const bindings: Binding[] = keys.map((term, i) => ({ term, name: `key${String(i)}` }));
   // The loop also visits the segments that it adds.
@@ -99,8 +102,9 @@ export function withoutIdentity({ identifiedBy: _, ...handler }: Handler): Handl
 }
 
 /**
- * Names what makes these terms functions of these keys, or returns "" if they are so in any case. The function may differ for
- * each declaration of `@Determines` and each unique key, so equal terms denote equal values only if this name is also equal.
+ * Names what makes these terms functions of these keys, or returns "" if they are so in any case. The function may
+ * differ for each declaration of `@Determines` and each unique key, so equal terms denote equal values only if this
+ * name is also equal.
  */
 export function nameAssumptions(handler: Handler, terms: readonly Term[], keys: readonly Term[]): string {
   const { determines = [], identifiedBy, nameSpan } = handler;

@@ -13,7 +13,9 @@ import { isRanging } from "./terms/ranges.ts";
 export interface MonotoneState {
   /** Returns the way in which a cell's value increases, or undefined if it is not monotone. */
   readonly value: (cell: Cell) => "max" | "count" | undefined;
-  /** Returns what a monotone value can be: a whole number that counts messages, any number up to infinity, or a string. */
+  /**
+   * Returns what a monotone value can be: a whole number that counts messages, any number up to infinity, or a string.
+   */
   readonly range: (cell: Cell) => "finite" | "number" | "text";
   /**
    * Returns the value that a read may yield while the cell is absent, or undefined if the cell is always present.
@@ -54,8 +56,8 @@ function isThreshold({ left, right, orMissing }: Extract<Test, { kind: "compare"
 }
 
 /**
- * Matches `size / total`, perhaps in percent. If the total is zero, that is first NaN and then infinite, which is monotone only
- * as a whole side of a comparison.
+ * Matches `size / total`, perhaps in percent. If the total is zero, that is first NaN and then infinite, which is
+ * monotone only as a whole side of a comparison.
  */
 function isShare(term: Term, state: MonotoneState): boolean {
   const [first, second] = term.kind === "pure" ? term.args : [];
@@ -97,8 +99,8 @@ function holdsWhileMissing(
 }
 
 /**
- * Tests whether a term never decreases under joins. Arithmetic applies only to numbers, and never turns a number into NaN as
- * the state grows.
+ * Tests whether a term never decreases under joins. Arithmetic applies only to numbers, and never turns a number into
+ * NaN as the state grows.
  */
 export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boolean {
   const isMonotone = (one: Term): boolean => isMonotoneValue(one, monotoneState) && !isText(one, monotoneState);

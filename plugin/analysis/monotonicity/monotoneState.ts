@@ -67,7 +67,9 @@ function alwaysHolds(role: Role, entry: Cell, { field, keys }: Cell): boolean {
   );
 }
 
-/** Tests whether a counter starts at zero or above, in the initial state and in every object that is created around it. */
+/**
+ * Tests whether a counter starts at zero or above, in the initial state and in every object that is created around it.
+ */
 function startsNonNegative(role: Role, writes: readonly ClassifiedWrite[], cell: Cell): boolean {
   const here = locationOf(role, cell);
   const isCount = (start: Term | undefined): boolean =>

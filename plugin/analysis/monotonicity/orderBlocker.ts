@@ -23,7 +23,10 @@ export interface RepeatedKey {
 }
 
 export type OrderBlocker =
-  /** An entry would be written once if its key were unique. `span` is the code that lets the key repeat, and `other` the write. */
+  /**
+   * An entry would be written once if its key were unique. `span` is the code that lets the key repeat, and `other` the
+   * write.
+   */
   | (StateDependent & RepeatedKey & { readonly kind: "key-repeats"; readonly cell: Cell })
   /**
    * The result of a write depends on the order of writes: the first or last writer wins, or a list records the order.

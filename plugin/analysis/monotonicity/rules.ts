@@ -52,10 +52,10 @@ function distinctKeysOf(component: ComponentView, rule: Rule): readonly Term[] {
 const UNUSED_KEY: Term = { kind: "literal", value: undefined };
 
 /**
- * Names the rule's keys and its effect as functions of the keys of one cell. Activations of two handlers that share the cell
- * must agree on all of them. The bindings hide these functions, but `done[k + 1]` and `done[k - 1]` belong to different rules
- * about `k`. Naming each key by all others would not do, because two keys may each be a function of the other.
- * Returns "" if the bindings hide nothing.
+ * Names the rule's keys and its effect as functions of the keys of one cell. Activations of two handlers that share the
+ * cell must agree on all of them. The bindings hide these functions, but `done[k + 1]` and `done[k - 1]` belong to
+ * different rules about `k`. Naming each key by all others would not do, because two keys may each be a function of the
+ * other. Returns "" if the bindings hide nothing.
  */
 function nameFromCell(component: ComponentView, rule: Rule, cellKeys: readonly Term[], used: readonly Term[]): string {
   const { handler } = rule.handler;
@@ -190,7 +190,8 @@ function isEvaluatedAfter(component: ComponentView, rule: Rule, tested: string, 
     isTestedAt(keys, write.effect.cell.keys, isInLoop ? () => false : isRanging);
   if (matching.length > 0)
     return matching.every((cell) => covers(cell) && write.handler.after(cell.observed ?? cell) > write.effect.id);
-  // The write may complete the conditions for all keys that it does not determine, but the rule runs for only one of them.
+  // The write may complete the conditions for all keys that it does not determine, but the rule runs for only one of
+  // them.
   return (
     keysOf(component, rule).every((key) => isOfKey(rule.handler.handler, key, write.effect.cell.keys)) &&
     impliedBy(write.guards, writtenGuards(rule)) &&

@@ -14,7 +14,10 @@ export interface Constants {
   readonly numbers: readonly number[];
   /** The constants with which each column is compared, by its dotted path. */
   readonly byColumn: ReadonlyMap<string, readonly Scalar[]>;
-  /** Moves numbers towards one in the same order, so that a few messages reach a threshold such as 100 or a share such as 0.2. */
+  /**
+   * Moves numbers towards one in the same order, so that a few messages reach a threshold such as 100 or a share such
+   * as 0.2.
+   */
   readonly shrunk: ReadonlyMap<number, number>;
 }
 

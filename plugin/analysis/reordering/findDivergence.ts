@@ -1,10 +1,12 @@
 /**
- * Tests by execution what `analysis/monotonicity` proves: that a component's outputs are a function of the set of its messages.
+ * Tests by execution what `analysis/monotonicity` proves: that a component's outputs are a function of the set of its
+ * messages.
  *
- * The proof has many side conditions, and a missing one is easily overlooked. This check has none, and shares no code with the
- * proof, so a wrong acceptance needs a fault in both. Each trial draws a few messages, executes the component's effects on them in
- * several orders with repeated forwards, and compares the outputs. The trials are seeded and bounded by work, not by time, so the
- * verdict is deterministic. They cannot replace the proof: they miss a difference that needs many messages or particular values.
+ * The proof has many side conditions, and a missing one is easily overlooked. This check has none, and shares no code
+ * with the proof, so a wrong acceptance needs a fault in both. Each trial draws a few messages, executes the
+ * component's effects on them in several orders with repeated forwards, and compares the outputs. The trials are seeded
+ * and bounded by work, not by time, so the verdict is deterministic. They cannot replace the proof: they miss a
+ * difference that needs many messages or particular values.
  */
 import type { Effect } from "../../model/effect.ts";
 import { cached, lookUp } from "../../model/lookUp.ts";
@@ -138,7 +140,10 @@ function valueIn({ world, meter, initial }: Trial, message: Message, term: Term)
   return evaluate(term, { world, meter, message, variables: new Map(), rounds: [], stateAt: () => initial });
 }
 
-/** @param rest The fate of the messages whose entry never arrives. The original handles them, so they must have no output. */
+/**
+ * @param rest The fate of the messages whose entry never arrives. The original handles them, so they must have no
+ * output.
+ */
 function outputsOf(trial: Trial, order: readonly Input[], rest: "handled" | "parked"): readonly Output[] {
   const { world, meter, shape, parks } = trial;
   let state = trial.initial;

@@ -1,7 +1,7 @@
 /**
- * Chooses everything that the model leaves open: configuration, initial entries, messages and the results of unknown functions.
- * A proof holds for every such choice, so any choice is a fair test of it. Each trial has its own world with very few values, so
- * that keys collide.
+ * Chooses everything that the model leaves open: configuration, initial entries, messages and the results of unknown
+ * functions. A proof holds for every such choice, so any choice is a fair test of it. Each trial has its own world with
+ * very few values, so that keys collide.
  */
 import { cached, lookUp } from "../../model/lookUp.ts";
 import type { Column, Shape } from "../../model/protocol.ts";
@@ -182,7 +182,9 @@ export class World {
     return type === "string" ? this.#among(name, strings) : this.#among(name, this.#numbers);
   }
 
-  /** Draws one of the first few values. Their number is fixed for each name, so some columns hardly vary and others do. */
+  /**
+   * Draws one of the first few values. Their number is fixed for each name, so some columns hardly vary and others do.
+   */
   #among<T>(name: string, values: readonly T[]): T {
     const count = this.#once(`range of ${name}`, () => this.#pick([1, 2, 2, 3, 4])) as number;
     return values[this.#random(count)] as T;

@@ -44,7 +44,10 @@ export function findDivisionBlockers(
   return [...mixedDurability(division), ...keys, ...recovering(division)].slice(0, 1);
 }
 
-/** Finds a timer that fires on one partition, although its callback needs all of them. A start handler has a blocker of its own. */
+/**
+ * Finds a timer that fires on one partition, although its callback needs all of them. A start handler has a blocker of
+ * its own.
+ */
 export function findSweepingTimer(handler: Handler, state: Division["state"]): Span | undefined {
   const { accesses, opaque } = inferFootprint(state.role, handler);
   if (opaque.length > 0 || handler.trigger.kind === "start") return undefined;
@@ -107,8 +110,8 @@ function recovering({ replicas, state, others }: Division): readonly DivisionBlo
 }
 
 /**
- * Finds iterated fields that may have initial entries, which every partition would have. Clearing them on every partition does no
- * harm. Only the runtime can tell whether an injected collection is empty.
+ * Finds iterated fields that may have initial entries, which every partition would have. Clearing them on every
+ * partition does no harm. Only the runtime can tell whether an injected collection is empty.
  */
 export function findStartingEntries({ state, replicated, others }: Division): {
   readonly blockers: readonly DivisionBlocker[];

@@ -93,8 +93,8 @@ function isSame(one: Term, other: Term | undefined): boolean {
 /**
  * Tests whether a value depends neither on entries other than the current one, nor on their arrangement.
  *
- * @param admitsOpaque Accepts an opaque function of the entry's cells, such as the rest of a queue. The loop's variable must not be
- *   among its inputs, because there it may also stand for a whole list of entries.
+ * @param admitsOpaque Accepts an opaque function of the entry's cells, such as the rest of a queue. The loop's variable
+ *   must not be among its inputs, because there it may also stand for a whole list of entries.
  */
 function isOfOneEntry(term: Term, sources: readonly Term[], state: PartitionedState, admitsOpaque = false): boolean {
   const isVariable = (one: Term): boolean => sources.some((source) => isElementOf(one, source));

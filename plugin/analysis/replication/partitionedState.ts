@@ -32,7 +32,10 @@ export function dependsOnPartitioned(term: Term, { fields }: PartitionedState, i
   );
 }
 
-/** The coordinator reads the time of day for all partitions. The origin of `performance.now()` differs between processes. */
+/**
+ * The coordinator reads the time of day for all partitions. The origin of `performance.now()` differs between
+ * processes.
+ */
 export function isWallClock(input: Input | undefined): boolean {
   return input?.source === "clock" && input.name !== "performance.now";
 }

@@ -40,7 +40,9 @@ export type ReplicationProblem =
   | { readonly kind: "replica-from-entries"; readonly effect: Effect }
   /** A write to an entry is not independent of the other entries. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
-  /** An effect in a loop over the entries uses a value that the analysis describes only by all that it may depend on. */
+  /**
+   * An effect in a loop over the entries uses a value that the analysis describes only by all that it may depend on.
+   */
   | { readonly kind: "unclear-entry"; readonly effect: Effect; readonly value: Span }
   /** A column of the payload aggregates entries other than by union. */
   | { readonly kind: "not-a-union"; readonly effect: SendEffect; readonly column: readonly string[] | undefined }
@@ -102,9 +104,9 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
 }
 
 /**
- * Finds code that may change a field of a replicated handler without naming it. Through such an alias, a keyed handler could
- * change one partition's replica, or an object that the replicated handler has stored under several keys. Reading or
- * removing partitioned entries allows neither, so every object in them belongs to one key, however it is aliased.
+ * Finds code that may change a field of a replicated handler without naming it. Through such an alias, a keyed handler
+ * could change one partition's replica, or an object that the replicated handler has stored under several keys. Reading
+ * or removing partitioned entries allows neither, so every object in them belongs to one key, however it is aliased.
  */
 function findHiddenWrite(replicated: Handler, { role, fields }: PartitionedState): Inexact | undefined {
   const isHarmless = ({ cell, write }: StateAccess): boolean =>
@@ -172,8 +174,8 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
 }
 
 /**
- * Recognises `map.get(key)!.x` in a loop over the keys of `map`, which cannot throw. No earlier statement removes an entry, and an earlier
- * iteration removes only its own (`checkChange`).
+ * Recognises `map.get(key)!.x` in a loop over the keys of `map`, which cannot throw. No earlier statement removes an
+ * entry, and an earlier iteration removes only its own (`checkChange`).
  */
 function needsOnlyOwnEntry(
   { reads, effects }: Exact<HandlerBody>,

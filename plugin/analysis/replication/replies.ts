@@ -1,4 +1,7 @@
-/** Decides how the partitions that run an `@Ask` handler answer it together. The argument is in `rules/partitioning/sealing.ts`. */
+/**
+ * Decides how the partitions that run an `@Ask` handler answer it together. The argument is in
+ * `rules/partitioning/sealing.ts`.
+ */
 import type { Reason } from "../../model/reason.ts";
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
 import { comprehensionOf, sortOf, TOTAL_SIZE } from "../../model/comprehension.ts";
@@ -81,7 +84,10 @@ function alternativesOf(term: Term, state: PartitionedState): readonly Term[] | 
   return condition === undefined || dependsOnPartitioned(condition, state) ? undefined : values;
 }
 
-/** Tests whether merging the copies of a value at `path` leaves it unchanged: it has 0, an empty collection or nothing there. */
+/**
+ * Tests whether merging the copies of a value at `path` leaves it unchanged: it has 0, an empty collection or nothing
+ * there.
+ */
 function isNeutral(term: Term, path: readonly string[], state: PartitionedState): boolean {
   const [name, ...rest] = path;
   if (term.kind === "literal") return name !== undefined || term.value === undefined || term.value === 0;

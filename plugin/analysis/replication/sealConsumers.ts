@@ -5,15 +5,15 @@
  * The order is unobservable if every use of the column is a loop with independent iterations. Each iteration writes
  * either under a key that is unique to its element or by a join (a maximum, or insertion into a set), and reads nothing
  * that other iterations write. Sizes, membership tests, `some`, `every` and maxima over the whole column are
- * order-independent too, and so are a lookup by key and a list that is sorted again by a total order. A map or set that such a
- * loop fills inherits the order, as does the place where the handler stores the column or a copy of it. The same condition then
- * applies to every handler of the role that reads that place.
+ * order-independent too, and so are a lookup by key and a list that is sorted again by a total order. A map or set that
+ * such a loop fills inherits the order, as does the place where the handler stores the column or a copy of it. The same
+ * condition then applies to every handler of the role that reads that place.
  *
  * An iteration may throw, if that is decided as independently as its effects, and no effect of such a loop precedes it.
- * The activation then throws if and only if some element does, and has the same effects whichever comes first. The order
- * decides only which exception ends it, and the handler is exact, so no `catch` and no asker receives that. In
- * `for (const x of list) { check(x); seen.add(x); }`, however, `seen` shows which elements came before the bad one.
- * An exception outside these loops may follow any effect, because each loop has then run completely or not at all.
+ * The activation then throws if and only if some element does, and has the same effects whichever comes first. The
+ * order decides only which exception ends it, and the handler is exact, so no `catch` and no asker receives that. In
+ * `for (const x of list) { check(x); seen.add(x); }`, however, `seen` shows which elements came before the bad one. An
+ * exception outside these loops may follow any effect, because each loop has then run completely or not at all.
  */
 import type { Reason } from "../../model/reason.ts";
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
@@ -171,7 +171,9 @@ function loopsOver(guard: readonly Condition[], order: Order): readonly Conditio
 /** The fields that the loops over the source write. */
 interface Written {
   readonly changed: ReadonlySet<string>;
-  /** The fields in which iterations may share a cell, each with the operation of its last such write if that commutes. */
+  /**
+   * The fields in which iterations may share a cell, each with the operation of its last such write if that commutes.
+   */
   readonly joins: ReadonlyMap<string, string | undefined>;
 }
 
@@ -244,9 +246,9 @@ function checkIterations(iterations: readonly LoopEffect[], written: Written, or
 }
 
 /**
- * Finds a read that shows how far a loop has come. Its value may leave the loop in a local collection, or hide in a fold over the
- * source, so the place of the read decides, not its use. A loop may read a field that it writes in only two ways: under the key of
- * the current element, or as the previous value of a join, which nothing else uses.
+ * Finds a read that shows how far a loop has come. Its value may leave the loop in a local collection, or hide in a
+ * fold over the source, so the place of the read decides, not its use. A loop may read a field that it writes in only
+ * two ways: under the key of the current element, or as the previous value of a join, which nothing else uses.
  */
 function findIntermediateRead(
   { reads, effects, throws }: HandlerBody,
@@ -276,7 +278,8 @@ function findIntermediateRead(
         return false;
       const [reader, writer] = [cell, writes].map(ownerOf);
       if (reader === undefined || writer === undefined) return !isJoined(cell);
-      // A derived list repeats a read under a new variable. Only a further loop around the read can supply another element.
+      // A derived list repeats a read under a new variable. Only a further loop around the read can supply another
+      // element.
       return !sameTerm(reader, writer) && around.some((loop) => effect.iterations?.includes(loop) !== true);
     }),
   );
@@ -326,7 +329,10 @@ interface Order {
   readonly isFree: (term: Term) => boolean;
   /** Tests whether the truthiness of a value is independent of the order. */
   readonly isFreeTest: (term: Term) => boolean;
-  /** Lists the paths at which a value holds the source or a copy. Returns undefined if it depends on the order in another way. */
+  /**
+   * Lists the paths at which a value holds the source or a copy. Returns undefined if it depends on the order in
+   * another way.
+   */
   readonly keptIn: (
     value: Term,
   ) => readonly { readonly path: readonly string[]; readonly isList: boolean }[] | undefined;

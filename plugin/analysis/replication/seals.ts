@@ -101,7 +101,9 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
 
 const BY_TEXT = { order: "(a: string, b: string) => (a < b ? -1 : Number(a > b))", sortedBy: [] } as const;
 
-/** Tests for a list of strings in the default order. Two of them tie only if they are equal, so the order needs no key. */
+/**
+ * Tests for a list of strings in the default order. Two of them tie only if they are equal, so the order needs no key.
+ */
 function sortsTexts(term: Term, items: readonly EntryItem[], state: PartitionedState): boolean {
   const sort = sortOf(term);
   return sort !== undefined && sort.comparison === undefined && items.every(({ element }) => isText(state, element));
@@ -125,8 +127,9 @@ function wholeField(cell: Cell, { role }: PartitionedState): Omit<Seal, "column"
 }
 
 /**
- * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it must be a
- * total order, which ends with the key of an entry, and the elements must still hold the values that it compares.
+ * Returns the source text of a comparator that restores the order of a collection. The comparator that last sorted it
+ * must be a total order, which ends with the key of an entry, and the elements must still hold the values that it
+ * compares.
  */
 function orderOf(
   term: Term,
@@ -173,8 +176,9 @@ function orderOf(
 }
 
 /**
- * Takes the order from a seal unless the message holds the values that the sort compared. Two reads of one cell agree only if no write
- * lies between them. An entry that is listed by reference is read again by the send, and shows the changes inside it.
+ * Takes the order from a seal unless the message holds the values that the sort compared. Two reads of one cell agree
+ * only if no write lies between them. An entry that is listed by reference is read again by the send, and shows the
+ * changes inside it.
  */
 export function withCurrentOrder(
   { effects, reads }: HandlerBody,
@@ -202,8 +206,8 @@ function mayOverlap(a: Cell, b: Cell): boolean {
 }
 
 /**
- * Finds a send that may seal a collection around a column of a message. Each fragment would have its own value of the column.
- * The result does not depend on the sender's plan.
+ * Finds a send that may seal a collection around a column of a message. Each fragment would have its own value of the
+ * column. The result does not depend on the sender's plan.
  */
 export function findSealAround(protocol: Protocol, handler: Handler, path: readonly string[]): SendEffect | undefined {
   const sealsAround = (role: Role, term: Term | undefined, [name, ...rest]: readonly string[]): boolean => {

@@ -1,7 +1,7 @@
 /**
- * Decides whether a comparator sorts by a list of columns, each ascending or descending. Authors write this in many ways:
- * subtraction, `?:`, `||` between tie-breakers, early returns. A comparator observes only the relative order of its operands, so
- * it is evaluated for every combination of less, equal and greater.
+ * Decides whether a comparator sorts by a list of columns, each ascending or descending. Authors write this in many
+ * ways: subtraction, `?:`, `||` between tie-breakers, early returns. A comparator observes only the relative order of
+ * its operands, so it is evaluated for every combination of less, equal and greater.
  */
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -66,8 +66,8 @@ function keyBeside(column: Term): Term {
 }
 
 /**
- * Returns the columns by which a comparator sorts, most significant first. The last one differs between any two elements, so
- * the order is total. The result for two equal elements does not matter.
+ * Returns the columns by which a comparator sorts, most significant first. The last one differs between any two
+ * elements, so the order is total. The result for two equal elements does not matter.
  */
 export function findTotalOrder(
   comparison: Term,
@@ -181,8 +181,8 @@ export function isText(state: PartitionedState, element: Term): boolean {
 }
 
 /**
- * Returns the type of a column of a field's entries, if its values are totally ordered: they are all strings, or all numbers other
- * than NaN. The column is the key of the entry, or a value in it.
+ * Returns the type of a column of a field's entries, if its values are totally ordered: they are all strings, or all
+ * numbers other than NaN. The column is the key of the entry, or a value in it.
  */
 function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primitive | undefined {
   const read = column.kind === "element" ? column.of : (dateOf(column) ?? column);
@@ -199,7 +199,8 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
         : [],
     ),
   );
-  // The runtime checks that an injected collection is empty only if every partition lists it; see `findStartingEntries`.
+  // The runtime checks that an injected collection is empty only if every partition lists it; see
+  // `findStartingEntries`.
   const isChecked = fields.has(field) && findStateField(role, field)?.mayStartEmpty === true;
   if (!startsEmpty(role, field) && !isChecked) return undefined;
   if (column.kind === "element") {
@@ -300,8 +301,9 @@ function literalOf(role: Role, { field, path }: Extract<Term, { readonly kind: "
 }
 
 /**
- * Tests whether a cell exists for every element of a list. A missing value ties with all others, which makes a comparator intransitive.
- * The key must come from a loop over the cell's own field, the entry must still exist, and only required properties may lead into it.
+ * Tests whether a cell exists for every element of a list. A missing value ties with all others, which makes a
+ * comparator intransitive. The key must come from a loop over the cell's own field, the entry must still exist, and
+ * only required properties may lead into it.
  */
 export function isInEveryEntry(role: Role, cell: Cell): boolean {
   const listed = listingOf(cell);

@@ -21,8 +21,8 @@ export function mayLoseAliasing(uses: readonly LocalUse[], operands: readonly Op
 }
 
 /**
- * Finds a statement in `region` that may store or mutate a captured or hoisted object. Objects from the payload are exempt,
- * because the original is frozen too.
+ * Finds a statement in `region` that may store or mutate a captured or hoisted object. Objects from the payload are
+ * exempt, because the original is frozen too.
  */
 export function findMisusedCopy(
   context: SliceContext,
@@ -80,8 +80,9 @@ export function findMisusedCopy(
 }
 
 /**
- * Tests whether an object from outside can reach an effect. It cannot if some statement around the effect, possibly in a
- * helper, gets nothing but primitives from its surroundings. Where `this` is not the node, it may be such an object itself.
+ * Tests whether an object from outside can reach an effect. It cannot if some statement around the effect, possibly in
+ * a helper, gets nothing but primitives from its surroundings. Where `this` is not the node, it may be such an object
+ * itself.
  */
 function mayReach(region: Region, effect: number, hoisted: readonly Span[]): boolean {
   const getsPrimitives =
@@ -93,8 +94,9 @@ function mayReach(region: Region, effect: number, hoisted: readonly Span[]): boo
 }
 
 /**
- * Tests whether a frozen copy at a cell is as good as the object that the handler made: no handler writes inside it or compares
- * objects by identity. In exact code, an object that is changed has one path, so no write elsewhere can reach it.
+ * Tests whether a frozen copy at a cell is as good as the object that the handler made: no handler writes inside it or
+ * compares objects by identity. In exact code, an object that is changed has one path, so no write elsewhere can reach
+ * it.
  */
 function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
   const { field, keys } = cell;

@@ -1,6 +1,7 @@
 /**
- * Finds the ways in which a role reaches a statement. A forward replaces the statement's text, and so affects every execution
- * of it. A statement of a helper that several handlers call can therefore move only if it moves for all of them alike.
+ * Finds the ways in which a role reaches a statement. A forward replaces the statement's text, and so affects every
+ * execution of it. A statement of a helper that several handlers call can therefore move only if it moves for all of
+ * them alike.
  */
 import type { Region } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
@@ -43,8 +44,8 @@ export function isReplaceable(role: Role, { position, span }: Region): boolean {
 }
 
 /**
- * Tests whether exact handlers, each with one call, account for every mention of a helper. Another mention may be a call in the
- * constructor.
+ * Tests whether exact handlers, each with one call, account for every mention of a helper. Another mention may be a
+ * call in the constructor.
  */
 export function areAllCallsKnown(role: Role, { helper, span }: Region): boolean {
   // An exception only omits calls.

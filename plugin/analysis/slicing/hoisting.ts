@@ -1,6 +1,7 @@
 /**
- * A forward first reads its captured variables, then evaluates its hoisted operands in source order, and only then copies
- * the objects in all of them. These checks find an operand whose effects or exceptions make that order observable.
+ * A forward first reads its captured variables, then evaluates its hoisted operands in source order, and only then
+ * copies the objects in all of them. These checks find an operand whose effects or exceptions make that order
+ * observable.
  */
 import type { Effect, LocalUse, Operand, Region, ThrowSite } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";

@@ -135,8 +135,8 @@ function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolea
 }
 
 /**
- * Replaces a consequence with its cause. A name that is bound to moved state must move together with its uses, so the cause is
- * whatever keeps those statements from moving, unless that is an effect between them that stays.
+ * Replaces a consequence with its cause. A name that is bound to moved state must move together with its uses, so the
+ * cause is whatever keeps those statements from moving, unless that is an effect between them that stays.
  */
 function causeOf(context: SliceContext, sequence: Sequence, at: number, blocker: SliceBlocker): SliceBlocker {
   if (blocker.kind !== "owned-name") return blocker;
@@ -215,7 +215,9 @@ function refuse({ body }: SliceContext, id: number, blocker: SliceBlocker): Refu
   return { effect, blocker };
 }
 
-/** Lists the children that may be sliced. The body of a function that is not defined where it is called is never sliced. */
+/**
+ * Lists the children that may be sliced. The body of a function that is not defined where it is called is never sliced.
+ */
 function sliceableChildren(region: Region, role?: Role): readonly Region[] {
   return region.children.filter((child) =>
     child.kind === "call"

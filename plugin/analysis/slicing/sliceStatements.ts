@@ -54,7 +54,10 @@ export function joinRegions(regions: Run["regions"]): Region {
   };
 }
 
-/** A forward reads its variables before the first statement, so it cannot rely on what an exit among the statements excludes. */
+/**
+ * A forward reads its variables before the first statement, so it cannot rely on what an exit among the statements
+ * excludes.
+ */
 function usesAtEntry(regions: Run["regions"]): readonly LocalUse[] {
   const exit = regions.findIndex(({ exits }) => exits);
   const widen = ({ asKey: _, ...use }: LocalUse): LocalUse => {
@@ -184,7 +187,8 @@ function operandBlocker(
   if (inner !== undefined) return { kind: "inner-name", name: inner, operand, region };
   // If a loop has no iterations, an extra read is harmless, but an extra exception or effect is not.
   const isEarly = evaluated === "per iteration" && !isHarmless(operand);
-  // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this` cannot.
+  // An expression that cannot throw inside a guarded loop or callback may still do so before it. A field of `this`
+  // cannot.
   const leavesGuard = (inner: Span): boolean => contains(region.span, inner) && !contains(operand.span, inner);
   const isGuarded = !isFieldAccess(operand) && operand.reads.some(({ guardedBy = [] }) => guardedBy.some(leavesGuard));
   if (evaluated === "sometimes" || isEarly || isGuarded || operand.conditional)
@@ -240,7 +244,9 @@ function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Op
   return findMisusedCopy(context, region, copied, hoisted) ?? findReordering(context, region, copied, hoisted);
 }
 
-/** Lists the variables that the statement needs downstream, which excludes those that occur only in hoisted operands. */
+/**
+ * Lists the variables that the statement needs downstream, which excludes those that occur only in hoisted operands.
+ */
 function capturedUses(region: Region, hoisted: readonly Operand[]): readonly LocalUse[] {
   return region.uses.filter(
     ({ binding, occurrences }) =>

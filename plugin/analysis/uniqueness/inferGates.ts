@@ -1,8 +1,8 @@
 /**
- * Decides whether a component can wait for each entry that another component hands over. Every forward has a unique key,
- * and accesses only state under that key. That state is **fed**. Other code accesses fed state only under a key for which
- * the forward has certainly been applied: the key of an entry without which the handler has no effect, which is its
- * **gate**, or the key of a timer that only such code arms. A gate need only be necessary for the effects, so an
+ * Decides whether a component can wait for each entry that another component hands over. Every forward has a unique
+ * key, and accesses only state under that key. That state is **fed**. Other code accesses fed state only under a key
+ * for which the forward has certainly been applied: the key of an entry without which the handler has no effect, which
+ * is its **gate**, or the key of a timer that only such code arms. A gate need only be necessary for the effects, so an
  * exception may skip any of them.
  */
 import type { Effect } from "../../model/effect.ts";

@@ -1,6 +1,6 @@
 /**
- * Explains why a key that comes from a counter, or that a mark guards, is not unique. The result only words a refusal, so
- * it proves nothing.
+ * Explains why a key that comes from a counter, or that a mark guards, is not unique. The result only words a refusal,
+ * so it proves nothing.
  */
 import type { Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
@@ -63,7 +63,9 @@ function explainMark({ writes }: ComponentView, write: EffectView): Explanation 
   return { source: field, why: accompanies(own, [write]) ? "other-key" : "not-marked", span: own.span };
 }
 
-/** Explains a guard that tests the value of an entry, such as a flag, which is no mark because it can be false again. */
+/**
+ * Explains a guard that tests the value of an entry, such as a flag, which is no mark because it can be false again.
+ */
 function explainFlag({ writes }: ComponentView, write: EffectView): Explanation {
   const tested = write.effect.guard.flatMap(({ term }) => cellsRead(term)).filter(({ keys }) => keys.length > 0);
   const own = writes.find(

@@ -2,15 +2,16 @@
  * Finds keys that identify an activation: no two activations of a node run a slice under the same key, within one
  * incarnation. Whatever the slice stores under that key is written once. A key is unique for one of three reasons.
  *
- * - **A counter.** The key determines a value of a counter that never decreases. An activation that starts with the value
- *   s uses s + `offset` and leaves at least s + 1 behind, so no later activation uses the same value.
- * - **A mark.** The slice runs only if a cell that the key determines is absent. The same activation makes that cell present,
- *   and nothing makes it absent again.
- * - **A random id.** The key is one draw with at least the bits of a UUID. A collision is then far less likely than a fault of the
- *   hardware, and the original protocol does not survive one either.
+ * - **A counter.** The key determines a value of a counter that never decreases. An activation that starts with the
+ *   value s uses s + `offset` and leaves at least s + 1 behind, so no later activation uses the same value.
+ * - **A mark.** The slice runs only if a cell that the key determines is absent. The same activation makes that cell
+ *   present, and nothing makes it absent again.
+ * - **A random id.** The key is one draw with at least the bits of a UUID. A collision is then far less likely than a
+ *   fault of the hardware, and the original protocol does not survive one either.
  *
- * No exception may separate the slice from a later write of its counter or mark: `pending.set(next, x); mayThrow(); next++`
- * uses a key twice. Any other exception only leaves a key unused, because no single write lowers a counter or removes a mark.
+ * No exception may separate the slice from a later write of its counter or mark:
+ * `pending.set(next, x); mayThrow(); next++` uses a key twice. Any other exception only leaves a key unused, because no
+ * single write lowers a counter or removes a mark.
  */
 import type { Effect, WriteEffect } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";

@@ -22,7 +22,10 @@ function samePlace(a: Place | undefined, b: Place | undefined): boolean {
   return a === b || (a !== undefined && b !== undefined && a.after === b.after && samePath(a.path, b.path));
 }
 
-/** Tests whether no code can tell two values apart. A pure term gives only the content of an object, or the id of a node. */
+/**
+ * Tests whether no code can tell two values apart. A pure term gives only the content of an object, or the id of a
+ * node.
+ */
 function isOneValue(a: Data, b: Data): boolean {
   if (a.term !== b.term) return false;
   if (a.term.kind !== "pure" || isPrimitive(a) || isPrimitive(b)) return true;
@@ -111,7 +114,10 @@ function testOf(terms: Terms, { on, no }: Choice): Term {
   return on === terms.pure("===", operands) ? terms.pure("==", operands) : on;
 }
 
-/** The results for the large choices within one value, which share their parts. A walk of them as a tree would be exponential. */
+/**
+ * The results for the large choices within one value, which share their parts. A walk of them as a tree would be
+ * exponential.
+ */
 type Refinements = Map<Value, { readonly bits: number; readonly result: Value }>;
 
 /** Removes the alternatives that a guard excludes, and those outside `bits`. */

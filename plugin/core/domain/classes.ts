@@ -12,8 +12,8 @@ function objectsIn(value: Value): readonly HeapObject[] | undefined {
 }
 
 /**
- * Lists the prototypes that an object may have at any distance. Returns undefined unless they end in `Object.prototype`, or
- * in that of another class of the library that `isRoot` accepts.
+ * Lists the prototypes that an object may have at any distance. Returns undefined unless they end in
+ * `Object.prototype`, or in that of another class of the library that `isRoot` accepts.
  */
 export function prototypesOf(
   { prototype }: Pick<Local | HeapObject, "prototype">,
@@ -49,7 +49,10 @@ export function isDataInstance(object: Local | HeapObject): boolean {
   );
 }
 
-/** Tests whether some chain of prototypes may lack all methods and accessors, which only the running program then decides. */
+/**
+ * Tests whether some chain of prototypes may lack all methods and accessors, which only the running program then
+ * decides.
+ */
 export function mayBeDataInstance({ prototype }: HeapObject): boolean {
   const mayBeBare = ({ escape, properties }: HeapObject): boolean =>
     escape !== undefined || [...properties].every(([name, { bits }]) => name === "constructor" || bits & ABSENT);
@@ -95,7 +98,10 @@ export function computesText({ properties }: HeapObject): boolean {
   );
 }
 
-/** Tests whether printing an object may convert an object that its class has as its `name`. A plain method runs no code then. */
+/**
+ * Tests whether printing an object may convert an object that its class has as its `name`. A plain method runs no code
+ * then.
+ */
 export function hasComputedName(object: Local | HeapObject): boolean {
   const classes = (prototypesOf(object, () => true) ?? []).flatMap(
     ({ properties }) => properties.get("constructor")?.objects ?? [],
@@ -117,7 +123,10 @@ export function classNamesOf({ prototype }: HeapObject): readonly string[] {
     .flatMap(({ callee }) => (callee?.kind === "closure" ? [callee.closure.code().name] : []));
 }
 
-/** Describes a method of an array or a string that code uses as a value, which happens if parsed JSON has a property of that name. */
+/**
+ * Describes a method of an array or a string that code uses as a value, which happens if parsed JSON has a property of
+ * that name.
+ */
 export function describeBuiltInMethod(object: Local | HeapObject): Reason | undefined {
   const callee = "log" in object ? undefined : object.callee;
   const [, name] =

@@ -90,7 +90,8 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       return pointerTo(
         heap.object(key, "instance", origin, (object) => {
           object.prototype = "Date";
-          // The codec rejects an invalid date, and the type of a volatile field adds no values to those that the program stores.
+          // The codec rejects an invalid date, and the type of a volatile field adds no values to those that the
+          // program stores.
           if (origin === "message" || declaration.isVolatile === true) object.flags.add("valid");
         }),
       );
@@ -150,8 +151,9 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
 }
 
 /**
- * Replaces the index signature of a record that has named properties and admits any others, as one of a type parameter does. An open
- * record with {@link REST} describes the same values, and keeps the types of the named properties apart from the others.
+ * Replaces the index signature of a record that has named properties and admits any others, as one of a type parameter
+ * does. An open record with {@link REST} describes the same values, and keeps the types of the named properties apart
+ * from the others.
  */
 function withListedRest(schema: Schema, { isVolatile }: Declaration): Schema {
   if (schema.kind !== "object" || schema.class !== undefined || schema.properties.length === 0) return schema;
@@ -170,8 +172,8 @@ function otherKindsOf({ properties, index }: Extract<Schema, { readonly kind: "o
 }
 
 /**
- * Extends the values of a field by those of its declared type, which a restart may restore. The containers that the field
- * starts with absorb the declared members, so that each fixed path keeps a single object.
+ * Extends the values of a field by those of its declared type, which a restart may restore. The containers that the
+ * field starts with absorb the declared members, so that each fixed path keeps a single object.
  */
 export function withDeclared(
   type: Type,

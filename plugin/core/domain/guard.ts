@@ -19,7 +19,10 @@ export interface Conjunct {
 /** The number of facts that a copy duplicates. It shares all older ones. */
 const MAX_RECENT = 12;
 
-/** The bits that each term, or the identity of a choice, is narrowed to. Every branch makes a copy, which must therefore be cheap. */
+/**
+ * The bits that each term, or the identity of a choice, is narrowed to. Every branch makes a copy, which must therefore
+ * be cheap.
+ */
 export class Facts {
   #shared: ReadonlyMap<object, number>;
   readonly #recent: Map<object, number>;
@@ -138,7 +141,10 @@ export function beyond(terms: Terms, guard: Guard, base: Guard): readonly Conjun
   );
 }
 
-/** Tests whether one of some conjunctions holds, whatever the truth of their terms. It finds the cases of nested branches. */
+/**
+ * Tests whether one of some conjunctions holds, whatever the truth of their terms. It finds the cases of nested
+ * branches.
+ */
 export function isExhaustive(cases: readonly (readonly Conjunct[])[]): boolean {
   if (cases.some(({ length }) => length === 0)) return true;
   const [first] = cases[0] ?? [];
@@ -158,8 +164,8 @@ export function termOfConjunct(terms: Terms, { term, negated }: Conjunct): Term 
 }
 
 /**
- * Tests whether `guard` says more than `base` about a value that other code could compute too. No other code has the reads,
- * elements and opaque terms from the id `since` on.
+ * Tests whether `guard` says more than `base` about a value that other code could compute too. No other code has the
+ * reads, elements and opaque terms from the id `since` on.
  */
 export function knowsMore(terms: Terms, guard: Guard, base: Guard, since: number): boolean {
   const isOwn = (leaf: Term): boolean =>

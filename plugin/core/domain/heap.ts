@@ -1,6 +1,6 @@
 /**
- * The abstract heap: everything that outlives an expression's precise treatment. It is flow-insensitive and only grows, and
- * the interpreter repeats the handlers until it stops changing.
+ * The abstract heap: everything that outlives an expression's precise treatment. It is flow-insensitive and only grows,
+ * and the interpreter repeats the handlers until it stops changing.
  */
 import { ABSENT, BIGINT, isEmpty, NOTHING, NUMBER, PRIMITIVE, present, primitive, union, type Type } from "./types.ts";
 import { EVERY_KEY, type HeapObject, type ObjectKind, type Origin, type Escape, type KeyProperties } from "./values.ts";
@@ -9,7 +9,9 @@ import type { Flag } from "./flags.ts";
 
 export type { Escape, HeapObject, ObjectKind };
 
-/** Tests whether a prototype of the library has a member. A host that has run in this process has removed `__proto__`. */
+/**
+ * Tests whether a prototype of the library has a member. A host that has run in this process has removed `__proto__`.
+ */
 export function hasMember(prototype: object, name: string): boolean {
   return name === "__proto__" || name in prototype;
 }
@@ -19,8 +21,9 @@ export function keyPropertiesOf({ keyProperties, elements }: HeapObject): KeyPro
 }
 
 /**
- * The entry of `properties` that holds the further values of an open record whose type admits them. Unlike `elements`, it leaves the
- * named properties alone. Unlike undeclared values, these are copied, shared and changed like the other parts of the record.
+ * The entry of `properties` that holds the further values of an open record whose type admits them. Unlike `elements`,
+ * it leaves the named properties alone. Unlike undeclared values, these are copied, shared and changed like the other
+ * parts of the record.
  */
 export const REST = "[any other property]";
 
@@ -160,7 +163,10 @@ export class Heap {
     object.witnesses.viewedAt ??= span;
   }
 
-  /** Ends the precise description of a site's objects. The next pass describes them here, which ignores the order of writes. */
+  /**
+   * Ends the precise description of a site's objects. The next pass describes them here, which ignores the order of
+   * writes.
+   */
   leaveToHeap(object: HeapObject): void {
     this.flag(object, "copied");
     this.markWritten(object, undefined);
@@ -227,12 +233,16 @@ export function isOfModule({ origin, flags }: HeapObject): boolean {
   return origin === "module" || flags.has("loaded");
 }
 
-/** Tests whether an object may be a constant of a module. A `pure` function may return one under another description. */
+/**
+ * Tests whether an object may be a constant of a module. A `pure` function may return one under another description.
+ */
 export function mayBeConstant({ origin, flags }: HeapObject): boolean {
   return origin === "module" || flags.has("borrowed") || flags.has("undeclared");
 }
 
-/** Tests for a part of a message that no write can change. For other objects, `frozen` only says that a write may throw. */
+/**
+ * Tests for a part of a message that no write can change. For other objects, `frozen` only says that a write may throw.
+ */
 export function isFrozenMessage({ origin, flags }: HeapObject): boolean {
   return origin === "message" && flags.has("frozen");
 }
@@ -270,7 +280,10 @@ export function reachable(
   return found;
 }
 
-/** Tests for the prototype of a class. The analysis assumes that objects inherit from nothing else, and that these are not frozen. */
+/**
+ * Tests for the prototype of a class. The analysis assumes that objects inherit from nothing else, and that these are
+ * not frozen.
+ */
 export function isClassPrototype({ flags, properties }: HeapObject): boolean {
   return flags.has("hidden") && properties.has("constructor");
 }
@@ -303,12 +316,16 @@ export function isEmptyCollection({ kind, keys, elements, properties, escape }: 
   );
 }
 
-/** Tests whether a loop, a recursion or a chain of clones may have built an object, so that no term describes its depth. */
+/**
+ * Tests whether a loop, a recursion or a chain of clones may have built an object, so that no term describes its depth.
+ */
 export function isRepeated({ origin, flags }: HeapObject): boolean {
   return (origin === "handler" && flags.has("copied")) || flags.has("deep");
 }
 
-/** Tests whether `JSON.parse` or a `pure` function has returned an object, so that only the arguments limit its depth. */
+/**
+ * Tests whether `JSON.parse` or a `pure` function has returned an object, so that only the arguments limit its depth.
+ */
 export function isComputed({ flags }: HeapObject): boolean {
   return flags.has("parsed") || flags.has("borrowed");
 }

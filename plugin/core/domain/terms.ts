@@ -46,8 +46,8 @@ export interface Implication {
 }
 
 /**
- * The number of terms that an activation may still search for the dependences of opaque terms, whose cost grows much faster than
- * the code. Once it is negative, opaque terms list none, and the activation is only a summary.
+ * The number of terms that an activation may still search for the dependences of opaque terms, whose cost grows much
+ * faster than the code. Once it is negative, opaque terms list none, and the activation is only a summary.
  */
 export interface DependenceBudget {
   left: number;
@@ -189,8 +189,8 @@ export class Terms {
   }
 
   /**
-   * Returns a new term for a deterministic function that terms cannot express. It depends on `inputs` and, because such a
-   * list is easily too short, on all operands of the running instruction.
+   * Returns a new term for a deterministic function that terms cannot express. It depends on `inputs` and, because such
+   * a list is easily too short, on all operands of the running instruction.
    */
   opaque(why: Reason, inputs: readonly Term[]): Term {
     const leaves = this.tracksDependences

@@ -1,6 +1,6 @@
 /**
- * Abstract values. Execution is predicated: an assignment under a condition yields a {@link Choice} between the new and the
- * old value, and a read resolves the choices that its own guard decides. No state is copied or merged at branches.
+ * Abstract values. Execution is predicated: an assignment under a condition yields a {@link Choice} between the new and
+ * the old value, and a read resolves the choices that its own guard decides. No state is copied or merged at branches.
  *
  * Types and heap objects are declared here too, because the three are mutually recursive: a value has a type, a type
  * points to heap objects, and a function among those has captured values. `types.ts` and `heap.ts` operate on them.
@@ -131,7 +131,9 @@ export interface Cursor {
   position?: () => Value;
 }
 
-/** A write to a local object. It happened if its conjuncts held, and once for each iteration of the loops among them. */
+/**
+ * A write to a local object. It happened if its conjuncts held, and once for each iteration of the loops among them.
+ */
 export type Entry = { readonly conjuncts: readonly Conjunct[] } & (
   | { readonly kind: "put"; readonly key: Data; readonly value: Value; readonly hidden?: true }
   | { readonly kind: "append"; readonly value: Value }
@@ -189,7 +191,10 @@ export interface HeapObject {
   readonly homes: string[];
   /** The values that each discriminant of a message's variant may have. */
   tags?: ReadonlyMap<string, readonly (string | number | boolean)[]>;
-  /** The properties of a module's object that are literals, such as the members of an enum. Any change to the object drops them. */
+  /**
+   * The properties of a module's object that are literals, such as the members of an enum. Any change to the object
+   * drops them.
+   */
   constants?: ReadonlyMap<string, Term> | undefined;
   /** The field that the object is, if it is a helper; see `helpers.ts`. */
   helper?: string | undefined;
@@ -270,15 +275,23 @@ export interface Escape extends OpaqueConstruct {
   readonly keepsRoles?: true;
   /** The code may create an instance of any role that it can reach. */
   readonly createsRoles?: true;
-  /** The class and the prototype of a role that the code receives. That role is reported as a whole, so they stay described. */
+  /**
+   * The class and the prototype of a role that the code receives. That role is reported as a whole, so they stay
+   * described.
+   */
   readonly spares?: readonly HeapObject[];
-  /** The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on. */
+  /**
+   * The analysis has followed all uses while the modules loaded. The object's functions count as exported from then on.
+   */
   readonly isAfterLoading?: true;
 }
 
 export interface AssumedKeys {
   readonly field: string;
-  /** The properties that some store fills with the key, without relying on an earlier entry, with the version of the heap then. */
+  /**
+   * The properties that some store fills with the key, without relying on an earlier entry, with the version of the
+   * heap then.
+   */
   readonly established: Map<string, number>;
   /** The properties on which the analysis has relied. */
   readonly used: Set<string>;

@@ -1,6 +1,7 @@
 /**
- * Lists the constants and classes on which an analysis relies. The compiler does not prove that they stay as their modules have
- * left them: runtime/kernel/constants freezes them. Both must agree on which parts of a constant that covers.
+ * Lists the constants and classes on which an analysis relies. The compiler does not prove that they stay as their
+ * modules have left them: runtime/kernel/constants freezes them. Both must agree on which parts of a constant that
+ * covers.
  */
 import { ANY_KEY } from "../../../decorators/constants.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -29,7 +30,10 @@ export interface TopLevel {
 export interface FrozenConstant {
   /** See {@link Slot.global}. */
   readonly variable: string;
-  /** The paths of the parts about which the analysis assumes nothing, such as the pool in `{ limit: 3, pool: new Pool() }`. */
+  /**
+   * The paths of the parts about which the analysis assumes nothing, such as the pool in
+   * `{ limit: 3, pool: new Pool() }`.
+   */
   readonly except: readonly (readonly string[])[];
   /** Unanalysed code may use the static fields of this class. */
   readonly onlyMethods: boolean;
@@ -79,7 +83,10 @@ export function withParts(objects: readonly HeapObject[]): ReadonlySet<HeapObjec
   return found;
 }
 
-/** Tests for a `#` field that may be assigned after construction. No freeze stops that, but only the object's own classes can do it. */
+/**
+ * Tests for a `#` field that may be assigned after construction. No freeze stops that, but only the object's own
+ * classes can do it.
+ */
 export function hasPrivateState(object: HeapObject): boolean {
   if (![...object.properties.keys()].some((name) => name.includes(PRIVATE_MEMBER))) return false;
   return [...withParts([object])].some(({ callee }) => {
@@ -149,8 +156,9 @@ function unknownPaths(object: HeapObject, ancestors: readonly HeapObject[]): rea
 }
 
 /**
- * Lists the variables of other modules from which some variables were computed. With `const IS_SHARED = settings.isShared`, the
- * application could change `settings` between the loading of the two modules.
+ * Lists the variables of other modules from which some variables were computed. With
+ * `const IS_SHARED = settings.isShared`, the application could change `settings` between the loading of the two
+ * modules.
  */
 function importedWhileLoading(world: World, { uses, changes }: Loading, read: readonly Binding[]): readonly Binding[] {
   const statements = world.program.modules.flatMap(({ region }) => region.body.map(({ span }) => span));

@@ -42,8 +42,8 @@ function untilStable<T>({ heap }: World, execute: () => T): T {
 }
 
 /**
- * The analysis does not follow what code takes from an object that it no longer describes, or does by calling it. All that such
- * an object reaches is therefore unknown too, whatever the reason.
+ * The analysis does not follow what code takes from an object that it no longer describes, or does by calling it. All
+ * that such an object reaches is therefore unknown too, whatever the reason.
  */
 function spreadEscapes(run: Activation): void {
   for (const object of [...run.heap.all()]) {
@@ -292,7 +292,8 @@ function findHomes(run: Activation, root: HeapObject): void {
     seen.add(object);
     if (shares) heap.flag(object, "shared");
     if (!isKnown) object.homes.push(field);
-    // The properties of a helper are fields of their own, but the methods of its class may have captured further objects.
+    // The properties of a helper are fields of their own, but the methods of its class may have captured further
+    // objects.
     const parts = object.helper === undefined ? [object.elements, object.keys, ...object.properties.values()] : [];
     for (const type of parts) for (const inner of type.objects) visit(inner, field, shares);
     // A closure reaches its objects without a path.

@@ -1,4 +1,6 @@
-/** Reports what the top level of the modules has done, so that a component can repeat exactly the part that it needs. */
+/**
+ * Reports what the top level of the modules has done, so that a component can repeat exactly the part that it needs.
+ */
 import { contains, type Span } from "../../model/span.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding } from "../domain/values.ts";
@@ -42,11 +44,11 @@ export function describeLoading({ log: { events }, uses, heap, world }: Activati
 }
 
 /**
- * A constant is final once its own module has loaded. With `HANDLERS.push(audit)` in another module, its value would depend on
- * which modules a process loads and in which order, so it is unknown.
+ * A constant is final once its own module has loaded. With `HANDLERS.push(audit)` in another module, its value would
+ * depend on which modules a process loads and in which order, so it is unknown.
  *
- * @param decorators A registry that only decorators use stays known until the modules have loaded. Otherwise those decorators would
- *   be opaque, and with them their classes. `finishDecorators` lets the registry escape.
+ * @param decorators A registry that only decorators use stays known until the modules have loaded. Otherwise those
+ *   decorators would be opaque, and with them their classes. `finishDecorators` lets the registry escape.
  */
 export function distrustForeignChanges({ world, log, uses }: Activation, decorators: readonly Span[]): void {
   const isDecorator = (code: Span): boolean => decorators.some((decorator) => contains(decorator, code));
@@ -62,8 +64,8 @@ export function distrustForeignChanges({ world, log, uses }: Activation, decorat
 }
 
 /**
- * The application may call an exported function before the next module loads. What it can change is therefore unknown to that
- * module as well. Returns whether this is news, so that the modules must be evaluated again.
+ * The application may call an exported function before the next module loads. What it can change is therefore unknown
+ * to that module as well. Returns whether this is news, so that the modules must be evaluated again.
  */
 export function distrustLateChanges(
   world: World,

@@ -1,10 +1,11 @@
 /**
- * Finds the module state that the application may change by calling exported code. It executes nothing, because the runtime freezes
- * constants; see constants.ts. Two cases remain for the compiler:
+ * Finds the module state that the application may change by calling exported code. It executes nothing, because the
+ * runtime freezes constants; see constants.ts. Two cases remain for the compiler:
  *
- * - A function plainly writes to a constant, as in `LIMITS.perUser = n`. The author learns that in the editor, and not from an
- *   exception in production.
- * - No freeze protects the state: a variable, a `#private` field, a typed array, or an object that only a closure holds.
+ * - A function plainly writes to a constant, as in `LIMITS.perUser = n`. The author learns that in the editor, and not
+ *   from an exception in production.
+ * - No freeze protects the state: a variable, a `#private` field, a typed array, or an object that only a closure
+ *   holds.
  */
 import { MUTATORS } from "../../../decorators/constants.ts";
 import type { Reason } from "../../model/reason.ts";
@@ -39,7 +40,10 @@ export function distrustModuleState(world: World, topLevel: TopLevel): void {
     if (hasState(object) && !freezable.has(object)) world.heap.markEscaped(object, unfrozen(world, object));
 }
 
-/** Lists the functions that code can run once it holds some objects. A `pure` function changes nothing, by the author's word. */
+/**
+ * Lists the functions that code can run once it holds some objects. A `pure` function changes nothing, by the author's
+ * word.
+ */
 function functionsBehind(world: World, start: readonly HeapObject[], topLevel: TopLevel): readonly Closure[] {
   const reached = new Set(withParts(start));
   const functions: Closure[] = [];
@@ -135,7 +139,9 @@ function whyUnfrozen(object: HeapObject): Reason {
   };
 }
 
-/** Returns a place where a function assigns a module variable, or changes an object in it or in one of its properties. */
+/**
+ * Returns a place where a function assigns a module variable, or changes an object in it or in one of its properties.
+ */
 export function modifiedAt(world: World, slot: Slot, property?: string): Span | undefined {
   const objects = objectsIn(world.globals.get(slot));
   const start =

@@ -14,7 +14,8 @@ import { encoded } from "../operations/rivenCalls.ts";
 import { attempt } from "./attempt.ts";
 
 /**
- * Calls an `async` function. If the caller awaits the result at once, the two run in sequence, and the result needs no promise.
+ * Calls an `async` function. If the caller awaits the result at once, the two run in sequence, and the result needs no
+ * promise.
  *
  * @param body Executes the function as if it were synchronous.
  */
@@ -41,15 +42,18 @@ export function callAsync(
 }
 
 /**
- * Accounts for resolving the promise of an `async` call that is analysed as a synchronous one. Resolution reads the result's `then`
- * even if nothing awaits the promise, as for an `@On` handler.
+ * Accounts for resolving the promise of an `async` call that is analysed as a synchronous one. Resolution reads the
+ * result's `then` even if nothing awaits the promise, as for an `@On` handler.
  */
 function resolveOmitted(run: Activation, result: Value): Value {
   if (run.control.reachable) checkResolution(run, result);
   return result;
 }
 
-/** Returns the argument of a `Promise.resolve(data)` whose result is only awaited. Like an `async` function, it then needs no promise. */
+/**
+ * Returns the argument of a `Promise.resolve(data)` whose result is only awaited. Like an `async` function, it then
+ * needs no promise.
+ */
 export function resolvedAtOnce(
   run: Activation,
   callee: Value,
@@ -110,7 +114,10 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
   for (const event of run.log.since(mark)) if (event.kind === "wait") event.until ??= run.log.effects;
 }
 
-/** Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the handler. */
+/**
+ * Reads the result of an `@Ask` handler. A reply is no effect, so a rule that needs all effects must not see the
+ * handler.
+ */
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
   run.inexact(REPLY, span, "reply");

@@ -1,4 +1,7 @@
-/** `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has assigned. */
+/**
+ * `try` and `catch`. The handler may begin at any point of the block, so it sees every value that the block has
+ * assigned.
+ */
 import { TRY } from "../../model/effect.ts";
 import { pointerTo, primitive, STRING } from "../domain/types.ts";
 import type { Value } from "../domain/values.ts";
@@ -72,8 +75,8 @@ function mayInterrupt(event: Event): boolean {
 }
 
 /**
- * The handler may meet an object or a variable that the block has created and not finished changing. Their descriptions give
- * only the final state, so the heap takes over those that the handler can reach.
+ * The handler may meet an object or a variable that the block has created and not finished changing. Their descriptions
+ * give only the final state, so the heap takes over those that the handler can reach.
  */
 function forgetUnfinished(run: Activation, { born }: Mark, events: readonly Event[], thrown: readonly Value[]): void {
   const changed = new Set(

@@ -41,7 +41,8 @@ function eachCallee(
   return dispatch(run, required(run, value), (one) => {
     const [object] = one.kind === "data" ? one.objects : [];
     if (object?.escape !== undefined) {
-      // The cause may lie in the function's own code, which no longer runs, or in another role. Then no handler reports it.
+      // The cause may lie in the function's own code, which no longer runs, or in another role. Then no handler reports
+      // it.
       const unknown = useEscaped(
         run,
         object.kind === "foreign" ? object.escape : { ...object.escape, reported: false },
@@ -80,7 +81,8 @@ export function call(
   const bits = bitsOf(run.refine(receiver));
   const isMixed = ((bits & ARRAY) !== 0 || objects.length === 0) && (bits & PRIMITIVE & ~NULLISH) !== 0;
   if (!isAnyData && !isMixed) return callOn(run, inline, value, receiver, args, usage);
-  // The kind of such a receiver decides which of its methods exist, and the choice of the callee alone has forgotten that kind.
+  // The kind of such a receiver decides which of its methods exist, and the choice of the callee alone has forgotten
+  // that kind.
   return dispatch(run, receiver, (one) =>
     (bitsOf(run.refine(value)) & ~NULLISH) === 0
       ? run.fail("the value may not be a function, and then this throws")

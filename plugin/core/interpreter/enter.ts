@@ -1,6 +1,6 @@
 /**
- * Enters functions. A function is inlined at each call. A recursive call, and a function that has been inlined very often, use one
- * generic execution instead, whose arguments cover those of all the calls.
+ * Enters functions. A function is inlined at each call. A recursive call, and a function that has been inlined very
+ * often, use one generic execution instead, whose arguments cover those of all the calls.
  */
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -33,7 +33,8 @@ export function isQuiet(events: readonly Event[], { born }: Pick<Mark, "born">):
   return events.every((event) => {
     if (event.kind === "assign") return event.binding.born > born;
     if (event.kind === "mutate" || event.kind === "change") return event.object.born > born;
-    // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by creating it.
+    // The arguments of a function that is named in terms are immutable, so it reaches a handler's object only by
+    // creating it.
     if (event.kind === "touch") return event.objects.every(({ origin }) => origin === "handler" || origin === "module");
     if (event.kind === "inexact") return event.hidesAccesses !== true;
     // A term gives the content of an argument, and not its identity.
@@ -121,7 +122,8 @@ export function enter(
   const isExpensive = isCostly || (count > MAX_INLINED && run.steps > SMALL_ACTIVATION);
   const isCommon = isPlainCall && isExpensive && capturesOnlyConstants(closure);
   if (recurs && !isFixed && !isModel) return skip(`${code.name}, which calls itself in this way`);
-  // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has proved opaque.
+  // The fixed point of a recursion is costly, and is of no use once its code, or the role's handler around it, has
+  // proved opaque.
   const isOfRole = run.phase === "handler";
   const isInRole = isOfRole && !run.speculates;
   const mayStop = isInRole ? isPlainCall : isOfRole && isLarge;

@@ -63,7 +63,10 @@ const STALE_FUNCTION = {
 
 let observer: ((run: Activation, instruction: Instruction, result: Value | undefined) => void) | undefined;
 
-/** Lets the fuzzer compare the result of each instruction with that of a real execution. An unused result is not described. */
+/**
+ * Lets the fuzzer compare the result of each instruction with that of a real execution. An unused result is not
+ * described.
+ */
 export function observeResults(observe: typeof observer): void {
   observer = observe;
 }
@@ -180,8 +183,8 @@ function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction
 }
 
 /**
- * Returns a function that describes the operands of an instruction when it is first called, because few instructions need that.
- * It omits the objects of the state, whose content only a read can supply.
+ * Returns a function that describes the operands of an instruction when it is first called, because few instructions
+ * need that. It omits the objects of the state, whose content only a read can supply.
  */
 function contentOfOperands(run: Activation, frame: Frame, instruction: Instruction): () => readonly Term[] {
   const { guard } = run.control;
@@ -221,7 +224,10 @@ function takeAbandoned(run: Activation, next: Escape | undefined): Escape | unde
   return abandoned;
 }
 
-/** Treats an instruction as unanalysed after the analysis has given up on it, for whatever reason: its operands and its variables escape. */
+/**
+ * Treats an instruction as unanalysed after the analysis has given up on it, for whatever reason: its operands and its
+ * variables escape.
+ */
 function abandon(run: Activation, frame: Frame, instruction: Instruction, cause: Escape): void {
   const all = instructionsOf({ body: [instruction] });
   const operands = all.flatMap(operandsOf).flatMap((temp) => (temp === undefined ? [] : (frame.temps[temp] ?? [])));
@@ -234,7 +240,10 @@ function abandon(run: Activation, frame: Frame, instruction: Instruction, cause:
   }
 }
 
-/** No other code can see a literal before it is complete, but a base constructor may hand out an instance before its fields exist. */
+/**
+ * No other code can see a literal before it is complete, but a base constructor may hand out an instance before its
+ * fields exist.
+ */
 function mayChangeVisibly({ temps }: Frame, instruction: Instruction): boolean {
   if (instruction.op !== "define") return ["call", "store", "delete"].includes(instruction.op);
   const target = temps[instruction.object];
@@ -506,15 +515,18 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
 }
 
 /**
- * Tests whether returning a promise to a caller that awaits it is the same as awaiting it. The two differ inside `try`: a `catch`
- * misses the rejection of a returned promise, and a `finally` runs before that promise settles. They also differ in a function
- * that a term names, because that term denotes the promise and not its value.
+ * Tests whether returning a promise to a caller that awaits it is the same as awaiting it. The two differ inside `try`:
+ * a `catch` misses the rejection of a returned promise, and a `finally` runs before that promise settles. They also
+ * differ in a function that a term names, because that term denotes the promise and not its value.
  */
 function passesPromiseOn({ phase, inFunction, speculates }: Activation, { code }: Frame): boolean {
   return phase === "handler" && !inFunction && !speculates && !hasTry(code);
 }
 
-/** Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name, or is none. */
+/**
+ * Tests whether a loop changes a list whose length its condition reads. Types hide that if the list has a second name,
+ * or is none.
+ */
 function growsMeasuredList(run: Activation, frame: Frame, loop: Region, mark: Mark): boolean {
   const all = instructionsOf(loop);
   const header = all.slice(

@@ -1,4 +1,7 @@
-/** `@Forget`: after a handler returns, the runtime deletes each entry that the handler has written and that meets a condition. */
+/**
+ * `@Forget`: after a handler returns, the runtime deletes each entry that the handler has written and that meets a
+ * condition.
+ */
 import type { Span } from "../../model/span.ts";
 import type { Cell, Term } from "../../model/term.ts";
 import { ALWAYS, type Guard } from "../domain/guard.ts";
@@ -86,7 +89,10 @@ export function forgetWritten(run: Activation, self: Data, { field, code, span, 
   }
 }
 
-/** Tests whether a cell lies outside the entries of a field, as runtime/kernel/state/forgetting/entryIndex.ts delimits them. */
+/**
+ * Tests whether a cell lies outside the entries of a field, as runtime/kernel/state/forgetting/entryIndex.ts delimits
+ * them.
+ */
 function leavesEntry({ heap }: Activation, self: Data, field: string, { field: read, keys }: Cell): boolean {
   let holders = self.objects.flatMap((one) => heap.lookup(one, field).objects);
   const entries = holders.flatMap((one) => heap.lookup(one, undefined).objects);

@@ -69,7 +69,10 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   return run.refine(binding.value);
 }
 
-/** Lets the known value of a variable escape, because the unknown result of a read may still be that value, even if it is a class. */
+/**
+ * Lets the known value of a variable escape, because the unknown result of a read may still be that value, even if it
+ * is a class.
+ */
 function hide(run: Activation, binding: Binding | undefined, { keepsClasses: _, ...cause }: Escape): void {
   if (binding !== undefined) escape(run, [binding.value ?? run.never], [binding], cause);
 }
@@ -121,7 +124,9 @@ export function isUnused({ code, discards }: Frame, temp: Temp): boolean {
 
 const usages = new WeakMap<Code, ReadonlyMap<Temp, "returned" | "used">>();
 
-/** Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it. */
+/**
+ * Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it.
+ */
 export function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
   const known = usages.get(code);
   if (known !== undefined) return known;

@@ -1,6 +1,6 @@
 /**
- * Finds the statements that only log or count. The test needs no dependences, so it also holds in an inexact handler: it
- * asks what an execution of the statement can change, not where its values flow.
+ * Finds the statements that only log or count. The test needs no dependences, so it also holds in an inexact handler:
+ * it asks what an execution of the statement can change, not where its values flow.
  */
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Term } from "../../model/term.ts";

@@ -1,11 +1,11 @@
 /**
- * The timers that a role's constructor starts. Their callbacks become handlers of their own, so the rules treat them like any
- * periodic timer, and only the component that has the handler runs them.
+ * The timers that a role's constructor starts. Their callbacks become handlers of their own, so the rules treat them
+ * like any periodic timer, and only the component that has the handler runs them.
  *
- * - If every timer is an interval that no handler touches, the k-th that a node starts is the periodic handler `constructor#k`.
- *   It can be exact, and so can run on every partition.
- * - Otherwise one summary, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear, which keeps the
- *   two in one component.
+ * - If every timer is an interval that no handler touches, the k-th that a node starts is the periodic handler
+ *   `constructor#k`. It can be exact, and so can run on every partition.
+ * - Otherwise one summary, `constructor#timers`, covers all callbacks. It reads each timer that a handler may clear,
+ *   which keeps the two in one component.
  */
 import { ALL_INITIAL_TIMERS, initialInterval } from "../../../decorators/schema.ts";
 import { CONTINUATION, type OpaqueConstruct } from "../../model/effect.ts";
@@ -48,11 +48,15 @@ export function collectTimers(run: Activation, keep: (value: Value, name: string
     }));
 }
 
-/** Finds a timer that may stand for several, that only some processes of a node start, or that unanalysed code may start. The timers then have no numbers. */
+/**
+ * Finds a timer that may stand for several, that only some processes of a node start, or that unanalysed code may
+ * start. The timers then have no numbers.
+ */
 export function findUncounted(run: Activation, timers: readonly InitialTimer[]): OpaqueConstruct | undefined {
   const { events } = run.log;
   const unknown = events.find(({ kind }) => kind === "opaque");
-  // Without known timers no number can shift, and a divided node does not start if the code of a module sets one after all.
+  // Without known timers no number can shift, and a divided node does not start if the code of a module sets one after
+  // all.
   if (unknown !== undefined && unanalysedCodeUses(run, startsTimer, timers.length > 0)) {
     const why = {
       what: "a constructor that runs unanalysed code that may start a timer",
@@ -137,8 +141,8 @@ function isOneCall(events: readonly Event[]): boolean {
 }
 
 /**
- * Finds a timer that reaches mutable state without passing `this` or a helper, so that the runtime would not see its accesses. A
- * restart replaces a durable helper, and the timer would keep the one that the constructor created.
+ * Finds a timer that reaches mutable state without passing `this` or a helper, so that the runtime would not see its
+ * accesses. A restart replaces a durable helper, and the timer would keep the one that the constructor created.
  */
 export function findHiddenState(instance: Instance, durable: readonly string[]): OpaqueConstruct | undefined {
   const isInPlace = (object: HeapObject): boolean =>
@@ -168,7 +172,8 @@ export function timersWithDurableState(
   if (root === undefined || started === undefined || durable.size === 0) return [];
   const state = reachable([root]);
   const replaced = new Set(initial.flatMap(([, objects]) => objects));
-  // The runtime anchors the volatile instances that are extensible. A field that starts with a durable object gets RVN187.
+  // The runtime anchors the volatile instances that are extensible. A field that starts with a durable object gets
+  // RVN187.
   const mayBeSealed = (object: HeapObject): boolean => object.flags.has("frozen") || started.escaped.includes(object);
   const isVolatileInstance = (object: HeapObject): boolean =>
     state.has(object) && typeof object.prototype === "object" && !durable.has(object);

@@ -75,7 +75,10 @@ export function initialAliases({ root }: Instance): ReadonlyMap<string, string> 
   return new Map(pairs);
 }
 
-/** Finds the instances with `#` members in the state. An access to one throws, because a view lacks them, as does a restored copy. */
+/**
+ * Finds the instances with `#` members in the state. An access to one throws, because a view lacks them, as does a
+ * restored copy.
+ */
 export function privateMembers(instance: Instance, span: Span): readonly OpaqueConstruct[] {
   const hasPrivate = ({ kind, properties }: HeapObject): boolean =>
     kind === "record" && [...properties.keys()].some((name) => name.includes(PRIVATE_MEMBER));
@@ -107,7 +110,10 @@ export function distinguishedMethods({ root }: Instance): readonly OpaqueConstru
   });
 }
 
-/** Finds the properties of a role that hold state or a part of the runtime, and that no component could own for lack of a field. */
+/**
+ * Finds the properties of a role that hold state or a part of the runtime, and that no component could own for lack of
+ * a field.
+ */
 export function undeclaredFields(
   { root }: Instance,
   fields: ReadonlyMap<string, unknown>,
@@ -137,7 +143,10 @@ export function undeclaredFields(
 /** The kinds of object of which a handler may receive a view instead of the object itself. */
 const VIEWED_KINDS: ReadonlySet<ObjectKind> = new Set(["record", "array", "map", "set"]);
 
-/** Finds the comparisons by identity with an object that the state presents as a view, and that a module or a closure holds too. */
+/**
+ * Finds the comparisons by identity with an object that the state presents as a view, and that a module or a closure
+ * holds too.
+ */
 export function comparedConstants(
   instance: Instance,
 ): readonly { readonly span: Span; readonly isUndeclared: boolean }[] {
@@ -155,7 +164,9 @@ export function comparedConstants(
     );
 }
 
-/** Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow. */
+/**
+ * Finds the closures that reach mutable state without passing `this` or an instance, where the membrane cannot follow.
+ */
 export function closuresWithState(instance: Instance, objects: Iterable<HeapObject>, role: Span): readonly Span[] {
   const held = reachable(instance.root === undefined ? [] : [instance.root]);
   // The runtime anchors instances only if it sees a function, and it sees no method.

@@ -1,6 +1,7 @@
 /**
- * The log knows the classes that `@Durable` lists, and those that the durable fields of its component hold when the constructor
- * returns. The heap describes every instance that a constructor may create, so the log may lack the class of one.
+ * The log knows the classes that `@Durable` lists, and those that the durable fields of its component hold when the
+ * constructor returns. The heap describes every instance that a constructor may create, so the log may lack the class
+ * of one.
  */
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
@@ -16,7 +17,10 @@ export class LoggedClasses {
   readonly #instance: Instance;
   readonly #fields: readonly FieldDeclaration[];
   readonly #initial: ReadonlyMap<string, readonly HeapObject[]>;
-  /** The initial objects that a handler can obtain only from their field. If one exists, the log has seen its class there. */
+  /**
+   * The initial objects that a handler can obtain only from their field. If one exists, the log has seen its class
+   * there.
+   */
   readonly #own: ReadonlyMap<string, readonly HeapObject[]>;
   /** The prototypes that the log of each field knows, whatever the constructor's arguments. */
   readonly #certain: ReadonlyMap<string, readonly HeapObject[]>;
@@ -55,7 +59,9 @@ export class LoggedClasses {
     return name === undefined ? undefined : `an instance of the unlisted class \`${name}\``;
   }
 
-  /** Finds the instances that a restart may turn into records, and those whose class only another component might know. */
+  /**
+   * Finds the instances that a restart may turn into records, and those whose class only another component might know.
+   */
   lost(span: Span): readonly OpaqueConstruct[] {
     return this.#fields.flatMap(({ name: field }) => {
       const elsewhere = this.#fields.filter(({ name }) => name !== field);

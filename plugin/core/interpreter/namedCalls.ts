@@ -1,4 +1,6 @@
-/** Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`. */
+/**
+ * Calls whose results terms name as functions of their arguments: those of a module's functions, and those of `pure`.
+ */
 import { printReason, type Reason } from "../../model/reason.ts";
 import { pureForm, shortName } from "../../model/pureForm.ts";
 import type { Span } from "../../model/span.ts";
@@ -47,8 +49,8 @@ export function isImmutable(run: Activation, value: Value): boolean {
 }
 
 /**
- * Describes the result of a quiet call as an uninterpreted function of its arguments, so that equal calls have equal terms.
- * However the function computes it, that term is exact.
+ * Describes the result of a quiet call as an uninterpreted function of its arguments, so that equal calls have equal
+ * terms. However the function computes it, that term is exact.
  */
 function asFunction(
   run: Activation,
@@ -78,7 +80,10 @@ function callTerm({ terms }: Activation, name: string, args: readonly Term[], de
     : terms.pure(`${name}()`, [], { ...details, display: `${shortName(name)}()` });
 }
 
-/** The facts that hold wherever a call's term appears. Equal calls share one term, and a sender evaluates it without any guard. */
+/**
+ * The facts that hold wherever a call's term appears. Equal calls share one term, and a sender evaluates it without any
+ * guard.
+ */
 type Definition = Pick<Details, "means" | "failsAt" | "partialAt"> & {
   /** The kinds of the results for all values of the arguments. */
   readonly mayGive?: number;
@@ -137,8 +142,9 @@ function withoutGuard<T>(run: Activation, args: readonly Value[], call: (args: r
 }
 
 /**
- * Describes a call, begun at a mark, that may not end for some arguments. A sender has no guard, and survives an exception but no
- * endless loop. If nothing can have stopped the handler, it makes every call that the senders of its own messages make.
+ * Describes a call, begun at a mark, that may not end for some arguments. A sender has no guard, and survives an
+ * exception but no endless loop. If nothing can have stopped the handler, it makes every call that the senders of its
+ * own messages make.
  */
 function partialCall(run: Activation, mark: Mark, terms: readonly Term[]): Definition {
   const isProtected =
@@ -154,8 +160,8 @@ function mayHang(run: Activation, mark: Mark, endless: number): boolean {
 }
 
 /**
- * Describes a sender's call of a `pure` function. The author's word covers only arguments of the declared types: for others,
- * the call may not end, or may be no function of its arguments.
+ * Describes a sender's call of a `pure` function. The author's word covers only arguments of the declared types: for
+ * others, the call may not end, or may be no function of its arguments.
  */
 function sendersCall(
   run: Activation,
@@ -199,7 +205,8 @@ function meaning(result: Term, [argument, ...others]: readonly Term[]): Term | u
   const replace = (term: Term): Term | undefined => {
     if (term === argument) return { kind: "payload", path: [] };
     if (term.kind !== "pure") return term.kind === "literal" ? term : undefined;
-    // A meaning may replace the call in any handler, and only the handler that makes a partial call protects its senders.
+    // A meaning may replace the call in any handler, and only the handler that makes a partial call protects its
+    // senders.
     if (term.partialAt !== undefined) return undefined;
     const args = term.args.flatMap((arg) => replace(arg) ?? []);
     return args.length === term.args.length ? { ...term, args } : undefined;
@@ -254,15 +261,16 @@ export function callNamed(
           const count = run.endless;
           return describe(start, enter(run, inline, closure, run.undefined, any, ANY_USE), count);
         });
-  // The messages of this handler lack the values for which only the repetition fails, but those of another may have them.
+  // The messages of this handler lack the values for which only the repetition fails, but those of another may have
+  // them.
   const { failsAt: failure, partialAt = failure, mayGive = 0 } = general;
   const known = own === undefined ? general : { ...own, ...(partialAt && { partialAt }), mayGive };
   return asFunction(run, mark, result, name, terms, { ...known, ...(failsAt && { failsAt }) });
 }
 
 /**
- * Tests whether a result says more than the name of its function would: it is a column or a constant, it is a compound key,
- * or the function has picked it from a whole message.
+ * Tests whether a result says more than the name of its function would: it is a column or a constant, it is a compound
+ * key, or the function has picked it from a whole message.
  */
 function isTransparent(result: Term, args: readonly Value[], terms: readonly Term[]): boolean {
   // Senders can evaluate few operations with a regular expression, but they can call the function that contains them.
@@ -281,7 +289,9 @@ function isTransparent(result: Term, args: readonly Value[], terms: readonly Ter
   return form === "template" || form === "tuple" || result.name === "JSON.stringify" || terms.some(isWhole);
 }
 
-/** Calls the result of `pure(f)`. The author's word counts for exceptions, and for all of `f` if it cannot be analysed. */
+/**
+ * Calls the result of `pure(f)`. The author's word counts for exceptions, and for all of `f` if it cannot be analysed.
+ */
 export function callTrusted(
   run: Activation,
   callInner: (args: Given, usage?: Usage) => Value,
@@ -300,7 +310,8 @@ export function callTrusted(
   [run.speculates, run.traces] = [speculates, traces];
   const events = run.log.since(mark);
   const isFollowed = events.every(({ kind }) => kind !== "opaque");
-  // The author's word holds for the original, but the function may read the name of the class, which differs in a component.
+  // The author's word holds for the original, but the function may read the name of the class, which differs in a
+  // component.
   if (!isFollowed && leadsToRole(run, [inner, ...allArguments(args)]))
     run.instance.leaked ??= {
       why: {
@@ -399,7 +410,8 @@ function withAliases(run: Activation, result: Type, lender: Type, args: readonly
     bits: 0,
     objects: parts.filter(({ kind }) => objects.some((object) => object.kind === kind)),
   });
-  // An undeclared property may hold any part. That matters for the parts that change, which initialisation cannot know yet.
+  // An undeclared property may hold any part. That matters for the parts that change, which initialisation cannot know
+  // yet.
   const changing = { bits: 0, objects: parts.filter((part) => run.phase !== "handler" || isWritten(part)) };
   for (const object of own) {
     object.lenders = [lender, { bits: 0, objects: parts.filter(mayBeConstant) }].reduce(

@@ -1,9 +1,11 @@
 /**
- * Compares the objects in durable fields with what the log restores of them. Two allow-lists decide, once the heap is complete.
+ * Compares the objects in durable fields with what the log restores of them. Two allow-lists decide, once the heap is
+ * complete.
  *
  * - {@link lostContent}: the heap must still describe an object after a restart. Otherwise the role is opaque.
- * - {@link isRestoredExactly}: the restored object must be indistinguishable from the stored one. Otherwise it is a copy, and code
- *   that sees more than its content can observe a restart. The components of such a role restart together, as the original does.
+ * - {@link isRestoredExactly}: the restored object must be indistinguishable from the stored one. Otherwise it is a
+ *   copy, and code that sees more than its content can observe a restart. The components of such a role restart
+ *   together, as the original does.
  *
  * The members of the library see only content, unless their rows say otherwise; `test/fuzz/restarts` checks that in V8.
  */
@@ -25,7 +27,8 @@ export interface Recovery {
 
 /**
  * @param initial The objects that each field held when the constructor returned.
- * @param isState Tests whether a field, or a property of a helper, may change. A component may construct the others again.
+ * @param isState Tests whether a field, or a property of a helper, may change. A component may construct the others
+ * again.
  * @param role Stands for a use whose place is unknown.
  */
 export function examineRecovery(
@@ -55,8 +58,8 @@ export function examineRecovery(
       const hasTwin = reconstructed.has(object) || unchanging.has(object);
       const found = hasTwin || !isRestoredExactly(object) ? observationsOf(object, `\`${field}\``) : [];
       observations.push(...found);
-      // Restarting together does not help for an initial object. A partition starts with a copy of it, and a component constructs
-      // it again if it does not log the field, or has lost its first snapshot.
+      // Restarting together does not help for an initial object. A partition starts with a copy of it, and a component
+      // constructs it again if it does not log the field, or has lost its first snapshot.
       if (first.has(object)) opaque.push(...found.filter(({ isSuspected }) => isSuspected !== true));
     }
   }
@@ -64,8 +67,8 @@ export function examineRecovery(
 }
 
 /**
- * The flags that leave the recovery of a container exact. `frozen`, for example, does not: the log stores a small frozen
- * record by value, and restores any other frozen object as a writable one.
+ * The flags that leave the recovery of a container exact. `frozen`, for example, does not: the log stores a small
+ * frozen record by value, and restores any other frozen object as a writable one.
  */
 const EXACT_FLAGS: ReadonlySet<Flag> = new Set([
   // These describe the references to an object, or its content.

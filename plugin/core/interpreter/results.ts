@@ -146,20 +146,25 @@ function sequenceOf(
   };
 }
 
-/** The bookkeeping of the analysis, and what concerns only logs or the objects and variables of the running function. */
+/**
+ * The bookkeeping of the analysis, and what concerns only logs or the objects and variables of the running function.
+ */
 const UNOBSERVABLE: ReadonlySet<Event["kind"]> = new Set([
   ...(["enter", "leave", "value", "inert", "use", "replace", "lose", "read"] as const),
   ...(["sink", "assign", "mutate", "change"] as const),
 ]);
 
-/** An iterator that is used more than once makes its handler inexact, so no exact code can observe the progress of one. */
+/**
+ * An iterator that is used more than once makes its handler inexact, so no exact code can observe the progress of one.
+ */
 function isUnobservable(event: Event): boolean {
   return UNOBSERVABLE.has(event.kind) || (event.kind === "progress" && event.born > 0);
 }
 
 /**
- * Lists the members of the role from which an object is reachable that the activation changes without a unique path. Timers do not
- * count: a replicated handler neither creates one nor takes one from another entry, so each timer belongs to one key.
+ * Lists the members of the role from which an object is reachable that the activation changes without a unique path.
+ * Timers do not count: a replicated handler neither creates one nor takes one from another entry, so each timer belongs
+ * to one key.
  */
 function untrackedWrites({ log: { events }, instance: { root } }: Activation): readonly UntrackedWrite[] {
   const touches = events.flatMap((event) => (event.kind === "touch" && event.writes ? [event] : []));

@@ -1,6 +1,6 @@
 /**
- * Limits what a constructor may do with `new.target` and its name. Unlike other unknown values, they differ between a role and its
- * components in every run, so a constructor that depends on them may throw in the components alone.
+ * Limits what a constructor may do with `new.target` and its name. Unlike other unknown values, they differ between a
+ * role and its components in every run, so a constructor that depends on them may throw in the components alone.
  */
 import { leavesOf } from "../domain/choices.ts";
 import type { HeapObject } from "../domain/heap.ts";
@@ -15,8 +15,8 @@ import { isRoleName, ROLE_CLASS, ROLE_NAME, roleName } from "../memory/unanalyse
 import { boolean, mayBeRole, objectsOf } from "../operations/operators.ts";
 
 /**
- * Checks an instruction that is no mere move. The role becomes opaque unless the instruction reads the name, builds a text from it,
- * logs it, or compares the class with another one. Returns the result if the instruction need not run.
+ * Checks an instruction that is no mere move. The role becomes opaque unless the instruction reads the name, builds a
+ * text from it, logs it, or compares the class with another one. Returns the result if the instruction need not run.
  */
 export function useRoleClass(
   run: Activation,
@@ -63,7 +63,10 @@ export function useRoleClass(
   return undefined;
 }
 
-/** Tests whether values, or the variables that their functions have captured, lead to the role's instance, its class or its name. */
+/**
+ * Tests whether values, or the variables that their functions have captured, lead to the role's instance, its class or
+ * its name.
+ */
 export function leadsToRole(run: Activation, given: readonly Value[]): boolean {
   const isRole = (object: HeapObject): boolean => object === run.instance.root || object.escape?.ofRole !== undefined;
   const values = new Set(given);

@@ -1,7 +1,7 @@
 /**
- * The interpreter skips code for which it finds no values, so a value that a library row or the heap lacks would hide accesses.
- * This check follows the control flow of a role's own functions again, and believes nothing about the results of library calls. A use
- * of the state that it reaches, and that no activation has reached, makes the handler opaque.
+ * The interpreter skips code for which it finds no values, so a value that a library row or the heap lacks would hide
+ * accesses. This check follows the control flow of a role's own functions again, and believes nothing about the results
+ * of library calls. A use of the state that it reaches, and that no activation has reached, makes the handler opaque.
  */
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -20,8 +20,9 @@ const SKIPPED = {
 
 /**
  * @param runs The last activation of each handler of one role.
- * @param suspects The uses that earlier calls have found. An opaque role loses its helpers and settings for good, so a use stays
- * suspect even if the coarser analysis believes that it is dead. Otherwise a refusal would blame those fields, and not the use.
+ * @param suspects The uses that earlier calls have found. An opaque role loses its helpers and settings for good, so a
+ * use stays suspect even if the coarser analysis believes that it is dead. Otherwise a refusal would blame those
+ * fields, and not the use.
  */
 export function distrustSkippedState(runs: readonly Activation[], suspects: Set<Instruction>): void {
   const isReached = (code: Instruction | Region): boolean => runs.some(({ reached }) => reached.has(code));
@@ -74,7 +75,9 @@ function isSame(a: Span, b: Span): boolean {
   return a.start === b.start && a.end === b.end;
 }
 
-/** Lists the instructions that may run if every operation may complete, and every computed condition may go either way. */
+/**
+ * Lists the instructions that may run if every operation may complete, and every computed condition may go either way.
+ */
 function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruction[] {
   const computed = computedIn(call);
   const [found, targets]: [Instruction[], Set<Label>] = [[], new Set()];
@@ -94,8 +97,8 @@ function possibleCode(call: CoveredCall, isReached: IsReached): readonly Instruc
 }
 
 /**
- * Finds what derives from the result of a library call, or from an argument of a callback. A call that looks into an empty
- * collection of the role is believed, because a list of listeners stays empty unless a handler fills it.
+ * Finds what derives from the result of a library call, or from an argument of a callback. A call that looks into an
+ * empty collection of the role is believed, because a list of listeners stays empty unless a handler fills it.
  */
 function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | Slot | undefined> {
   const given = code.kind === "arrow" ? code.parameters : [];
@@ -136,7 +139,9 @@ function staysEmpty(value: Value | undefined): boolean {
   );
 }
 
-/** Authors often test the result of their own function although it cannot be missing, as after a get-or-create helper. */
+/**
+ * Authors often test the result of their own function although it cannot be missing, as after a get-or-create helper.
+ */
 function isOwnFunction(value: Value | undefined): boolean {
   return (
     value?.kind === "data" &&

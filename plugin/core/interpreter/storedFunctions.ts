@@ -1,9 +1,10 @@
 /**
- * Closures that a handler stores. Like any continuation, one is executed as part of its creator, with the arguments of all its calls.
- * A caller has found it in a cell that the creator has written, so the two run on the same instance.
+ * Closures that a handler stores. Like any continuation, one is executed as part of its creator, with the arguments of
+ * all its calls. A caller has found it in a cell that the creator has written, so the two run on the same instance.
  *
- * The caller's summary lists none of the closure's accesses, and the runtime sees none of its variables. Everything that passes
- * between the two, and everything that the closure captures, must therefore be immutable, or regain its place as `this` does.
+ * The caller's summary lists none of the closure's accesses, and the runtime sees none of its variables. Everything
+ * that passes between the two, and everything that the closure captures, must therefore be immutable, or regain its
+ * place as `this` does.
  */
 import type { Span } from "../../model/span.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -33,7 +34,9 @@ const HELP = "let it use only constants and `this`, and look the object up by it
 /** A cell holds this many arguments. */
 const MAX_ARGUMENTS = 8;
 const POSITIONS = Array.from({ length: MAX_ARGUMENTS }, (_, i) => String(i));
-/** The property of a cell that holds the objects among all arguments, including those that the analysis refuses to pass. */
+/**
+ * The property of a cell that holds the objects among all arguments, including those that the analysis refuses to pass.
+ */
 const OFFERED = "offered";
 
 export function callStored(run: Activation, cell: HeapObject, args: Given, { discards }: Usage): Value {
@@ -173,7 +176,10 @@ function capturesState(run: Activation, start: Local): boolean {
   return isFound;
 }
 
-/** Notes a call of unanalysed code. Its result may hold a function, as those of `once(callback)` and `new Task(callback)` do. */
+/**
+ * Notes a call of unanalysed code. Its result may hold a function, as those of `once(callback)` and
+ * `new Task(callback)` do.
+ */
 export function noteUnanalysedCall(
   run: Activation,
   { returnsCode, span }: Extract<Instruction, { op: "call" | "construct" }>,
@@ -193,7 +199,8 @@ export function noteUnanalysedCall(
 function noteKeptWrappers(run: Activation, fields: readonly Field[]): void {
   const { instance, wrappers } = run;
   if (wrappers.length === 0) return;
-  // One description stands for a wrapper and for the results of its methods, so only the type of a field tells them apart.
+  // One description stands for a wrapper and for the results of its methods, so only the type of a field tells them
+  // apart.
   const ofData = fields.filter(({ isDurable, isData }) => isDurable || isData()).map(({ name }) => name);
   const others = [...(instance.root?.properties.keys() ?? [])].filter((name) => !ofData.includes(name));
   const stored = new Set(others.flatMap((field) => heldBy(instance, field)));

@@ -1,7 +1,8 @@
 /**
- * Decides which results of initialisation are equal in all processes. The rule does not depend on what an operation computes, or
- * on the inputs that its terms list. A few instructions only move a value. If any other one meets an unknown value, as an operand
- * or anywhere in the code that it runs, then its result and all that it has changed are unknown.
+ * Decides which results of initialisation are equal in all processes. The rule does not depend on what an operation
+ * computes, or on the inputs that its terms list. A few instructions only move a value. If any other one meets an
+ * unknown value, as an operand or anywhere in the code that it runs, then its result and all that it has changed are
+ * unknown.
  */
 import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
@@ -56,7 +57,10 @@ export function superviseInstruction(
   return supervise(run, unknownsIn, execute);
 }
 
-/** @param unknownsIn Lists what the code itself has met. Undefined if it only moves values or runs other supervised code. */
+/**
+ * @param unknownsIn Lists what the code itself has met. Undefined if it only moves values or runs other supervised
+ * code.
+ */
 export function supervise<T extends Value | undefined>(
   run: Activation,
   unknownsIn: ((events: readonly Event[]) => readonly Term[]) | undefined,
@@ -115,7 +119,9 @@ const MOVES: ReadonlySet<Instruction["op"]> = new Set([
   ...(["statement", "block", "br", "throw"] as const),
 ]);
 
-/** Tests for the author's synchronous functions, whose instructions are supervised one by one, and for Riven's wrappers. */
+/**
+ * Tests for the author's synchronous functions, whose instructions are supervised one by one, and for Riven's wrappers.
+ */
 function passesArguments(object: Local | HeapObject, constructs: boolean): boolean {
   const callee = "log" in object ? undefined : object.callee;
   if (callee?.kind === "library") {

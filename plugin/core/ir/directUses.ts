@@ -11,16 +11,25 @@ export interface AccessPath {
 }
 
 export interface DirectUse extends AccessPath {
-  /** `assign` replaces the variable, `write` changes a property, `call` calls `method`, and `return` hands the value out. */
+  /**
+   * `assign` replaces the variable, `write` changes a property, `call` calls `method`, and `return` hands the value
+   * out.
+   */
   readonly kind: "assign" | "write" | "call" | "return";
   readonly method?: string | undefined;
   readonly span: Span;
 }
 
-/** The instruction that computes each temporary. For the read of a local constant, it is the one that computed its value. */
+/**
+ * The instruction that computes each temporary. For the read of a local constant, it is the one that computed its
+ * value.
+ */
 type Definitions = ReadonlyMap<Temp | undefined, Instruction>;
 
-/** Lists the uses in a function and in those that it creates. It follows no call, so it misses a write in `raise(TABLE)`. */
+/**
+ * Lists the uses in a function and in those that it creates. It follows no call, so it misses a write in
+ * `raise(TABLE)`.
+ */
 export const directUses = memoise((code: Code): readonly DirectUse[] => {
   const instructions = instructionsOf(code.region);
   const definitions = definitionsIn(instructions);

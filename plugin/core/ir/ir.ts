@@ -2,13 +2,15 @@
  * The intermediate representation: three-address code in structured regions. `frontend/desugar` translates every
  * supported construct into it exactly once, and everything else into an `opaque` instruction.
  *
- * An instruction has the semantics of the strict-mode JavaScript in its comment. Any instruction may throw, to the nearest
- * `try` or out of the activation, unless the analysis proves otherwise.
+ * An instruction has the semantics of the strict-mode JavaScript in its comment. Any instruction may throw, to the
+ * nearest `try` or out of the activation, unless the analysis proves otherwise.
  */
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 
-/** A temporary of one function. It is assigned once, and is visible to the rest of its region and the regions inside. */
+/**
+ * A temporary of one function. It is assigned once, and is visible to the rest of its region and the regions inside.
+ */
 export type Temp = number;
 
 /** A `block`, `loop` or `each`, or the body of a function. Labels are unique within a function. */
@@ -20,11 +22,13 @@ export interface Slot {
   /** False for `const`, for imports, and for functions, classes and enumerations. */
   readonly mutable: boolean;
   /**
-   * Set for a variable at the top of a module or namespace, which has one binding in the whole program. The value is its
-   * name in terms; see `moduleName`.
+   * Set for a variable at the top of a module or namespace, which has one binding in the whole program. The value is
+   * its name in terms; see `moduleName`.
    */
   readonly global?: string;
-  /** Set for a variable that a namespace exports. It is a property of an object, and can change even if it is `const`. */
+  /**
+   * Set for a variable that a namespace exports. It is a property of an object, and can change even if it is `const`.
+   */
   readonly isProperty?: true;
   /** Tests whether the declared type admits no object. Only diagnostics about unanalysed code rely on it. */
   readonly isPrimitive?: () => boolean;
@@ -49,8 +53,9 @@ export interface Region {
 export type Arguments = readonly Temp[] | { readonly spread: Temp };
 
 /**
- * `span` is the whole expression or statement that the instruction implements. With `consumes`, it is instead an expression whose
- * value the instruction tests, converts or iterates, so the result is not the value of that expression.
+ * `span` is the whole expression or statement that the instruction implements. With `consumes`, it is instead an
+ * expression whose value the instruction tests, converts or iterates, so the result is not the value of that
+ * expression.
  */
 export type Instruction = { readonly span: Span; readonly consumes?: true } & (Computation | Memory | Call | Control);
 
@@ -75,8 +80,8 @@ type Computation =
   | { readonly op: "set"; readonly slot: Slot; readonly value: Temp; readonly initializes?: true }
   /**
    * A value from outside the program, by its name in the library table: a global (`Math`), an export of a package
-   * (`riven#peers`, `node:crypto#createHash`), a whole package (`riven#`), or a helper of the models (`$list`). A property
-   * of a package appends its name, and a property of anything else appends a dot and its name.
+   * (`riven#peers`, `node:crypto#createHash`), a whole package (`riven#`), or a helper of the models (`$list`). A
+   * property of a package appends its name, and a property of anything else appends a dot and its name.
    */
   | { readonly op: "library"; readonly to: Temp; readonly name: string }
   /** Captures the current bindings. The function is desugared on demand, once. */
@@ -99,8 +104,8 @@ type Memory =
       readonly isPath?: true;
     }
   /**
-   * `object[key] = value`. The hint has no effect on execution. `update` marks `++`, `--`, `+=` and `-=` whose result is
-   * unused, and `default` marks `??=`.
+   * `object[key] = value`. The hint has no effect on execution. `update` marks `++`, `--`, `+=` and `-=` whose result
+   * is unused, and `default` marks `??=`.
    */
   | {
       readonly op: "store";
@@ -109,7 +114,9 @@ type Memory =
       readonly value: Temp;
       readonly hint?: "update" | "default";
     }
-  /** Creates an own property without running setters. The methods and accessors of a class are `hidden`: not enumerable. */
+  /**
+   * Creates an own property without running setters. The methods and accessors of a class are `hidden`: not enumerable.
+   */
   | { readonly op: "define"; readonly object: Temp; readonly key: Temp; readonly value: Temp; readonly hidden?: true }
   /** Defines both halves of an accessor property at once. */
   | {
@@ -136,7 +143,10 @@ type Memory =
 /** Separates the name of a private member from the place of its class, in its key. */
 export const PRIVATE_MEMBER = "\ud800";
 
-/** Ends the key of a private member whose class may be evaluated several times. Each evaluation has its own member, but all share the key. */
+/**
+ * Ends the key of a private member whose class may be evaluated several times. Each evaluation has its own member, but
+ * all share the key.
+ */
 export const REPEATED_CLASS = "\ud801";
 
 /** Starts the key of a class's method that is named by a well-known symbol, such as `Symbol.iterator`. */
@@ -184,8 +194,8 @@ type Control =
   /** A `br` to the label ends the block, with the value of the `br`. */
   | { readonly op: "block"; readonly to: Temp; readonly label: Label; readonly region: Region }
   /**
-   * Runs `then` if `test` is truthy. `span` is that of the condition. `ofLoop` marks the condition of a `while`, `do` or
-   * `for`, whose `then` is empty and whose `otherwise` leaves the loop.
+   * Runs `then` if `test` is truthy. `span` is that of the condition. `ofLoop` marks the condition of a `while`, `do`
+   * or `for`, whose `then` is empty and whose `otherwise` leaves the loop.
    */
   | {
       readonly op: "if";
@@ -196,11 +206,13 @@ type Control =
       readonly ofLoop?: true;
     }
   /**
-   * Repeats its region until a `br` leaves it. A `br` to its own label starts the next iteration. `terminates` is set if
-   * the loop provably counts to a bound.
+   * Repeats its region until a `br` leaves it. A `br` to its own label starts the next iteration. `terminates` is set
+   * if the loop provably counts to a bound.
    */
   | { readonly op: "loop"; readonly label: Label; readonly region: Region; readonly terminates: boolean }
-  /** `for (item of iterable)`. `span` is that of the iterated expression. A `br` to the label starts the next iteration. */
+  /**
+   * `for (item of iterable)`. `span` is that of the iterated expression. A `br` to the label starts the next iteration.
+   */
   | {
       readonly op: "each";
       readonly label: Label;
@@ -214,8 +226,8 @@ type Control =
   | { readonly op: "try"; readonly region: Region; readonly caught: Temp; readonly handler: Region }
   | { readonly op: "throw"; readonly value: Temp }
   /**
-   * Delimits a source statement, which is the unit of slicing. It is not a scope: its temporaries stay visible. `uses` lists
-   * the local variables that occur anywhere in the statement and are declared outside it. `yields` marks an
+   * Delimits a source statement, which is the unit of slicing. It is not a scope: its temporaries stay visible. `uses`
+   * lists the local variables that occur anywhere in the statement and are declared outside it. `yields` marks an
    * operand, whose value is used outside.
    */
   | {
@@ -226,8 +238,8 @@ type Control =
     };
 
 /**
- * A function. A call copies the captured bindings, declares and initialises the slots below, and runs `region`. A `br` to
- * `label` returns. Defaults and patterns of parameters are instructions in the region.
+ * A function. A call copies the captured bindings, declares and initialises the slots below, and runs `region`. A `br`
+ * to `label` returns. Defaults and patterns of parameters are instructions in the region.
  */
 export interface Code {
   /** For diagnostics. */

@@ -1,6 +1,7 @@
 /**
- * The rows and models of promises and timers. Unlike the other models, these are not equivalent to the built-ins: they call
- * the same callbacks with the same values, but `$either` leaves the time and the order open. Only summaries use them.
+ * The rows and models of promises and timers. Unlike the other models, these are not equivalent to the built-ins: they
+ * call the same callbacks with the same values, but `$either` leaves the time and the order open. Only summaries use
+ * them.
  */
 import { rows, type Entries } from "./pureRows.ts";
 import type { Row } from "./row.ts";
@@ -24,7 +25,9 @@ export const CONTINUATION_ROWS: Entries = [
   ...rows("timers/promises#", "setTimeout setImmediate", MODEL),
 ];
 
-/** Tests whether a member of the library, given by its canonical name, starts a timer or leads to a member that does. */
+/**
+ * Tests whether a member of the library, given by its canonical name, starts a timer or leads to a member that does.
+ */
 export function startsTimer(name: string): boolean {
   return /^(?:timers(?:\/promises)?#(?!clear).*|set(?:Timeout|Interval|Immediate))$/.test(name);
 }

@@ -5,7 +5,10 @@ import type { Row } from "./row.ts";
 /** Stands for every such decorator, and for what it returns. */
 export const INERT_DECORATOR = "$inertDecorator";
 
-/** The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's function. */
+/**
+ * The exports of `riven` that are decorators. `@pure(wrapper)` also names an export, but it applies the author's
+ * function.
+ */
 export const DECORATORS: ReadonlySet<string> = new Set([
   ...["Role", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
   ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
@@ -18,7 +21,10 @@ export const NEST_DECORATORS = `Injectable Controller Inject Optional Module Glo
   Get Post Put Patch Delete All Head Options HttpCode Header Body Param Query Headers
   UseGuards UsePipes UseFilters UseInterceptors`;
 
-/** The decorator factories for the properties of DTOs, by package. Each package later calls the functions among their arguments. */
+/**
+ * The decorator factories for the properties of DTOs, by package. Each package later calls the functions among their
+ * arguments.
+ */
 export const DTO_DECORATORS: ReadonlyMap<string, string> = new Map([
   ["class-transformer", "Exclude Expose Transform Type"],
   [

@@ -1,9 +1,9 @@
 /**
- * The models: TypeScript source for the members that call back or move references. It is desugared like a user's code, and
- * its free identifiers are names of rows.
+ * The models: TypeScript source for the members that call back or move references. It is desugared like a user's code,
+ * and its free identifiers are names of rows.
  *
- * The analysis derives exact comprehensions from a loop that pushes onto a fresh array or leaves by a single `return`, so the
- * models avoid counters. They leave the check that a callback is a function to their rows.
+ * The analysis derives exact comprehensions from a loop that pushes onto a fresh array or leaves by a single `return`,
+ * so the models avoid counters. They leave the check that a callback is a function to their rows.
  */
 
 /** Returns the members that visit the elements of an array or of bytes. */

@@ -1,4 +1,7 @@
-/** The HTTP exceptions of `@nestjs/common`. An exception keeps an argument that is an object, so only primitives are accepted. */
+/**
+ * The HTTP exceptions of `@nestjs/common`. An exception keeps an argument that is an object, so only primitives are
+ * accepted.
+ */
 import { anything, primitive, takesAll } from "./operands.ts";
 import { pure, rows, type Entries } from "./pureRows.ts";
 

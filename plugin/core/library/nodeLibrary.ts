@@ -102,7 +102,10 @@ const CRYPTO: Entries = [
   ...rows("crypto#", "pbkdf2Sync scryptSync", pure("buffer")),
 ];
 
-/** The hidden properties of a typed array are its offset and its whole buffer, which may be a pool that the process shares. */
+/**
+ * The hidden properties of a typed array are its offset and its whole buffer, which may be a pool that the process
+ * shares.
+ */
 const hasNoTypedArray: Test = (_, args) =>
   args?.every(({ types, contents = [] }) =>
     [...types, ...contents].every((type) => type !== "bytes" && type !== "Buffer" && !type.endsWith("Array")),

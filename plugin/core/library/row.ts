@@ -31,20 +31,24 @@ export type Result =
   /** A fresh iterator of matches. */
   | "matches"
   /**
-   * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those rows are
-   * all pure, so only one that `changes` alters the object. A typed array other than `Uint8Array` is also `indexed`, and a regular expression has `flags`.
+   * A fresh object that the codec cannot reproduce, and whose members are the rows of `<instance>.prototype`. Those
+   * rows are all pure, so only one that `changes` alters the object. A typed array other than `Uint8Array` is also
+   * `indexed`, and a regular expression has `flags`.
    */
   | { readonly instance: string; readonly indexed?: "number" | "bigint"; readonly flags?: string };
 
 /** What the analysis knows about the receiver or an argument of a call. */
 export interface Operand {
   /**
-   * The possible results of `typeof`, with `null` for null, `array` for an array, `regexp` for a regular expression, `bytes`
-   * for a `Uint8Array`, `error` for an error, and the name of an `instance` for that instance. Promises, lattices and the other
-   * parts of the runtime have names of their own too.
+   * The possible results of `typeof`, with `null` for null, `array` for an array, `regexp` for a regular expression,
+   * `bytes` for a `Uint8Array`, `error` for an error, and the name of an `instance` for that instance. Promises,
+   * lattices and the other parts of the runtime have names of their own too.
    */
   readonly types: ReadonlySet<string>;
-  /** The types of everything that is nested inside, `cycle` if the value may be cyclic, and `stack` if it is or holds an error. Absent if they are unknown. */
+  /**
+   * The types of everything that is nested inside, `cycle` if the value may be cyclic, and `stack` if it is or holds an
+   * error. Absent if they are unknown.
+   */
   readonly contents?: ReadonlySet<string>;
   /** Present if the value is a constant. */
   readonly constant?: { readonly value: string | number | bigint | boolean | null | undefined };
@@ -61,19 +65,23 @@ export interface Operand {
 }
 
 /**
- * Tests a call. `args` is undefined if their number is unknown, and `each` may then describe all of them. The receiver of a
- * function is `undefined`.
+ * Tests a call. `args` is undefined if their number is unknown, and `each` may then describe all of them. The receiver
+ * of a function is `undefined`.
  */
 export type Test = (receiver: Operand, args: readonly Operand[] | undefined, each?: Operand) => boolean;
 
 /**
- * A deterministic function of the contents of its receiver and arguments, which reads all of them and changes nothing. The
- * call is opaque if one of them is, or contains, a function or an instance of a class, because a conversion could run it.
+ * A deterministic function of the contents of its receiver and arguments, which reads all of them and changes nothing.
+ * The call is opaque if one of them is, or contains, a function or an instance of a class, because a conversion could
+ * run it.
  */
 export interface PureRow {
   readonly class: "pure";
   readonly result: readonly Result[];
-  /** Holds if the call cannot throw. Exhausting memory, the stack or the maximum string length does not count. @defaultValue never */
+  /**
+   * Holds if the call cannot throw. Exhausting memory, the stack or the maximum string length does not
+   * count. @defaultValue never
+   */
   readonly total?: Test;
   /** Returns the part of `result` that is possible for these operands. */
   readonly narrow?: (receiver: Operand, args: readonly Operand[] | undefined) => readonly Result[];
@@ -87,7 +95,9 @@ export interface PureRow {
   readonly seesCycles?: true;
   /** With one object as operand, the member reads only its own properties, and runs no getter of its class. */
   readonly enumerates?: true;
-  /** The member reads and writes the `lastIndex` of a global regular expression. A sticky expression is always opaque. */
+  /**
+   * The member reads and writes the `lastIndex` of a global regular expression. A sticky expression is always opaque.
+   */
   readonly stateful?: true;
   /**
    * The member reads the `lastIndex` of a global regular expression, or sets it to zero. That is an access only if a
@@ -97,15 +107,22 @@ export interface PureRow {
   /** The static function creates an instance of its receiver. */
   readonly constructs?: true;
   /**
-   * The member also changes its receiver, which must be an instance that this code has created. An object that it returns is
-   * a part of the receiver.
+   * The member also changes its receiver, which must be an instance that this code has created. An object that it
+   * returns is a part of the receiver.
    */
   readonly changes?: true;
-  /** Holds if the result may depend on the time zone, on which only the processes of one node agree. @defaultValue never */
+  /**
+   * Holds if the result may depend on the time zone, on which only the processes of one node agree. @defaultValue never
+   */
   readonly zoned?: Test;
-  /** Holds if the call consults the time zone or the locale whatever its values are, which contradicts `pure`. @defaultValue never */
+  /**
+   * Holds if the call consults the time zone or the locale whatever its values are, which contradicts
+   * `pure`. @defaultValue never
+   */
   readonly local?: Test;
-  /** No result shows the local text of a date among the arguments. The methods of a date never convert their receiver. */
+  /**
+   * No result shows the local text of a date among the arguments. The methods of a date never convert their receiver.
+   */
   readonly isUniversal?: true;
   /** The model that applies instead if an argument is a function, as for `replace`. */
   readonly withCallback?: string;
@@ -131,7 +148,10 @@ export interface InputRow {
   readonly result: Result;
   /** The number of random bits, or `per byte` for eight times the first argument. @defaultValue 0 */
   readonly bits?: number | "per byte";
-  /** The member applies this row to its arguments, and takes the input only in place of missing ones, as `new Date` does. */
+  /**
+   * The member applies this row to its arguments, and takes the input only in place of missing ones, as `new Date`
+   * does.
+   */
   readonly applied?: PureRow;
   /** The member takes up to two numbers, which limit the result, and throws if they leave no choice. */
   readonly bounded?: true;
@@ -142,11 +162,16 @@ export interface ModelRow {
   readonly class: "model";
   /** The argument that must be a function, even if the member never calls it. */
   readonly callback?: { readonly at: number; readonly isOptional?: true };
-  /** If set, and no argument is a function, the fresh result is this pure function of the receiver and the arguments. */
+  /**
+   * If set, and no argument is a function, the fresh result is this pure function of the receiver and the arguments.
+   */
   readonly term?: string;
 }
 
-/** A member that moves the elements of an array or of bytes. It converts its other arguments to numbers, and is opaque if one of them is a function. */
+/**
+ * A member that moves the elements of an array or of bytes. It converts its other arguments to numbers, and is opaque
+ * if one of them is a function.
+ */
 export interface RearrangeRow {
   readonly class: "rearrange";
   /** `removed` is a fresh array of former elements. */
@@ -179,17 +204,26 @@ export type Primitive =
   /** `$position(iterator)` is the index of the element that one of these iterators has yielded last. */
   | "position"
   /**
-   * `$align(out, iterator)` follows a loop that has pushed one value for each element of an `$elements` iterator. It inserts
-   * a hole into `out` for each index that the iterator has skipped, so it does nothing if the array has no holes and has not shrunk.
+   * `$align(out, iterator)` follows a loop that has pushed one value for each element of an `$elements` iterator. It
+   * inserts a hole into `out` for each index that the iterator has skipped, so it does nothing if the array has no
+   * holes and has not shrunk.
    */
   | "align"
-  /** `$allKeys(object)` iterates as `for...in` does: over inherited keys too, and without those that are deleted meanwhile. */
+  /**
+   * `$allKeys(object)` iterates as `for...in` does: over inherited keys too, and without those that are deleted
+   * meanwhile.
+   */
   | "allKeys"
   /** `$define(object, key, value)` is the `define` instruction. */
   | "define"
-  /** `$assign(target, source, key, value)` is `target[key] = value`, where `value` is the own property `source[key]`. */
+  /**
+   * `$assign(target, source, key, value)` is `target[key] = value`, where `value` is the own property `source[key]`.
+   */
   | "assign"
-  /** `$assignAll(target, source)` copies all properties as a spread does, if no code can tell the difference, and says whether it has. */
+  /**
+   * `$assignAll(target, source)` copies all properties as a spread does, if no code can tell the difference, and says
+   * whether it has.
+   */
   | "assignAll"
   /** `subarray`, whose result shares the memory of its receiver. */
   | "view"
@@ -215,7 +249,10 @@ export type Primitive =
   | "mayHaveHoles"
   /** The constructors of `Error` and its standard subclasses, with or without `new`. */
   | "error"
-  /** `Object.setPrototypeOf`, if the object already has that prototype, or is a new error. Error classes call it for the sake of ES5. */
+  /**
+   * `Object.setPrototypeOf`, if the object already has that prototype, or is a new error. Error classes call it for the
+   * sake of ES5.
+   */
   | "setPrototype"
   | "captureStack"
   /** Riven's own functions and methods; `riven.ts` lists them. */
@@ -246,7 +283,7 @@ export type Row =
   | InputRow
   | DigestRow
   /**
-   * Reads its arguments for a log. A member of `console` returns undefined. `$sink` stands for whatever `sink` has wrapped,
-   * and is also each of its own members and results.
+   * Reads its arguments for a log. A member of `console` returns undefined. `$sink` stands for whatever `sink` has
+   * wrapped, and is also each of its own members and results.
    */
   | { readonly class: "sink" };

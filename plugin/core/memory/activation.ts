@@ -92,7 +92,9 @@ export interface Instance {
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
   captured?: Map<HeapObject, Span>;
-  /** A continuation of the constructor that is no handler. Its objects escape, so a later pass may no longer reach it. */
+  /**
+   * A continuation of the constructor that is no handler. Its objects escape, so a later pass may no longer reach it.
+   */
   starts?: OpaqueConstruct | undefined;
   /** The timers of the constructor, in the order in which it starts them. */
   timers?: readonly InitialTimer[];
@@ -192,7 +194,9 @@ export class Activation {
   describesValues = false;
   /** The variant of the message, whose discriminant is a constant in this execution. */
   variant: Variant | undefined;
-  /** `new.target` of a role is unknown, because its components are other classes. This is the class that it stands for. */
+  /**
+   * `new.target` of a role is unknown, because its components are other classes. This is the class that it stands for.
+   */
   role: { readonly target: HeapObject | undefined; readonly class: Value } | undefined;
   /** Set while a decorator runs: the actions that follow its application. */
   afterDecorator: (() => void)[] | undefined;
@@ -200,7 +204,10 @@ export class Activation {
   onRead: ((subject: Binding | Local) => void) | undefined;
   /** The execution repeats a call without its guard, and is then taken back. */
   isUnguarded = false;
-  /** Counts the loops and recursions that are not known to end. A `pure` function discounts those that its author's word covers. */
+  /**
+   * Counts the loops and recursions that are not known to end. A `pure` function discounts those that its author's word
+   * covers.
+   */
   endless = 0;
   /** The primitives that each column of the message may be, before a guard narrows them. */
   readonly columns = new Map<Term, number>();

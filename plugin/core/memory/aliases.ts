@@ -1,4 +1,7 @@
-/** Finds the values whose objects do not form a tree. Neither a term nor a decoded copy shows that an object occurs twice. */
+/**
+ * Finds the values whose objects do not form a tree. Neither a term nor a decoded copy shows that an object occurs
+ * twice.
+ */
 import { leavesOf } from "../domain/choices.ts";
 import { coinciding, isNode, reachable, type HeapObject } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";

@@ -20,7 +20,8 @@ const MAX_ALTERNATIVES = 256;
 /**
  * Applies an operation to each case of a value, under the condition of that case.
  *
- * @param ignores Tells that the operation does not depend on a prototype. Instances and plain records may then form one case.
+ * @param ignores Tells that the operation does not depend on a prototype. Instances and plain records may then form one
+ * case.
  */
 export function dispatch(
   run: Activation,
@@ -57,8 +58,9 @@ function tooMany(run: Activation, value: Value): Value {
 }
 
 /**
- * The description of an escaped object proves nothing, not even that an operation throws or finds nothing. A role's handler
- * that uses one is opaque. Other code continues, also with the alternative that the object is any value. Calls check their callees.
+ * The description of an escaped object proves nothing, not even that an operation throws or finds nothing. A role's
+ * handler that uses one is opaque. Other code continues, also with the alternative that the object is any value. Calls
+ * check their callees.
  */
 function orUnknown(run: Activation, value: Data): Data {
   const escaped = value.objects.find(

@@ -60,16 +60,25 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
-  /** A result depends on the time zone or the locale of the node. With a `why`, the handler is inexact unless it only logs that result. */
+  /**
+   * A result depends on the time zone or the locale of the node. With a `why`, the handler is inexact unless it only
+   * logs that result.
+   */
   | { readonly kind: "zone"; readonly why?: Reason }
-  /** A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began after `born`. */
+  /**
+   * A loop that may not end, the progress of an iterator, or the freezing of an object. It concerns all code that began
+   * after `born`.
+   */
   | { readonly kind: "progress"; readonly born: number; readonly objects: readonly HeapObject[] }
   /** The statement that has just ended has had no effect but these; see `InertStatement`. */
   | { readonly kind: "inert"; readonly events: readonly Event[] }
   | { readonly kind: "input"; readonly input: Input; readonly term: Term }
   /** A timer has been started, a request sent, or a function stored. */
   | { readonly kind: "continues"; readonly stored?: StoredFunction; readonly timer?: InitialTimer }
-  /** An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it. `isQueued` is set if the state may hold the promise, as it holds that of a lock. */
+  /**
+   * An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it.
+   * `isQueued` is set if the state may hold the promise, as it holds that of a lock.
+   */
   | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
   | {
       readonly kind: "opaque" | "inexact";

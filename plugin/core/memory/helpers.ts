@@ -1,13 +1,14 @@
 /**
- * A **helper** is an instance of a class that the constructor has created once, and that stays at one path from `this`. Its
- * properties count as fields of the role, with names such as `rack.coats`, so each is state or configuration on its own.
- * Any reference to a helper denotes that path, however it was obtained, so a helper may be shared without loss of precision.
+ * A **helper** is an instance of a class that the constructor has created once, and that stays at one path from `this`.
+ * Its properties count as fields of the role, with names such as `rack.coats`, so each is state or configuration on its
+ * own. Any reference to a helper denotes that path, however it was obtained, so a helper may be shared without loss of
+ * precision.
  *
- * A plain record that groups collections or instances is a helper too. The runtime knows such a record, and what lies inside it,
- * only by the path that a handler has taken, so these helpers must have no second reference.
+ * A plain record that groups collections or instances is a helper too. The runtime knows such a record, and what lies
+ * inside it, only by the path that a handler has taken, so these helpers must have no second reference.
  *
- * The treatment is optimistic. When a handler replaces a helper or uses it as a whole, the helper is demoted to an ordinary
- * object, and the handlers run again.
+ * The treatment is optimistic. When a handler replaces a helper or uses it as a whole, the helper is demoted to an
+ * ordinary object, and the handlers run again.
  */
 import { writtenKey, type Term } from "../../model/term.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
@@ -32,9 +33,9 @@ export function partsOfHelper(name: string | undefined, objects: readonly HeapOb
 }
 
 /**
- * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an argument
- * and its default, as long as nothing else refers to them. A path that may be missing names only objects that no other
- * path or closure reaches, because the runtime finds the state of a helper by its name.
+ * Finds the helpers, each under its shortest name. Several objects may be alternatives for one helper, such as an
+ * argument and its default, as long as nothing else refers to them. A path that may be missing names only objects that
+ * no other path or closure reaches, because the runtime finds the state of a helper by its name.
  *
  * @param whole The fields that must not be divided.
  */
@@ -92,8 +93,8 @@ export function demoteShared(run: Context, objects: Iterable<HeapObject>): void 
 }
 
 /**
- * Lists the captured objects that the runtime may not anchor, so that their changes would bypass its views. It cannot anchor a
- * frozen instance, and it anchors nothing unless it sees a function, which the method of a class is not.
+ * Lists the captured objects that the runtime may not anchor, so that their changes would bypass its views. It cannot
+ * anchor a frozen instance, and it anchors nothing unless it sees a function, which the method of a class is not.
  */
 function bypassingViews(root: HeapObject): ReadonlySet<HeapObject> {
   const captured = usableFrom([...usableFrom([root], [])].flatMap(heldWithoutPath).filter(isInitial), [root]);
@@ -145,7 +146,10 @@ function prototypeOf({ prototype }: HeapObject): readonly HeapObject[] {
   return typeof prototype === "object" ? prototype.objects : [];
 }
 
-/** Lists the objects to which an object refers without a property: its prototype, and those that its code or its timers have captured. */
+/**
+ * Lists the objects to which an object refers without a property: its prototype, and those that its code or its timers
+ * have captured.
+ */
 export function heldWithoutPath(object: HeapObject): readonly HeapObject[] {
   const inner = object.callee?.kind === "trusted" ? object.callee.inner : undefined;
   const values = [...capturedBy(object).map(({ value }) => value), inner];
@@ -201,8 +205,8 @@ export function helperOf(run: Context, objects: readonly HeapObject[]): string |
 }
 
 /**
- * Returns the path of an access to a container, or of the container itself if there is no key. A property of a helper is a
- * field. Any other access to a helper demotes it.
+ * Returns the path of an access to a container, or of the container itself if there is no key. A property of a helper
+ * is a field. Any other access to a helper demotes it.
  */
 export function pathTo(
   run: Activation,

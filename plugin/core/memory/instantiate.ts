@@ -1,6 +1,6 @@
 /**
- * A value that a finished loop has produced is a template: it stands for one value per iteration. Taking an element from a
- * collection therefore copies the template, with new names for everything that the iteration created.
+ * A value that a finished loop has produced is a template: it stands for one value per iteration. Taking an element
+ * from a collection therefore copies the template, with new names for everything that the iteration created.
  */
 import type { Span } from "../../model/span.ts";
 import { subterms, type Term } from "../../model/term.ts";
@@ -160,7 +160,10 @@ function detailsOf({
   };
 }
 
-/** Returns a read with other keys. Rules find a read's access by the identity of its cell, so the access is listed again. */
+/**
+ * Returns a read with other keys. Rules find a read's access by the identity of its cell, so the access is listed
+ * again.
+ */
 export function copyRead(run: Activation, read: Extract<Term, { readonly kind: "read" }>, keys: readonly Term[]): Term {
   const cell = { ...read.cell, keys };
   const term = run.terms.read(cell, read.gives, run.terms.isObjectRead(read));
@@ -176,8 +179,8 @@ export function copyRead(run: Activation, read: Extract<Term, { readonly kind: "
 }
 
 /**
- * Describes any number of values by samples. The samples are created inside a loop of their own, so each value that is later
- * taken from them gets new names, and what is known about one says nothing about another.
+ * Describes any number of values by samples. The samples are created inside a loop of their own, so each value that is
+ * later taken from them gets new names, and what is known about one says nothing about another.
  */
 export function many(run: Activation, sample: () => readonly Value[]): Additions {
   const parent = run.scope;

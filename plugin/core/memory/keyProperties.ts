@@ -1,13 +1,16 @@
 /**
- * A **key property** of a map is a property that every entry has, and that equals the entry's key, as `id` does in a repository
- * whose `save(entity)` calls `set(entity.id, entity)`. A key that is read from such a property is the key of that entry.
+ * A **key property** of a map is a property that every entry has, and that equals the entry's key, as `id` does in a
+ * repository whose `save(entity)` calls `set(entity.id, entity)`. A key that is read from such a property is the key of
+ * that entry.
  *
- * The proof is an induction over the stores. Each store keeps only the key properties that its value is known to have, and may
- * assume them for the entries that it has read. A property that any code changes is none, so an object keeps its key when it
- * leaves the map. The equality is that of maps, which ignores the sign of zero, so it applies only to keys.
+ * The proof is an induction over the stores. Each store keeps only the key properties that its value is known to have,
+ * and may assume them for the entries that it has read. A property that any code changes is none, so an object keeps
+ * its key when it leaves the map. The equality is that of maps, which ignores the sign of zero, so it applies only to
+ * keys.
  *
- * The entries of a constructor's argument and of the log are the base of that induction. The analysis assumes for them the key
- * properties that the handlers establish, and a rewritten system checks those on which it has relied before it starts.
+ * The entries of a constructor's argument and of the log are the base of that induction. The analysis assumes for them
+ * the key properties that the handlers establish, and a rewritten system checks those on which it has relied before it
+ * starts.
  */
 import { termsWithin, writtenKey, type Term } from "../../model/term.ts";
 import { flatten } from "../domain/choices.ts";
@@ -95,8 +98,8 @@ export function isKeyProperty(map: HeapObject, name: string, trust = ifAssumed):
 }
 
 /**
- * Assumes all key properties for the maps in some fields. `addRestored` gives the durable ones their entries. Each map must have a
- * single path, by which the runtime finds it, and the constructor must not have filled it.
+ * Assumes all key properties for the maps in some fields. `addRestored` gives the durable ones their entries. Each map
+ * must have a single path, by which the runtime finds it, and the constructor must not have filled it.
  */
 export function assumeKeyProperties(fields: ReadonlyMap<string, Type>, addRestored: () => void): readonly HeapObject[] {
   const maps = [...fields].flatMap(([field, { objects }]) =>
@@ -114,8 +117,8 @@ export function assumeKeyProperties(fields: ReadonlyMap<string, Type>, addRestor
 }
 
 /**
- * Drops the assumptions that no store has established, and returns true if there were any. The runtime checks whichever map a
- * restart finds in the field, so every map that a handler may put there must have the property too.
+ * Drops the assumptions that no store has established, and returns true if there were any. The runtime checks whichever
+ * map a restart finds in the field, so every map that a handler may put there must have the property too.
  */
 export function dropUnestablished(heap: Heap, { root, isOpaque }: Instance, maps: readonly HeapObject[]): boolean {
   const { version } = heap;
@@ -152,7 +155,8 @@ export function keyPropertiesAfter(
   type: Type,
   place: Place | undefined,
 ): readonly string[] {
-  // A map that only this field holds keeps an assumed property of its own entries, whichever alternative of the field it is.
+  // A map that only this field holds keeps an assumed property of its own entries, whichever alternative of the field
+  // it is.
   const isOnlyThere = place?.path.length === 1 && map.origin === "constructor" && !map.flags.has("shared");
   const target = { map, field: isOnlyThere ? fieldOf(place) : undefined };
   const before = keyPropertiesOf(map);

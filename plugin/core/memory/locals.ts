@@ -237,7 +237,10 @@ function isSameKey({ kind }: Local, a: Data, b: Data): boolean | undefined {
     : nameOf(a) === nameOf(b);
 }
 
-/** Returns, for each entry of an array and for its end, a lower bound of the length before it, and whether that is exact. */
+/**
+ * Returns, for each entry of an array and for its end, a lower bound of the length before it, and whether that is
+ * exact.
+ */
 export function positionsOf(
   entries: readonly Entry[],
 ): readonly { readonly least: number; readonly isExact: boolean }[] {

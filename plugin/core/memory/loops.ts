@@ -1,6 +1,6 @@
 /**
- * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it also
- * changes, the pass is taken back and repeated with that value widened, until the values stop growing.
+ * Loops. The body runs as one pass that stands for every iteration. If it reads a variable or a local object that it
+ * also changes, the pass is taken back and repeated with that value widened, until the values stop growing.
  */
 import { comprehensionOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { Span } from "../../model/span.ts";
@@ -43,13 +43,16 @@ const MAX_PASSES = 24;
 
 const CARRIED = "an earlier iteration";
 
-/** The function that adds 1 to a number a given number of times. It differs from `+` by rounding, unless the number is a count. */
+/**
+ * The function that adds 1 to a number a given number of times. It differs from `+` by rounding, unless the number is a
+ * count.
+ */
 const INCREMENTED = "incremented";
 
 /**
- * Executes the loop of the current instruction, and remembers the variables that it has widened to any number. Widening those anew in
- * each pass of an enclosing loop would double the work at each level. Starting with more values is sound, because the passes still
- * continue until the values cover all changes.
+ * Executes the loop of the current instruction, and remembers the variables that it has widened to any number. Widening
+ * those anew in each pass of an enclosing loop would double the work at each level. Starting with more values is sound,
+ * because the passes still continue until the values cover all changes.
  */
 export function repeatWithCounters(
   run: Activation,
@@ -109,7 +112,8 @@ export function repeat(
       (one) => one.born < start.born && isRead(one) && (grown.includes(one) || !widened.has(one)),
     );
     if (stale.length > 0 && passes === MAX_PASSES) run.giveUp("a loop whose values do not converge");
-    // The counters alone would have caused a second pass, in which the variables that the loop only writes are widened too.
+    // The counters alone would have caused a second pass, in which the variables that the loop only writes are widened
+    // too.
     const isEarly = passes === 1 && widened.size > 0 && carried.variables.size > widened.size;
     if ((stale.length === 0 && !isEarly) || passes === MAX_PASSES) {
       finish(run, loop, start, pass, carried, events);
@@ -254,9 +258,10 @@ function finish(
 }
 
 /**
- * Describes each variable that starts as a count, and to which a loop without exits adds at most one count in each iteration. Such
- * sums are exact in any order. The result of `count++` is the length of the list that a `push` in its place would build.
- * An inner loop does not know whether a variable of the outer loop is a count, so it only says how often it increments it.
+ * Describes each variable that starts as a count, and to which a loop without exits adds at most one count in each
+ * iteration. Such sums are exact in any order. The result of `count++` is the length of the list that a `push` in its
+ * place would build. An inner loop does not know whether a variable of the outer loop is a count, so it only says how
+ * often it increments it.
  */
 function countsOf(
   run: Activation,
@@ -341,7 +346,10 @@ function dependencesOf(
     : [];
 }
 
-/** Returns the leaves of some terms. A leaf that mentions a carried value is copied without it, so that no term is cyclic. */
+/**
+ * Returns the leaves of some terms. A leaf that mentions a carried value is copied without it, so that no term is
+ * cyclic.
+ */
 function closeOver(run: Activation, iteration: Iteration, dependences: readonly Term[]): readonly Term[] {
   const { terms } = run;
   const isInner = (term: Term): boolean => isWithin(terms.scopeOf(term), iteration);

@@ -30,8 +30,9 @@ export function peek(run: Activation, value: Value): Term {
 }
 
 /**
- * Returns the term of an operand. A function can tell more than the codec does: classes, hidden properties and the order of keys.
- * Operands that differ in those must not have equal terms, or one call would seem to decide the result of the other.
+ * Returns the term of an operand. A function can tell more than the codec does: classes, hidden properties and the
+ * order of keys. Operands that differ in those must not have equal terms, or one call would seem to decide the result
+ * of the other.
  */
 export function operandTerm(run: Activation, value: Value, reads: boolean): Term {
   return describe(
@@ -57,7 +58,8 @@ function describe(walk: Walk, given: Value, within: Span | undefined, isResolved
     case "choice": {
       if (value.size === 0) return flatten(run.terms, value).term;
       const [yes, no] = [describe(walk, value.yes, span, true), describe(walk, value.no, span, true)];
-      // Objects with equal content may differ in class or identity, so whatever uses them still depends on the condition.
+      // Objects with equal content may differ in class or identity, so whatever uses them still depends on the
+      // condition.
       return yes === no ? run.terms.pure("?:", [value.on, yes, no]) : run.terms.select(value.on, yes, no);
     }
     case "data": {
@@ -318,7 +320,8 @@ export function contentsOf(run: Activation, value: Value): Contents {
     if (object.flags.has("open")) bits |= run.heap.lookup(object, undefined).bits;
     for (const type of parts) for (const part of type.objects) inner.add(part);
     hasHoles ||= object.kind === "array" && (object.elements.bits & ABSENT) !== 0;
-    // Validated, restored and parsed values have no cycle, nor has a clone of such a value, until a store of the program closes one.
+    // Validated, restored and parsed values have no cycle, nor has a clone of such a value, until a store of the
+    // program closes one.
     const { flags, origin, written } = object;
     const isDecoded = origin === "message" || origin === "restored" || flags.has("parsed");
     const beginsAcyclic = isDecoded || (flags.has("cloned") && !flags.has("cyclic"));
@@ -381,8 +384,8 @@ export function codeWithin({ locals, objects }: Contents): Reason | undefined {
 }
 
 /**
- * Lists the properties of a value that a forward must not read in advance: those that may have a getter and, unless the whole value
- * is data, those that may hold an object. Returns undefined if that may be any property.
+ * Lists the properties of a value that a forward must not read in advance: those that may have a getter and, unless the
+ * whole value is data, those that may hold an object. Returns undefined if that may be any property.
  */
 export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean): readonly string[] | undefined {
   const objectsOf = (one: Value): readonly (Local | HeapObject)[] =>

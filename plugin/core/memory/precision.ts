@@ -1,13 +1,14 @@
 /**
- * A large role is first analysed as a summary, which lists the cells that each handler accesses and their keys. That is all that
- * co-hashing, dependencies and mutually independent decoupling need. The pipeline analyses the role precisely if it is not enough.
+ * A large role is first analysed as a summary, which lists the cells that each handler accesses and their keys. That is
+ * all that co-hashing, dependencies and mutually independent decoupling need. The pipeline analyses the role precisely
+ * if it is not enough.
  *
  * A summary differs from the precise analysis in three ways, each of which only loses information:
  *
- * - All calls of a function share its allocation sites. A site stands for any number of objects anyway, so merging two can add
- *   aliases, but cannot remove one.
- * - Opaque terms list no dependences, and a costly function is inlined once. Any activation that exhausts its `DependenceBudget`
- *   does the same, and is marked inexact, so no rule trusts its guards or its terms.
+ * - All calls of a function share its allocation sites. A site stands for any number of objects anyway, so merging two
+ *   can add aliases, but cannot remove one.
+ * - Opaque terms list no dependences, and a costly function is inlined once. Any activation that exhausts its
+ *   `DependenceBudget` does the same, and is marked inexact, so no rule trusts its guards or its terms.
  * - The handlers have no regions, so nothing can be sliced from them.
  */
 
@@ -17,5 +18,7 @@ export type Precision = "precise" | "automatic" | "summary";
 /** The largest activation of the PBFT sample takes 2,300 steps. Those of an order book with deep calls take 20,000. */
 export const LARGE_ACTIVATION = 3000;
 
-/** The work of all analyses in this thread so far. Tests compare these counts, because times differ between machines. */
+/**
+ * The work of all analyses in this thread so far. Tests compare these counts, because times differ between machines.
+ */
 export const effort = { worlds: 0, activations: 0, steps: 0 };

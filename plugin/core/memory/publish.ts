@@ -49,12 +49,17 @@ export function publish(run: Activation, value: Value, path: readonly Term[] | u
   return type;
 }
 
-/** Returns the type of a value, for a description without terms and places. Its local objects must not change afterwards. */
+/**
+ * Returns the type of a value, for a description without terms and places. Its local objects must not change
+ * afterwards.
+ */
 export function summarise(run: Activation, value: Value): Type {
   return visit({ run, mode: "copy", seen: new Map() }, value, undefined);
 }
 
-/** Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time. */
+/**
+ * Notes that unanalysed code has received values, and may change or call whatever it can reach from them at any time.
+ */
 export function escape(run: Activation, values: readonly Value[], bindings: readonly Binding[], cause: Escape): void {
   if (run.speculates) return;
   markReachable(
@@ -68,8 +73,8 @@ export function escape(run: Activation, values: readonly Value[], bindings: read
 }
 
 /**
- * Lets values escape that the analysis no longer follows. An opaque handler may access all of its role's state anyway, so only
- * the objects of modules escape from that state, and the role's other handlers keep their descriptions.
+ * Lets values escape that the analysis no longer follows. An opaque handler may access all of its role's state anyway,
+ * so only the objects of modules escape from that state, and the role's other handlers keep their descriptions.
  */
 export function loseTrack(run: Activation, values: readonly Value[], cause: Escape): void {
   const isInRole = run.phase === "handler" && run.instance.root !== undefined;
@@ -90,7 +95,8 @@ export function loseTrack(run: Activation, values: readonly Value[], cause: Esca
 }
 
 export function share(run: Activation, { objects }: Type): void {
-  // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has returned.
+  // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has
+  // returned.
   const enters = (object: HeapObject): boolean =>
     run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
   const reached = reachable(objects, enters);
@@ -251,7 +257,10 @@ function visitLocal(walk: Walk, object: Local, path: readonly Term[] | undefined
 
 const withPrototype = new WeakSet<HeapObject>();
 
-/** Adds a prototype to those of a site. A heap object can name only one class of the library, so a second one makes it unknown. */
+/**
+ * Adds a prototype to those of a site. A heap object can name only one class of the library, so a second one makes it
+ * unknown.
+ */
 export function addPrototype({ heap, span }: Activation, site: HeapObject, prototype: HeapObject["prototype"]): void {
   const before = site.prototype;
   if (typeof prototype === "object" && typeof before === "object") site.prototype = union(before, prototype);
@@ -435,8 +444,9 @@ function constantsOf(entries: readonly Entry[]): HeapObject["constants"] {
 }
 
 /**
- * Describes an arrow function that an instance holds and that has captured nothing else of its activation. The heap cannot
- * describe a closure of a handler, but this one is equivalent to an accessor that binds the instance in which it is found.
+ * Describes an arrow function that an instance holds and that has captured nothing else of its activation. The heap
+ * cannot describe a closure of a handler, but this one is equivalent to an accessor that binds the instance in which it
+ * is found.
  */
 function arrowMember(run: Activation, owner: Local, value: Value): HeapObject | undefined {
   const closure = run.phase === "handler" && value.kind === "local" ? value.object.closure : undefined;

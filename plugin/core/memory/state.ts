@@ -1,9 +1,9 @@
 /**
- * Accesses to objects of the abstract heap. An object with a place is accessed as a cell. An object without one is immutable,
- * and then its parts are functions of its term, or else the access makes the handler inexact.
+ * Accesses to objects of the abstract heap. An object with a place is accessed as a cell. An object without one is
+ * immutable, and then its parts are functions of its term, or else the access makes the handler inexact.
  *
- * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list the
- * accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
+ * Ownership lemma: a later activation reaches an object only through the initial heap. It is therefore enough to list
+ * the accesses by the paths that reach them, and, for an initial object with several paths, by all of its fields.
  */
 import { consequence, hasKind, type Reason } from "../../model/reason.ts";
 import { DRAWN, ALIASED, type WriteOperation } from "../../model/effect.ts";
@@ -186,8 +186,8 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
 }
 
 /**
- * Every reference to `this` or to a helper has the same path, so sharing one of them hides no access. Nor does sharing a timer,
- * which no constructor creates, and whose state no code can read.
+ * Every reference to `this` or to a helper has the same path, so sharing one of them hides no access. Nor does sharing
+ * a timer, which no constructor creates, and whose state no code can read.
  */
 function isAliased({ instance }: Activation, object: HeapObject): boolean {
   return (
@@ -243,8 +243,8 @@ export function escapeOf({ escape, exposure, properties }: HeapObject, name: Nam
 }
 
 /**
- * Returns an object that stands for the inputs of the constructor. Each component and partition would take its own, so a use
- * of one counts as a write to every field that holds one: only a single instance may then use any of them.
+ * Returns an object that stands for the inputs of the constructor. Each component and partition would take its own, so
+ * a use of one counts as a write to every field that holds one: only a single instance may then use any of them.
  */
 function drawnFields({ heap, instance }: Activation): HeapObject {
   const object = heap.object(`${instance.key} inputs`, "record", "constructor", ({ flags }) => flags.add("shared"));
@@ -306,7 +306,8 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const frozen = throwIfFrozen(run, objects);
   const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
   if (isReceived) run.giveUp(frozen.every(isUndeclared) ? UNDECLARED_PART : "a change to a received message");
-  // In a clone, an argument or restored state, such a value is not frozen, and the heap does not know what else holds it.
+  // In a clone, an argument or restored state, such a value is not frozen, and the heap does not know what else holds
+  // it.
   else if (objects.some(isUndeclared))
     run.giveUp({ what: "a change to a value that no type declares, which may be shared", fix: "declare its property" });
   // The undeclared parts of a `pure` function's result have the description of those of a message, but are not frozen.
@@ -360,7 +361,9 @@ export function noteModified({ world: { violations }, phase, span }: Activation,
   if (phase !== "module" && !violations.modified.has(subject)) violations.modified.set(subject, span);
 }
 
-/** One description stands for the undeclared parts of messages, and for the parts of the errors that the library throws. */
+/**
+ * One description stands for the undeclared parts of messages, and for the parts of the errors that the library throws.
+ */
 function isUndeclared({ flags }: HeapObject): boolean {
   return flags.has("undeclared");
 }
@@ -411,7 +414,10 @@ function writeCell(run: Activation, path: readonly Term[], operation: WriteOpera
   if (failure !== undefined) run.mayThrowAnyway(failure);
 }
 
-/** Notes that an activation that writes a field may fail after its last statement. Each write then carries that exception. */
+/**
+ * Notes that an activation that writes a field may fail after its last statement. Each write then carries that
+ * exception.
+ */
 export function noteFailing({ instance, heap }: Activation, field: string, why: string): void {
   instance.failing ??= new Map();
   if (instance.failing.has(field)) return;
@@ -556,8 +562,8 @@ export function losePlaces(run: Activation, value: Value): void {
 }
 
 /**
- * Notes that a handler passes a value on. Its initial objects stay with one key only if the handler has found them under a
- * computed key, because a path of constants may be followed without a read.
+ * Notes that a handler passes a value on. Its initial objects stay with one key only if the handler has found them
+ * under a computed key, because a path of constants may be followed without a read.
  */
 export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
   if (run.phase !== "handler") return;
@@ -574,8 +580,8 @@ export function noteUnkeyed(run: Activation, { place, objects }: Data): void {
 }
 
 /**
- * Lists, at the end of an activation, the cells behind its accesses to untracked objects: those at which the objects lost
- * their places, and the whole fields that hold an initial object which is shared, or was reached in any other way.
+ * Lists, at the end of an activation, the cells behind its accesses to untracked objects: those at which the objects
+ * lost their places, and the whole fields that hold an initial object which is shared, or was reached in any other way.
  */
 export function accountForUntracked(run: Activation): void {
   const { terms } = run;
@@ -605,7 +611,8 @@ export function accountForUntracked(run: Activation): void {
     if (event.objects.every((object) => seen.has(object))) continue;
     for (const object of event.objects) seen.add(object);
     const isLost = (object: HeapObject): boolean => lost.some(({ objects }) => objects.has(object));
-    // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that it has created.
+    // A handler that gives an object of an injected entry a second path lists both paths, as it does for an object that
+    // it has created.
     const isListed = (object: HeapObject, home: string): boolean =>
       isOfInjectedEntry(object) &&
       object.witnesses.sharedAt !== undefined &&

@@ -133,7 +133,10 @@ const URL_PARTS: ReadonlySet<string> = new Set(
   "href protocol username password host hostname port pathname search hash".split(" "),
 );
 
-/** Changes an instance of the library, such as a date. The runtime cannot observe that, so the state and messages are excluded. */
+/**
+ * Changes an instance of the library, such as a date. The runtime cannot observe that, so the state and messages are
+ * excluded.
+ */
 export function changeInstance(run: Activation, one: Case, term: Term): Value {
   const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
   if (one.kind === "local" || one.place !== undefined || !one.objects.every(isOwn)) {

@@ -17,8 +17,9 @@ interface Sharing {
 }
 
 /**
- * Returns the clone of a value. If no part of a record refers back to it, its clone equals `{ ...clone, id: original.id }` for any
- * primitive `id` that it owns and enumerates. That form keeps the terms of those properties, so a key passes through the clone.
+ * Returns the clone of a value. If no part of a record refers back to it, its clone equals
+ * `{ ...clone, id: original.id }` for any primitive `id` that it owns and enumerates. That form keeps the terms of
+ * those properties, so a key passes through the clone.
  *
  * @param term The term of the whole clone.
  */
@@ -54,12 +55,14 @@ function isOnCycle({ objects }: Type): boolean {
   return objects.some((object) => inner.has(object));
 }
 
-/** The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite. */
+/**
+ * The object that each clone descends from. A clone of a clone has no description of its own, so the heap stays finite.
+ */
 const originals = new WeakMap<HeapObject, HeapObject>();
 
 /**
- * Tests whether no validation limits the depth of an object. An object that a handler builds or changes may hold a clone of its
- * predecessor, as in `{ previous: structuredClone(entry) }`, and so gain a level in each activation.
+ * Tests whether no validation limits the depth of an object. An object that a handler builds or changes may hold a
+ * clone of its predecessor, as in `{ previous: structuredClone(entry) }`, and so gain a level in each activation.
  */
 function mayGrow(object: HeapObject): boolean {
   const { origin } = originals.get(object) ?? object;
@@ -103,7 +106,10 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
   return copied(type);
 }
 
-/** Finds the objects to which one value may have several paths: the elements of collections, and the values of two properties. */
+/**
+ * Finds the objects to which one value may have several paths: the elements of collections, and the values of two
+ * properties.
+ */
 function repeatedIn(type: Type): ReadonlySet<HeapObject> {
   const all = [...reachable(type.objects)];
   const held = [type, ...all.flatMap(({ properties }) => [...properties.values()])].flatMap(({ objects }) => objects);

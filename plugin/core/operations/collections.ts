@@ -260,7 +260,9 @@ export function sort(run: Activation, array: Case, compare: Value): Value {
   return array;
 }
 
-/** Hides a comparator's result if the variable of an enclosing loop could pass for an argument that the result ignores. */
+/**
+ * Hides a comparator's result if the variable of an enclosing loop could pass for an argument that the result ignores.
+ */
 function comparisonOf({ terms }: Activation, result: Term, firstLoop: number): Term {
   const loops = new Set(termsWithin(result).flatMap((one) => (one.kind === "element" ? [one.loop] : [])));
   const own = [...loops].filter((loop) => loop >= firstLoop).length;

@@ -1,6 +1,6 @@
 /**
- * Proves that a payload has the type that its receiver declares, as far as the receiver's analysis relies on that type. The
- * runtime validates the messages for which the proof fails.
+ * Proves that a payload has the type that its receiver declares, as far as the receiver's analysis relies on that type.
+ * The runtime validates the messages for which the proof fails.
  */
 import type { Definitions, ObjectSchema, Schema } from "../../../decorators/schema.ts";
 import { leavesOf } from "../domain/choices.ts";

@@ -1,7 +1,7 @@
 /**
- * Promises and timers. A continuation is executed where it is created, so its accesses count as its creator's. That is sound
- * for a summary once nothing depends on the order: state is read anew at each access, and `detach` hands the variables
- * and objects that the continuation shares with its creator to the flow-insensitive heap.
+ * Promises and timers. A continuation is executed where it is created, so its accesses count as its creator's. That is
+ * sound for a summary once nothing depends on the order: state is read anew at each access, and `detach` hands the
+ * variables and objects that the continuation shares with its creator to the flow-insensitive heap.
  */
 import { CONTINUATION } from "../../model/effect.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";

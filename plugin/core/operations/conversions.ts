@@ -24,10 +24,12 @@ export interface Conversion {
 const running = new Set<HeapObject>();
 
 /**
- * Runs each of these methods of each instance within a value, under an unknown condition. The library calls them in any order
- * and any number of times, so they must change nothing. The caller reads the whole value, which covers the places of the instances.
+ * Runs each of these methods of each instance within a value, under an unknown condition. The library calls them in any
+ * order and any number of times, so they must change nothing. The caller reads the whole value, which covers the places
+ * of the instances.
  *
- * @param skipsFunctions The library calls no function unless it is one of these methods, and its text reaches only a log.
+ * @param skipsFunctions The library calls no function unless it is one of these methods, and its text reaches only a
+ * log.
  */
 export function runConversions(
   run: Activation,
@@ -67,7 +69,10 @@ function receiverFor(run: Activation, object: Local | HeapObject): Value {
     : run.data(run.terms.opaque("some instance", []), pointerTo(object));
 }
 
-/** The inherited members that Node reads to print an instance, besides its conversions. The first four tell a URL. A test compares the list with Node. */
+/**
+ * The inherited members that Node reads to print an instance, besides its conversions. The first four tell a URL. A
+ * test compares the list with Node.
+ */
 export const PRINTED_MEMBERS: readonly string[] = ["href", "protocol", "auth", "path", "constructor"];
 
 /**
@@ -155,8 +160,8 @@ function changes(event: Event, born: number): boolean {
 const DATE_TEXT = "the text of a date, which depends on the time zone";
 
 /**
- * Describes the result of an operation that may convert some objects to text. No sender may evaluate it if one is a date. A `pure`
- * function has the author's word that a value of the type `any` is none.
+ * Describes the result of an operation that may convert some objects to text. No sender may evaluate it if one is a
+ * date. A `pure` function has the author's word that a value of the type `any` is none.
  */
 export function withDateText(run: Activation, objects: Iterable<HeapObject>, term: Term): Term {
   const isDate = ({ prototype, flags }: HeapObject): boolean =>

@@ -19,7 +19,10 @@ import { define, store } from "./assignments.ts";
 /** Each name costs a branch. */
 const MAX_NAMES = 32;
 
-/** Stores an own property of `source` in `target`. A case for each possible name keeps the types of the properties apart. */
+/**
+ * Stores an own property of `source` in `target`. A case for each possible name keeps the types of the properties
+ * apart.
+ */
 export function assignProperty(run: Activation, target: Value, source: Value, key: Data, value: Value): Value {
   const names = [...new Set(namesOf(run, source))];
   const put = (name: Value, content: Value): Value => {
@@ -39,8 +42,8 @@ export function assignProperty(run: Activation, target: Value, source: Value, ke
 }
 
 /**
- * Implements `Object.assign` as a spread, which keeps undeclared properties apart from the others. The two agree for an ordinary
- * record without accessors, if the source runs no getter. Returns false, and does nothing, for other operands.
+ * Implements `Object.assign` as a spread, which keeps undeclared properties apart from the others. The two agree for an
+ * ordinary record without accessors, if the source runs no getter. Returns false, and does nothing, for other operands.
  */
 export function assignAll(run: Activation, given: Value, source: Value): boolean {
   const target = resolve(run, given, true);

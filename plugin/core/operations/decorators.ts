@@ -1,7 +1,7 @@
 /**
- * Applies the decorators that are not Riven's. A component is another class with other members, and applies them again, so a
- * decorator is understood only if it would do the same there: it must not use its class, or anything that changes while the
- * modules load. It may return a new function in place of a method.
+ * Applies the decorators that are not Riven's. A component is another class with other members, and applies them again,
+ * so a decorator is understood only if it would do the same there: it must not use its class, or anything that changes
+ * while the modules load. It may return a new function in place of a method.
  */
 import { consequence, type Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -196,7 +196,8 @@ export function decorate(run: Activation, args: Given): Value {
     { span, owners, wraps: !isSame, problem, read, changed, passes, evaluate },
   ]);
   for (const action of deferred) action();
-  // An earlier pass has found a decorator of this role to be opaque. Later code must not rely on what that may have changed.
+  // An earlier pass has found a decorator of this role to be opaque. Later code must not rely on what that may have
+  // changed.
   const { decorated } = constructs.object.site;
   if (decorated !== undefined) exposeRole(run, owners, problem === undefined ? [] : [evaluate], decorated);
   return run.undefined;
@@ -286,8 +287,9 @@ function classify(run: Activation): readonly (Application & { readonly why: Reas
 }
 
 /**
- * Treats each opaque decorator as an unknown call that has received its class, so that the next pass over the modules knows nothing
- * about that class. The handlers of a role are still worth describing, so a role escapes only once code uses it; see {@link useDecorated}.
+ * Treats each opaque decorator as an unknown call that has received its class, so that the next pass over the modules
+ * knows nothing about that class. The handlers of a role are still worth describing, so a role escapes only once code
+ * uses it; see {@link useDecorated}.
  */
 export function escapeDecorated(run: Activation): void {
   const { heap, world } = run;
@@ -322,7 +324,10 @@ function isRole({ world }: Activation, [constructs]: readonly Local[]): boolean 
     .some((role) => role?.kind === "local" && role.object === constructs);
 }
 
-/** Gives up on an instruction that looks into a role with an opaque decorator, or into an heir. Returns undefined for any other. */
+/**
+ * Gives up on an instruction that looks into a role with an opaque decorator, or into an heir. Returns undefined for
+ * any other.
+ */
 export function useDecorated(
   run: Activation,
   instruction: Instruction,
@@ -352,7 +357,10 @@ export function useDecorated(
 
 const MOVES: ReadonlySet<Instruction["op"]> = new Set(["set", "br", "append", "define", "accessor", "class"]);
 
-/** Lists the operands of an instruction, except those that it only moves, or passes to the author's functions or to Riven. */
+/**
+ * Lists the operands of an instruction, except those that it only moves, or passes to the author's functions or to
+ * Riven.
+ */
 function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) => Value): readonly (Temp | undefined)[] {
   if (one.op === "store") return [one.object, one.key];
   const isFollowed = (leaf: Data | Reference): boolean =>

@@ -1,6 +1,6 @@
 /**
- * Iterates over collections. A loop over a list that an earlier loop has built is fused with that loop: it ranges over the
- * original collection, under the conditions on which the element was added.
+ * Iterates over collections. A loop over a list that an earlier loop has built is fused with that loop: it ranges over
+ * the original collection, under the conditions on which the element was added.
  */
 import { consequence } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
@@ -143,7 +143,10 @@ export function forEach(run: Activation, iterable: Value, target: object, body: 
   });
 }
 
-/** Tests whether some events change a collection outside the state. Senders evaluate functions to route messages, and must not hang. */
+/**
+ * Tests whether some events change a collection outside the state. Senders evaluate functions to route messages, and
+ * must not hang.
+ */
 export function mayGrow(run: Activation, collections: readonly Value[], events: readonly Event[]): boolean {
   const sites = collections.flatMap((one) => objectsOf(run, one)).filter(({ kind }) => kind !== "bytes");
   return events.some((event) =>
@@ -493,8 +496,8 @@ function fuse(
   )
     return undefined;
   if (sort !== undefined && (sort.kind !== "sort" || sort.conjuncts.length > 0)) return undefined;
-  // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate. A record would
-  // list its integer keys first, and not in the order of the loop.
+  // The keys of the state are distinct, so a collection under those keys has lost no entry to a duplicate. A record
+  // would list its integer keys first, and not in the order of the loop.
   const keepsOrder = object.kind === "map" || object.kind === "set";
   const isUnderLoopKey = entry.kind === "put" && entry.key.term === loop.element;
   const isOverStateKeys = loop.element.of.kind === "read" && loop.element.of.cell.aspect !== "value";

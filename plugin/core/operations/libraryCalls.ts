@@ -269,7 +269,10 @@ export function createError(run: Activation, name: string, args: Given, prototyp
   return error;
 }
 
-/** Node runs the getters of an assertion's operands, and prints the stacks of errors. A timer and a promise have only private fields. */
+/**
+ * Node runs the getters of an assertion's operands, and prints the stacks of errors. A timer and a promise have only
+ * private fields.
+ */
 function printOperand(run: Activation, value: Value): Value {
   if (isPrimitive(value)) return run.undefined;
   const contents = contentsOf(run, value);

@@ -18,8 +18,8 @@ import { escape, addPrototype, describeAsEmpty, summarise } from "../memory/publ
 import type { Reason } from "../../model/reason.ts";
 
 /**
- * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes after
- * its description was duplicated. Only the heap describes it then.
+ * Creates an object. It is described precisely, unless an earlier pass has found that an object of this site changes
+ * after its description was duplicated. Only the heap describes it then.
  */
 export function allocate(
   run: Activation,
@@ -162,7 +162,9 @@ export function derivedHandle(run: Activation, of: HeapObject, name: string, han
   return run.heap.object(`${String(of.id)} ${name}`, "handle", of.origin, (created) => (created.handle = handle));
 }
 
-/** Returns the field under which terms and effects name a handle, and whether the handle is the `others` of that field. */
+/**
+ * Returns the field under which terms and effects name a handle, and whether the handle is the `others` of that field.
+ */
 export function homeOf({ homes, handle, id }: HeapObject): { readonly field: string; readonly others: boolean } {
   const others = handle?.kind === "peers" && handle.of !== undefined;
   const base = handle !== undefined && "of" in handle ? handle.of : undefined;

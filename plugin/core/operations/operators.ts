@@ -39,13 +39,18 @@ export function checkKnown(run: Activation, value: Value): void {
   );
 }
 
-/** Gives up on a construct that may do anything with these values. `cause` is another place that the diagnostic blames. */
+/**
+ * Gives up on a construct that may do anything with these values. `cause` is another place that the diagnostic blames.
+ */
 export function unanalysed(run: Activation, why: Reason, values: readonly Value[], cause?: Span): Data {
   escape(run, values, [], { why, span: run.span, reported: run.phase === "handler" });
   return run.giveUp(why, run.span, { cause });
 }
 
-/** Returns the condition that a value lies within `bits`. `ofLeaf` gives it for an alternative that its type does not decide. */
+/**
+ * Returns the condition that a value lies within `bits`. `ofLeaf` gives it for an alternative that its type does not
+ * decide.
+ */
 export function test(run: Activation, given: Value, bits: number, ofLeaf: (leaf: Data) => Term): Term {
   const { terms } = run;
   const value = run.refine(given);
@@ -80,7 +85,8 @@ export function boolean(run: Activation, term: Term): Data {
 /**
  * Returns a value as an operand: an object is read as a whole, and counts as the string that it converts to.
  *
- * @param isNumeric The operation takes the time of a date, and not its text. An array still joins the texts of its dates.
+ * @param isNumeric The operation takes the time of a date, and not its text. An array still joins the texts of its
+ * dates.
  */
 export function operand(run: Activation, given: Value, isNumeric = false): Data {
   const value = run.refine(given);
@@ -296,7 +302,10 @@ function instanceTest(run: Activation, value: Value, type: Value): Term {
     : run.terms.opaque("a test of a class", [peek(run, value), peek(run, type)]);
 }
 
-/** Lists the objects that a value may be, and those from which they inherit. The heap may not know the base of a local object yet. */
+/**
+ * Lists the objects that a value may be, and those from which they inherit. The heap may not know the base of a local
+ * object yet.
+ */
 export function ancestryOf(run: Activation, value: Value): readonly HeapObject[] {
   const bases = leavesOf(run.terms, value).flatMap((leaf) =>
     leaf.kind === "local" && typeof leaf.object.prototype === "object" ? ancestryOf(run, leaf.object.prototype) : [],

@@ -63,7 +63,10 @@ export function mayHaveStack({ kind, prototype }: Local | HeapObject): boolean {
     : kind === "record" && prototype !== undefined && prototypesOf({ prototype }) === undefined;
 }
 
-/** Tests for an error whose name, message or stack may be an object. Printing it converts that object, and so does the first read of its stack. */
+/**
+ * Tests for an error whose name, message or stack may be an object. Printing it converts that object, and so does the
+ * first read of its stack.
+ */
 export function mayLackText(object: Local | HeapObject): boolean {
   return (
     mayHaveStack(object) &&
@@ -97,7 +100,10 @@ const MISSING_INDEX = {
   fix: "convert the index with `Number(…)`",
 };
 
-/** Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits of any other key say whether it was one. */
+/**
+ * Converts a key as a property access does: 1 and "1" name the same property. An index remains a number, and the bits
+ * of any other key say whether it was one.
+ */
 function propertyKey(run: Activation, container: Case, given: Value, writes: boolean): Data {
   const key = operand(run, given);
   const isNumber = isPrimitive(given) && (key.bits & ~NUMBER) === 0;
@@ -131,7 +137,9 @@ function propertyKey(run: Activation, container: Case, given: Value, writes: boo
     : { ...toText(run, given), bits: isNumber ? NUMBER : STRING };
 }
 
-/** Gives up on a computed name in a container that is no record, and blames the declaration that has left its type open. */
+/**
+ * Gives up on a computed name in a container that is no record, and blames the declaration that has left its type open.
+ */
 function refuseName(run: Activation, container: Case): Data {
   const objects = container.kind === "data" ? container.objects : [];
   const declaration = objects.find(({ witnesses }) => witnesses.untypedAt !== undefined)?.witnesses.untypedAt;
@@ -248,7 +256,9 @@ export function load(run: Activation, object: Value, key: Value, receiver?: Valu
   });
 }
 
-/** Notes that an access to a private member throws if the object lacks it, as the receiver of a borrowed method does. */
+/**
+ * Notes that an access to a private member throws if the object lacks it, as the receiver of a borrowed method does.
+ */
 export function checkBrand(run: Activation, one: Case, key: Data): void {
   const name = nameOf(key);
   if (name?.startsWith("#") !== true) return;
@@ -261,7 +271,9 @@ export function checkBrand(run: Activation, one: Case, key: Data): void {
     run.mayThrowAnyway("the object may lack this private member, and then this throws");
 }
 
-/** Returns a primitive property of a stored record that this activation has created, if nothing ever changes it there. */
+/**
+ * Returns a primitive property of a stored record that this activation has created, if nothing ever changes it there.
+ */
 function fixedProperty(run: Activation, object: Value, key: Value): Value | undefined {
   const name = key.kind === "data" && isPrimitive(key) ? nameOf(key) : undefined;
   if (object.kind !== "local" || object.object.kind !== "record" || name === undefined) return undefined;
@@ -279,7 +291,10 @@ function withInherited(run: Activation, found: Value, key: Data): Value {
   );
 }
 
-/** The library writes the `stack` of an error without a description, so any key that may name it may find an unknown value. */
+/**
+ * The library writes the `stack` of an error without a description, so any key that may name it may find an unknown
+ * value.
+ */
 function withStack(run: Activation, found: Value, owner: Case, key: Data): Value {
   const name = nameOf(key);
   if (!(name === undefined ? key.bits & STRING : name === "stack") || !isError(owner)) return found;

@@ -34,7 +34,8 @@ export function setPrototype(run: Activation, object: Value, prototype: Value): 
   else if (object.kind === "data" && object.bits === 0 && object.objects.every((one) => isTransientError(run, one)))
     changeSites(run, object.objects, next);
   else {
-    // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the application.
+    // The code that holds the object obtains an instance, and not the class. That is the case in a subclass of the
+    // application.
     const cause = { why: WHY, span: run.span, reported: run.phase === "handler" };
     escape(run, [object, allocate(run, "record", "error", prototype)], [], cause);
     return run.giveUp(WHY);
@@ -67,7 +68,9 @@ function isUnshared(run: Activation, { stored, sealed, scope }: Local): boolean 
   return run.phase === "handler" && sealed !== true && scope === run.scope && stored.value?.kind === "local";
 }
 
-/** Tests for errors that handlers create and never store. The runtime can neither log nor undo the change in the state. */
+/**
+ * Tests for errors that handlers create and never store. The runtime can neither log nor undo the change in the state.
+ */
 function isTransientError({ phase, instance: { root } }: Activation, site: HeapObject): boolean {
   const { origin, escape, prototype } = site;
   if (phase !== "handler" || origin !== "handler" || escape !== undefined || typeof prototype !== "object")
@@ -87,7 +90,10 @@ function isOfError(prototype: Value | Type): boolean {
   return chainOf({ prototype }, (base) => base === "Error") !== undefined;
 }
 
-/** Tests whether a prototype of the program, or one that it inherits from, may have a property that the library gives to errors. */
+/**
+ * Tests whether a prototype of the program, or one that it inherits from, may have a property that the library gives to
+ * errors.
+ */
 export function shadowsErrorProperty(run: Activation, prototype: Value): boolean {
   const names = ["message", "cause", "stack"];
   const leaves = leavesOf(run.terms, prototype);
@@ -111,7 +117,10 @@ export function shadowsErrorProperty(run: Activation, prototype: Value): boolean
   );
 }
 
-/** V8 reads the name of an error whenever any code first looks at its stack, so a getter for it must not depend on anything. */
+/**
+ * V8 reads the name of an error whenever any code first looks at its stack, so a getter for it must not depend on
+ * anything.
+ */
 function computesName(run: Activation, { kind, properties }: HeapObject): boolean {
   const getters = kind === "accessor" ? properties.get("get")?.objects : undefined;
   return (

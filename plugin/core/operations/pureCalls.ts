@@ -68,7 +68,8 @@ export function callPure(
     const fix = listed?.[1]?.types.has("function") === true ? row.withoutCallback : undefined;
     return unanalysed(run, withDefaultFix(consequence(`\`${short}\` applied to`, code), fix), operands);
   }
-  // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their receiver.
+  // An unknown replacer or pattern receives the other arguments. Only the methods of strings also pass on their
+  // receiver.
   const passed = name.startsWith("String.") ? operands : operands.slice(isMethod ? 1 : 0);
   const unknown = passed.flatMap((value) => objectsOf(run, value)).find((one) => one.escape !== undefined)?.escape;
   if (unknown !== undefined && row.compares !== true && objects.length > 1)
@@ -186,7 +187,8 @@ function usePatterns(
 
 /** Notes a dependence on the time zone. Returns an unknown value during initialisation. */
 function noteParsedDate(run: Activation, operands: readonly Value[]): Value | undefined {
-  // The author's word covers the text. The date stays known, so that a use of its local time still contradicts that word.
+  // The author's word covers the text. The date stays known, so that a use of its local time still contradicts that
+  // word.
   if (run.speculates)
     run.meetUnknown({
       what: PARSED_DATE,

@@ -125,8 +125,8 @@ function isNested(object: HeapObject): boolean {
 }
 
 /**
- * Finds the parts of a value without cycles that hold or copy a selected object. The exception belongs to their expressions,
- * because a forward that carried one would throw it too.
+ * Finds the parts of a value without cycles that hold or copy a selected object. The exception belongs to their
+ * expressions, because a forward that carried one would throw it too.
  */
 function partsHolding(
   run: Activation,

@@ -67,7 +67,10 @@ function isCallback(run: Activation, value: Value): boolean {
   return objects.length > 0 && objects.every(({ kind, callee }) => kind === "function" && callee?.kind !== "library");
 }
 
-/** Runs the code that printing may run, and names any that the analysis cannot follow. Options may hold callbacks, and ask for all getters. */
+/**
+ * Runs the code that printing may run, and names any that the analysis cannot follow. Options may hold callbacks, and
+ * ask for all getters.
+ */
 function print(run: Activation, contents: Contents, hasOptions: boolean): Reason | undefined {
   if (!runPrintedGetters(run, contents, hasOptions)) return "an instance whose getter the console may run";
   return runConversions(run, contents, CONVERSIONS, !hasOptions).code;

@@ -1,6 +1,6 @@
 /**
- * Applies `riven-disable-*` comments, and reports malformed or unused ones. Errors cannot be disabled, because a comment
- * does not make an unsafe rewrite safe.
+ * Applies `riven-disable-*` comments, and reports malformed or unused ones. Errors cannot be disabled, because a
+ * comment does not make an unsafe rewrite safe.
  */
 import { catalog, isCode, type Code } from "../catalog.ts";
 import { createDiagnostic } from "../createDiagnostic.ts";

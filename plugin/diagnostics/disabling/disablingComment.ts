@@ -14,7 +14,9 @@ export interface DisablingComment {
   readonly nextLine: number;
   /** Deletes the comment, and its line if that is otherwise empty. */
   readonly removal: Edit;
-  /** True if only this protocol uses the file. In a shared file, another protocol may need a comment that seems unused. */
+  /**
+   * True if only this protocol uses the file. In a shared file, another protocol may need a comment that seems unused.
+   */
   readonly own: boolean;
 }
 

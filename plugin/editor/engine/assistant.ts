@@ -68,7 +68,10 @@ export class Assistant {
     return this.#checked(this.#engine.analyse(folder, this.#options()));
   }
 
-  /** Returns the diagnostics of `riven check`. Fixes that need a trial compilation are left to `fixesAt` and `searchFixes`. */
+  /**
+   * Returns the diagnostics of `riven check`. Fixes that need a trial compilation are left to `fixesAt` and
+   * `searchFixes`.
+   */
   check(folder: string): Checked {
     return this.#checked(this.#engine.check(folder, this.#options()));
   }

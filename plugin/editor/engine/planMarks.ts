@@ -4,7 +4,10 @@ import { contains, type Span } from "../../model/span.ts";
 import type { Role } from "../../model/protocol.ts";
 import type { CompileResult } from "../../pipeline.ts";
 
-/** Returns the places where an editor underlines a diagnostic: its own span and, for a refusal, the refused entry of the plan. */
+/**
+ * Returns the places where an editor underlines a diagnostic: its own span and, for a refusal, the refused entry of the
+ * plan.
+ */
 export function marksOf({ severity, span, related }: Diagnostic, plans: readonly RequestedPlan[]): readonly Span[] {
   const isInPlan = (place: Span): boolean => plans.some((plan) => contains(plan.span, place));
   const entry = severity === "error" && !isInPlan(span) ? related.find((one) => isInPlan(one.span)) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Searches for the next steps of each role's plan, one trial per call. A search takes seconds on a large protocol, so lenses show
- * the result of the last complete one, and a step is proven again when the user takes it.
+ * Searches for the next steps of each role's plan, one trial per call. A search takes seconds on a large protocol, so
+ * lenses show the result of the last complete one, and a step is proven again when the user takes it.
  */
 import type { Role } from "../../model/protocol.ts";
 import type { CompileResult } from "../../pipeline.ts";

@@ -1,8 +1,9 @@
 /**
- * Connects tsserver to the analysis process, and holds the last result for each protocol. No method waits for an analysis.
+ * Connects tsserver to the analysis process, and holds the last result for each protocol. No method waits for an
+ * analysis.
  *
- * A thread inside tsserver would not do: it would share the server's priority and V8's flags and helper threads, and some
- * allocation failures abort the whole process.
+ * A thread inside tsserver would not do: it would share the server's priority and V8's flags and helper threads, and
+ * some allocation failures abort the whole process.
  */
 import { fork, type ChildProcess } from "node:child_process";
 import { constants, setPriority } from "node:os";

@@ -1,7 +1,7 @@
 /**
  * The tsserver plugin. It runs on the thread that also serves completions, so it loads no compiler and never waits: it
- * passes edits to the analysis process, and answers from the last results. If the plugin itself fails, it logs the error
- * and the server responds as it would without Riven.
+ * passes edits to the analysis process, and answers from the last results. If the plugin itself fails, it logs the
+ * error and the server responds as it would without Riven.
  */
 import { normalize } from "node:path";
 import type { ts } from "ts-morph";
@@ -89,7 +89,9 @@ function decorate(
   state: Shared,
 ): ts.LanguageService {
   const { client, projects } = state;
-  /** Passes the latest edits on, and computes Riven's additions to a response. Logs a failure and returns no additions. */
+  /**
+   * Passes the latest edits on, and computes Riven's additions to a response. Logs a failure and returns no additions.
+   */
   const add = <T>(fileName: string, answer: (query: Query) => readonly T[]): readonly T[] => {
     const program = projects.get(project) === true ? service.getProgram() : undefined;
     if (program === undefined) return [];

@@ -1,4 +1,6 @@
-/** Reads tsserver's files. The server notifies no plugin of edits, so they are found by comparison with the last state. */
+/**
+ * Reads tsserver's files. The server notifies no plugin of edits, so they are found by comparison with the last state.
+ */
 import { normalize } from "node:path";
 import type { ts } from "ts-morph";
 import type { DiskChange } from "../engine/engine.ts";
@@ -52,7 +54,10 @@ export class ServerFiles {
     return changes.length === 0 ? edits : [...edits, { kind: "disk", changes }];
   }
 
-  /** Watches exactly these files. The server knows neither when a document is saved, nor the files that its projects exclude. */
+  /**
+   * Watches exactly these files. The server knows neither when a document is saved, nor the files that its projects
+   * exclude.
+   */
   watch(files: readonly string[]): void {
     const wanted = new Set(files);
     for (const [file, watcher] of [...this.#watchers].filter(([one]) => !wanted.has(one))) {

@@ -20,8 +20,8 @@ export interface ClassHead {
 }
 
 /**
- * Removes Riven's decorators and the `implements` clause, which a part of the class may not satisfy, and exports exactly
- * the role's own class.
+ * Removes Riven's decorators and the `implements` clause, which a part of the class may not satisfy, and exports
+ * exactly the role's own class.
  *
  * @param uses The names that the members of the component use.
  * @param hasNeighbours The component passes the role's type parameters to `component()`.

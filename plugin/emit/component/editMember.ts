@@ -57,7 +57,10 @@ export function editMember(node: ts.ClassElement, context: MemberContext): Edite
   };
 }
 
-/** Turns the role into `this` in the type of a receiver, as in `this: Server`, because the method now belongs to another class. */
+/**
+ * Turns the role into `this` in the type of a receiver, as in `this: Server`, because the method now belongs to another
+ * class.
+ */
 function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }: MemberContext): readonly Edit[] {
   const editsIn = (written: ts.TypeNode | undefined): readonly Edit[] => {
     if (written === undefined || ts.isThisTypeNode(written)) return [];
@@ -74,8 +77,8 @@ function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }
 }
 
 /**
- * Removes Riven's decorators where they are not true of the component: from a handler that it only calls as a helper, and
- * from a field that it does not store. `@Forget` applies wherever its field is.
+ * Removes Riven's decorators where they are not true of the component: from a handler that it only calls as a helper,
+ * and from a field that it does not store. `@Forget` applies wherever its field is.
  */
 function decoratorEdits(node: ts.ClassElement, { role, component, selected, sources }: MemberContext): readonly Edit[] {
   const name = nameOf(node) ?? "";

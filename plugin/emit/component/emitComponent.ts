@@ -1,6 +1,6 @@
 /**
- * Emits one component: classes assembled from the author's text, and their source map. A role with base classes keeps its
- * hierarchy, so constructors, `super` and the order of initialisation mean what they did.
+ * Emits one component: classes assembled from the author's text, and their source map. A role with base classes keeps
+ * its hierarchy, so constructors, `super` and the order of initialisation mean what they did.
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
@@ -224,8 +224,8 @@ function describeMethod(slice: MovedText, { selected, sources }: ComponentToEmit
 }
 
 /**
- * Finds the places where `this` is passed as a value of the role's type. The component then has all members of the role,
- * but TypeScript distinguishes the two classes by their private members.
+ * Finds the places where `this` is passed as a value of the role's type. The component then has all members of the
+ * role, but TypeScript distinguishes the two classes by their private members.
  */
 function escapingSelves(
   code: readonly Range[],

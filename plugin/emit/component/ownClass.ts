@@ -1,4 +1,6 @@
-/** A component has classes of its own, which are copies. These checks refuse a role for which that makes a difference. */
+/**
+ * A component has classes of its own, which are copies. These checks refuse a role for which that makes a difference.
+ */
 import { dirname } from "node:path";
 import { ts } from "ts-morph";
 import { workOf } from "../../analysis/slicing/work.ts";
@@ -13,7 +15,9 @@ import { findNodes, rangeOf } from "../text/ranges.ts";
 import type { MemberContext } from "./editMember.ts";
 import { classOf, mentionsIn, nameOf } from "./selectCode.ts";
 
-/** The copied classes are found by their types, so each `extends` clause must provably evaluate to the class before it. */
+/**
+ * The copied classes are found by their types, so each `extends` clause must provably evaluate to the class before it.
+ */
 export function assertKnownBases({ role, selected: { classes }, sources }: MemberContext): void {
   for (const [i, { heritageClauses }] of classes.entries()) {
     const base = heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0]?.expression;
@@ -25,7 +29,10 @@ export function assertKnownBases({ role, selected: { classes }, sources }: Membe
   }
 }
 
-/** A copy is compiled with the options of the role's project, whereas the original may come from the build of another one. */
+/**
+ * A copy is compiled with the options of the role's project, whereas the original may come from the build of another
+ * one.
+ */
 export function assertSameFields({ role, selected: { classes }, sources }: MemberContext): void {
   const own = dirname(sources.classOf(role).getSourceFile().fileName);
   for (const file of classes.map((one) => one.getSourceFile())) {
@@ -51,9 +58,9 @@ function declarationOf(expression: ts.Expression, sources: Sources): ts.Node | u
 }
 
 /**
- * The analysis gives up where code inspects the class of a node, but opaque code may still stay in a component. Such code must
- * reach the node through its declared members only, and not through `this.constructor`, `instanceof`, a function, or
- * a method as a value.
+ * The analysis gives up where code inspects the class of a node, but opaque code may still stay in a component. Such
+ * code must reach the node through its declared members only, and not through `this.constructor`, `instanceof`, a
+ * function, or a method as a value.
  */
 export function assertClassIsHidden(context: MemberContext, rewritten: RewrittenRole): void {
   const { role, component, selected, sources } = context;

@@ -76,7 +76,8 @@ export function selectCode(
     ...inSlices,
   ];
   const work = workOf(role, rewritten, component);
-  // An overridden member runs only through `super`. Where `this` escapes, the analysis usually knows which fields are used.
+  // An overridden member runs only through `super`. Where `this` escapes, the analysis usually knows which fields are
+  // used.
   const running = (mention: Omit<Mention, "node">): readonly Member[] =>
     mention.name === undefined
       ? all.filter(() => !work.every(({ isUnderstood }) => isUnderstood))
@@ -138,7 +139,8 @@ export function selectCode(
     const hasConstructor = constructors.some((one) => members.has(one));
     const isShared = (one: Member): boolean =>
       isField(one) && (members.has(one) || (hasConstructor && ts.isParameter(one)));
-    // An assignment can also hide a method, or add a property that no member declares. Any later use may change its value.
+    // An assignment can also hide a method, or add a property that no member declares. Any later use may change its
+    // value.
     const isUndeclared = (mention: Mention): boolean =>
       classes.some((owner) => assignedNames(owner).has(mention.name)) && named(mention).every((one) => !isField(one));
     const mayChangeMember = (mention: Mention): boolean =>
@@ -200,7 +202,10 @@ function isSelf(node: ts.Node): node is ts.Node {
   return isInQuery || [ThisKeyword, ThisType, SuperKeyword].includes(node.kind);
 }
 
-/** Lists the uses of the node. A call passes the node as its receiver, so a callee that is not the class's own code may use any member. */
+/**
+ * Lists the uses of the node. A call passes the node as its receiver, so a callee that is not the class's own code may
+ * use any member.
+ */
 export function mentionsIn(ranges: readonly Range[], classes: readonly ts.ClassLikeDeclaration[]): readonly Mention[] {
   return writtenMentions(ranges, classes).flatMap((mention) =>
     callOf(mention.node) === undefined || isOwnFunction(mention.name, classes)

@@ -1,9 +1,15 @@
-/** A component has only a part of its role's members, in a class of its own, so TypeScript does not take it for the role. */
+/**
+ * A component has only a part of its role's members, in a class of its own, so TypeScript does not take it for the
+ * role.
+ */
 import { ts } from "ts-morph";
 import { callOf } from "../../frontend/syntax/references.ts";
 import type { SelectedCode } from "./selectCode.ts";
 
-/** Tests whether a type requires a member of the role that a component lacks, or a private one, of which it has only a copy. */
+/**
+ * Tests whether a type requires a member of the role that a component lacks, or a private one, of which it has only a
+ * copy.
+ */
 export function requiresRole(type: ts.Type, selected: SelectedCode): boolean {
   if (type.isUnion()) return type.types.some((part) => requiresRole(part, selected));
   const members: ReadonlySet<ts.Node> = selected.members;
@@ -19,9 +25,9 @@ export function requiresRole(type: ts.Type, selected: SelectedCode): boolean {
 }
 
 /**
- * Lists the types that an argument must have although its contextual type, which is inferred from it, does not show them: the
- * constraint of its parameter, and the receiver of a function that is called on it, or whose `call`, `apply` or `bind` takes it.
- * The role's own methods are omitted, because the component has its copies of them.
+ * Lists the types that an argument must have although its contextual type, which is inferred from it, does not show
+ * them: the constraint of its parameter, and the receiver of a function that is called on it, or whose `call`, `apply`
+ * or `bind` takes it. The role's own methods are omitted, because the component has its copies of them.
  */
 export function boundsOf(
   argument: ts.Expression,

@@ -192,7 +192,9 @@ function printEntry(name: string, properties: readonly string[]): readonly strin
   return [`${printTableKey(name)}: {`, ...properties.flatMap((property) => indented(`${breakArrow(property)},`)), "},"];
 }
 
-/** Breaks an overlong property after its first arrow. It is parsed, because the text of an arrow may occur in a literal. */
+/**
+ * Breaks an overlong property after its first arrow. It is parsed, because the text of an arrow may occur in a literal.
+ */
 function breakArrow(property: string): string {
   if (property.length + 11 <= LINE_WIDTH || property.includes("\n")) return property;
   const opening = "({";

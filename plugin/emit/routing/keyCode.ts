@@ -1,6 +1,6 @@
 /**
- * Identifies the code that routing keys call or read. Stored entries, and messages from other processes, reach the right
- * partition only while that code is the same.
+ * Identifies the code that routing keys call or read. Stored entries, and messages from other processes, reach the
+ * right partition only while that code is the same.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";

@@ -69,7 +69,8 @@ function printColumn(column: readonly string[], { root, locate, handler }: KeyRe
   // The path ends with the payload's columns. The steps before them name a captured value, which is never missing.
   const before = path.length - column.length;
   return path.reduce((object, name, i) => {
-    // A path below a missing value denotes undefined. A step that is no column, such as an element of a list, may be missing.
+    // A path below a missing value denotes undefined. A step that is no column, such as an element of a list, may be
+    // missing.
     const missing = i > before && findColumn(handler, column.slice(0, i - before))?.optional !== false;
     return printAccess(object, name, missing);
   }, root);

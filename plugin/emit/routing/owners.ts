@@ -51,7 +51,8 @@ export function printOwner(
       ? [{ type: "string", isStringified: false }]
       : keyLevels(checker.getTypeAtLocation(declaration), checker);
   const width = Math.max(-1, ...used) + 1;
-  // A function may accept only the keys that handlers really store, which the declaration of the field need not describe.
+  // A function may accept only the keys that handlers really store, which the declaration of the field need not
+  // describe.
   const isApplied = owner.some(({ kind }) => kind === "applied");
   const typeAt = (i: number): string => {
     const type = levels[i]?.type;

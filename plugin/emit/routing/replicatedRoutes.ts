@@ -50,7 +50,9 @@ export function printReplicated({ partitioning }: Component, handler: string): r
   return [properties.length === 0 ? "replicated: {}" : `replicated: ${printObject(properties)}`];
 }
 
-/** The comparator declares the columns that the analysis found in the elements. The receiver's type need not have them. */
+/**
+ * The comparator declares the columns that the analysis found in the elements. The receiver's type need not have them.
+ */
 function printColumn({ path, order }: SealedColumn): string {
   const steps = path.map((step) => JSON.stringify(step)).join(", ");
   return order === undefined ? `{ path: [${steps}] }` : printObject([`path: [${steps}]`, `order: ${order}`]);

@@ -123,8 +123,8 @@ function findIterated(role: Role, component: Component): Exceptions {
 }
 
 /**
- * Lists the fields whose accesses the analysis dropped as sinks. An opaque handler of an unpartitioned component may also
- * write the configuration that no other component has.
+ * Lists the fields whose accesses the analysis dropped as sinks. An opaque handler of an unpartitioned component may
+ * also write the configuration that no other component has.
  */
 function findUnchecked(role: Role, component: Component, isPrivate: (field: string) => boolean): Exceptions {
   const sinksOf = (handler: Handler | undefined): readonly string[] => handler?.body?.sinks ?? [];

@@ -1,9 +1,12 @@
-/** TypeScript prints the type of `{ [m.id]: 1 }` as `{ [m.id]: number }`, which is valid only where `m.id` is in scope. */
+/**
+ * TypeScript prints the type of `{ [m.id]: 1 }` as `{ [m.id]: number }`, which is valid only where `m.id` is in scope.
+ */
 import { ts } from "ts-morph";
 import { rewriteType } from "../text/typeSyntax.ts";
 
 /**
- * Replaces each computed name in a type by the constant that it denotes, or else by an index signature. A symbol keeps its name.
+ * Replaces each computed name in a type by the constant that it denotes, or else by an index signature. A symbol keeps
+ * its name.
  *
  * @param text A type that is valid at the node `at`.
  */

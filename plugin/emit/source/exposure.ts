@@ -4,7 +4,10 @@ import { isScalar } from "../../frontend/regions/types.ts";
 import { isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import type { Sources } from "./sources.ts";
 
-/** Tests whether evaluating a node only creates functions and literals, and therefore neither reads nor changes an object. */
+/**
+ * Tests whether evaluating a node only creates functions and literals, and therefore neither reads nor changes an
+ * object.
+ */
 export function isInert(node: ts.Node, sources: Sources): boolean {
   const all = (parts: readonly (ts.Node | undefined)[]): boolean =>
     parts.every((part) => part === undefined || isInert(part, sources));
@@ -67,7 +70,10 @@ export function isFunctionLiteral(node: ts.Node, sources: Sources): boolean {
   return ts.isFunctionDeclaration(node) || ts.isArrowFunction(node) || ts.isFunctionExpression(node);
 }
 
-/** Tests whether a use of a value may change it, or hand out one of its objects. Any other use reads a primitive by its path. */
+/**
+ * Tests whether a use of a value may change it, or hand out one of its objects. Any other use reads a primitive by its
+ * path.
+ */
 export function exposes(node: ts.Node, sources: Sources): boolean {
   const { parent } = node;
   if (isAssigned(node) || ts.isDeleteExpression(parent) || isAccessor(node, sources)) return true;

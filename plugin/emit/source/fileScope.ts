@@ -229,7 +229,9 @@ export class FileScope {
     return [...renamed, ...specifiers, ...hiddenStatics(range, sources), ...this.hiddenInPatterns(range)];
   }
 
-  /** A pattern has no form that may name a hidden static member, so the class is cast to a type in which it is public. */
+  /**
+   * A pattern has no form that may name a hidden static member, so the class is cast to a type in which it is public.
+   */
   private hiddenInPatterns(range: Range): readonly Edit[] {
     const { checker } = this.context.sources;
     return objectPatterns(range).flatMap(({ keys, initializer, type }) => {
@@ -244,7 +246,8 @@ export class FileScope {
       const names = members.map(({ name }) => JSON.stringify(name));
       const publicType = `{ ${names.map((key) => `${key}: (typeof ${owner})[${key}]`).join("; ")} }`;
       return [
-        // The annotation stays inside a conditional type, because its names may be edited, and its imports must remain in use.
+        // The annotation stays inside a conditional type, because its names may be edited, and its imports must remain
+        // in use.
         ...(type === undefined
           ? []
           : [
@@ -269,7 +272,8 @@ export class FileScope {
     const { sources, folder, ending } = this.context;
     return rewriteType(expandLocalValues(text, at, sources), (node) => {
       if (!isImportTypeSpecifier(node)) return this.nameOf(resolveInType(node, at, sources));
-      // TypeScript prints a type that has no name in scope as an import, possibly of an absolute path without an extension.
+      // TypeScript prints a type that has no name in scope as an import, possibly of an absolute path without an
+      // extension.
       const path = posix.isAbsolute(node.text)
         ? sources.pathOf({ fileName: node.text })
         : posix.join(posix.dirname(sources.pathOf(at.getSourceFile())), node.text);

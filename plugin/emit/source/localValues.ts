@@ -47,7 +47,8 @@ export function expandLocalValues(text: string, at: ts.Node, sources: Sources, o
 export function typesOfOuterValues(code: Range, sources: Sources): readonly NamedType[] {
   const { checker } = sources;
   return findNodes([code], isNamedType).filter((node) => {
-    // A forward carries the variables that its statements name, so `typeof` stays valid there unless a test has narrowed a path.
+    // A forward carries the variables that its statements name, so `typeof` stays valid there unless a test has
+    // narrowed a path.
     const isNarrowed = (): boolean =>
       ts.isQualifiedName(nameIn(node)) && localTypeAt(node, node, sources) !== checker.getTypeAtLocation(node);
     if (ts.isTypeQueryNode(node) && ts.findAncestor(node, isLocalType) === undefined && !isNarrowed()) return false;

@@ -1,6 +1,6 @@
 /**
- * The top-level code of the project's modules, as a graph of references. Syntax and declared types do not show what code
- * reads and changes, so the graph takes that from the analysis, which has executed the modules.
+ * The top-level code of the project's modules, as a graph of references. Syntax and declared types do not show what
+ * code reads and changes, so the graph takes that from the analysis, which has executed the modules.
  */
 import { ts } from "ts-morph";
 import type { Loading } from "../../core/declarations.ts";
@@ -14,8 +14,8 @@ import { exposes, isConstant, isFunctionLiteral, isInert, isStatic } from "./exp
 import type { Sources } from "./sources.ts";
 
 /**
- * The unit of copying: a top-level statement, or one declarator of a variable statement. The class of a role is no item,
- * because no component runs it, but each of its static members is one.
+ * The unit of copying: a top-level statement, or one declarator of a variable statement. The class of a role is no
+ * item, because no component runs it, but each of its static members is one.
  */
 export type Item = ts.Node;
 
@@ -127,7 +127,10 @@ export class ModuleGraph {
     return found;
   }
 
-  /** Lists the sources of an item and of all that it has read on loading, by whatever path. That may be the class of a role. */
+  /**
+   * Lists the sources of an item and of all that it has read on loading, by whatever path. That may be the class of a
+   * role.
+   */
   readBy(item: Item): ReadonlySet<Item> {
     return new Set([item, ...(this.used.get(item) ?? [])].flatMap((one) => [...this.sourcesOf(one)]));
   }

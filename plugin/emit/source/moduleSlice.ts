@@ -1,7 +1,7 @@
 /**
- * Decides which top-level code a component imports and which it copies. It imports what the author exports, and copies the
- * rest, together with the backward slice of module initialisation. The original module is loaded too, so no object that
- * can be changed or compared may be reachable both as a copy and as the original.
+ * Decides which top-level code a component imports and which it copies. It imports what the author exports, and copies
+ * the rest, together with the backward slice of module initialisation. The original module is loaded too, so no object
+ * that can be changed or compared may be reachable both as a copy and as the original.
  */
 import { ts } from "ts-morph";
 import type { Identities } from "../../core/declarations.ts";
@@ -109,7 +109,8 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
   const copyBehind = (target: Item, differs: (item: Item) => boolean): Item | undefined => {
     const reached = [...graph.sourcesOf(target)];
     return [
-      // Even a primitive differs from its copy if it is drawn. Only code that is not fully analysed can use such a value.
+      // Even a primitive differs from its copy if it is drawn. Only code that is not fully analysed can use such a
+      // value.
       ...reached.filter((one) => isIncomplete && graph.unrepeatable.has(one)),
       ...itemsAt(compared).filter((one) => reached.includes(one)),
       ...reached.flatMap(exposed).filter((one) => isIncomplete || differs(one)),

@@ -41,8 +41,8 @@ export function hasBlankLine(gap: string): boolean {
 }
 
 /**
- * Extends a range over the comments directly above it, and over a comment that finishes its last line. A comment above must
- * begin its line, with no blank line in between.
+ * Extends a range over the comments directly above it, and over a comment that finishes its last line. A comment above
+ * must begin its line, with no blank line in between.
  *
  * @param first The node with which the range starts.
  */

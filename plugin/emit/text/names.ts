@@ -60,8 +60,8 @@ export function printAccess(object: string, name: string, optional = false): str
 }
 
 /**
- * Prints the key of an entry in a table whose type has an index signature. For the name of a member of `Object`, TypeScript
- * would take the expected type from that member, unless the key is a computed `string`.
+ * Prints the key of an entry in a table whose type has an index signature. For the name of a member of `Object`,
+ * TypeScript would take the expected type from that member, unless the key is a computed `string`.
  */
 export function printTableKey(name: string): string {
   return name in Object.prototype ? `[${JSON.stringify(name)} as string]` : printPropertyName(name);

@@ -21,8 +21,8 @@ export class PieceWriter {
   }
 
   /**
-   * Appends a range of the source, with the `edits` inside it applied and CRLF converted to LF. Of two overlapping edits,
-   * the one that starts first wins, and then the longer one.
+   * Appends a range of the source, with the `edits` inside it applied and CRLF converted to LF. Of two overlapping
+   * edits, the one that starts first wins, and then the longer one.
    */
   original({ file, start, end }: Range, edits: readonly Edit[] = []): void {
     if (start === end) return;

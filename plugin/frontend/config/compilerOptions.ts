@@ -60,7 +60,9 @@ function withoutModuleFormats({ module, customConditions = [] }: CompilerOptions
   };
 }
 
-/** Records that the project has one of Node's module modes, in which `package.json` decides the format of a `.ts` file. */
+/**
+ * Records that the project has one of Node's module modes, in which `package.json` decides the format of a `.ts` file.
+ */
 const HAS_FORMATS = "rivenHasModuleFormats";
 
 /** Tests whether `tsc` rejects `import` and `export` in the `.ts` files of a CommonJS package with these options. */

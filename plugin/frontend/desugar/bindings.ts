@@ -293,8 +293,8 @@ function declaresVariable(node: ts.Node): boolean {
 }
 
 /**
- * The checker also resolves a name to the top of a file without imports and exports, although each file runs as a module,
- * and to a declaration that is the body of a branch or loop, which is a syntax error.
+ * The checker also resolves a name to the top of a file without imports and exports, although each file runs as a
+ * module, and to a declaration that is the body of a branch or loop, which is a syntax error.
  */
 function isVisible(declaration: ts.Node, name: ts.Identifier): boolean {
   const file = declaration.getSourceFile();

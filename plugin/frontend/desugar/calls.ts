@@ -93,7 +93,10 @@ function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp
   });
 }
 
-/** Tests whether a name is that of a built-in or of a package's export. Code can store its own objects in any other global. */
+/**
+ * Tests whether a name is that of a built-in or of a package's export. Code can store its own objects in any other
+ * global.
+ */
 function isProvided(name: string): boolean {
   return /(?<!^ambient)#[\w$]*$/.test(name) || name in globalThis;
 }

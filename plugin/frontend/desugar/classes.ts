@@ -163,7 +163,8 @@ function constructorBody(b: Builder, node: ts.ConstructorDeclaration, fields: re
       b.emit(property, { op, object, key: b.constant(name, name.text), value });
     }
   };
-  // A parameter property is an empty field that the constructor assigns. If nothing can see it empty, it is defined once.
+  // A parameter property is an empty field that the constructor assigns. If nothing can see it empty, it is defined
+  // once.
   const isDirect =
     !isDerived &&
     parametersOf(node).every(isSimple) &&

@@ -34,14 +34,20 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
   apply(node, undefined);
 }
 
-/** Returns the name that every compiler passes to a decorator. They differ for a number, and the key of a private member is not its name. */
+/**
+ * Returns the name that every compiler passes to a decorator. They differ for a number, and the key of a private member
+ * is not its name.
+ */
 function textOf(name: ts.PropertyName): string | undefined {
   return ts.isIdentifier(name) || ts.isStringLiteral(name) || ts.isComputedPropertyName(name)
     ? literalKey(name)
     : undefined;
 }
 
-/** Lists the options of one of Riven's decorators that do more than name constants and classes. No analysis executes them. */
+/**
+ * Lists the options of one of Riven's decorators that do more than name constants and classes. No analysis executes
+ * them.
+ */
 function computedOptions({ expression }: ts.Decorator): readonly ts.Node[] {
   const onlyNames = (node: ts.Node): boolean => {
     if (ts.isObjectLiteralExpression(node)) return node.properties.every(onlyNames);

@@ -1,7 +1,7 @@
 /**
- * Translates strict-mode TypeScript into the IR. The translation is an allow-list: any other construct, and any malformed
- * one, becomes an `opaque` instruction. It works on the compiler's own nodes and asks the checker for symbols; only
- * `termination.ts` asks for types.
+ * Translates strict-mode TypeScript into the IR. The translation is an allow-list: any other construct, and any
+ * malformed one, becomes an `opaque` instruction. It works on the compiler's own nodes and asks the checker for
+ * symbols; only `termination.ts` asks for types.
  */
 import { ts } from "ts-morph";
 import { LIBRARY_FILE, type Code, type Program, type Slot } from "../../core/ir/ir.ts";
@@ -34,8 +34,8 @@ export interface Desugared extends Program {
 }
 
 /**
- * Desugars the entries and the project files that they load. If imports form a cycle, a module can call a function of one
- * that has not run yet; `modules` then lists each file twice, first with only its hoisted declarations.
+ * Desugars the entries and the project files that they load. If imports form a cycle, a module can call a function of
+ * one that has not run yet; `modules` then lists each file twice, first with only its hoisted declarations.
  *
  * @param root The absolute path of the project, to which the files of spans are relative.
  */

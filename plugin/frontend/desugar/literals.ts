@@ -70,12 +70,15 @@ export function defineMethod(
   b.emit(node, { op: "accessor", object, key, ...functions, ...hidden });
 }
 
-/** The symbols of the methods that only a loop, the library, a `using` declaration, or code that names the symbol can call. */
+/**
+ * The symbols of the methods that only a loop, the library, a `using` declaration, or code that names the symbol can
+ * call.
+ */
 const PROTOCOLS: ReadonlySet<string> = new Set(["iterator", "asyncIterator", "dispose", "asyncDispose"]);
 
 /**
- * Gives an instance method such as `[Symbol.iterator]` a key that no code can name. All of its callers are opaque for an instance
- * of a class, so the method matters only once the instance has escaped.
+ * Gives an instance method such as `[Symbol.iterator]` a key that no code can name. All of its callers are opaque for
+ * an instance of a class, so the method matters only once the instance has escaped.
  */
 function protocolKey(b: Builder, node: ts.MethodDeclaration): Temp | undefined {
   const { name, parent } = node;

@@ -133,8 +133,9 @@ export function privateKey(name: ts.PrivateIdentifier): string {
 }
 
 /**
- * The private methods and accessors of a class are stored on its prototype, but belong only to the objects that its constructor
- * has initialised. Returns the key of the hidden field that marks those objects, if the member is of that kind.
+ * The private methods and accessors of a class are stored on its prototype, but belong only to the objects that its
+ * constructor has initialised. Returns the key of the hidden field that marks those objects, if the member is of that
+ * kind.
  */
 export function brandKey(member: ts.ClassElement | undefined): string | undefined {
   if (member?.name === undefined || !ts.isPrivateIdentifier(member.name)) return undefined;

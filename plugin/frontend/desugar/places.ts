@@ -94,8 +94,8 @@ export function loadProperty(b: Builder, node: Access, object: Temp, key: Temp):
 }
 
 /**
- * An access to a private member throws if the object lacks it. The core checks the `this` of an instance member, unless the
- * private member is static: it would let a subclass inherit that.
+ * An access to a private member throws if the object lacks it. The core checks the `this` of an instance member, unless
+ * the private member is static: it would let a subclass inherit that.
  */
 function checkBrand(b: Builder, node: Access, object: Temp): void {
   if (!ts.isPropertyAccessExpression(node) || !ts.isPrivateIdentifier(node.name)) return;

@@ -120,8 +120,8 @@ function loop(b: Builder, node: ts.ForStatement | ts.WhileStatement | ts.DoState
     b.initialize(node, slot, value);
     return slot;
   };
-  // A binding that a loop declares must not reach its next iteration, so a variable outside the loop carries the value. The
-  // incrementor belongs to the new binding, and therefore begins each iteration but the first.
+  // A binding that a loop declares must not reach its next iteration, so a variable outside the loop carries the value.
+  // The incrementor belongs to the new binding, and therefore begins each iteration but the first.
   const captured = (ts.isForStatement(node) ? startLoop(b, node) : []).map((slot) => ({
     slot,
     carrier: variable(slot.name, b.get(node, slot)),

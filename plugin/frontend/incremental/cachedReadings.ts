@@ -1,4 +1,7 @@
-/** Caches TypeScript's errors, type queries and analysed roles between readings of a protocol. Most edits fall inside one handler. */
+/**
+ * Caches TypeScript's errors, type queries and analysed roles between readings of a protocol. Most edits fall inside
+ * one handler.
+ */
 import type { Node, ts } from "ts-morph";
 import type { Column } from "../../model/protocol.ts";
 import type { Ask, Search } from "../syntax/ask.ts";

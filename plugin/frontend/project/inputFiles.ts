@@ -9,7 +9,9 @@ import { compilerOptionsIn, locateProtocol } from "./openProject.ts";
 import { findModule, PLAN_FILE } from "../config/protocolFolder.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 
-/** File contents by absolute path, excluding installed packages. An imported file that does not exist maps to undefined. */
+/**
+ * File contents by absolute path, excluding installed packages. An imported file that does not exist maps to undefined.
+ */
 export type InputFiles = ReadonlyMap<string, string | undefined>;
 
 /** @param folder Absolute path of the protocol's folder. */

@@ -1,6 +1,6 @@
 /**
- * Most protocols use nothing of their host. The types of Node and of the browser take several times as long to read as all the
- * rest, so a protocol is first opened without them.
+ * Most protocols use nothing of their host. The types of Node and of the browser take several times as long to read as
+ * all the rest, so a protocol is first opened without them.
  */
 import { posix } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
@@ -18,7 +18,10 @@ export function withoutHostTypes(options: CompilerOptions): CompilerOptions {
   return { ...options, types: [], lib: libraries.filter((name) => !HOST_LIBRARY.test(name)) };
 }
 
-/** Tests whether a protocol that has been opened without the host's types imports no package, and all of its files type-check. */
+/**
+ * Tests whether a protocol that has been opened without the host's types imports no package, and all of its files
+ * type-check.
+ */
 export function isSelfContained(open: OpenProject): boolean {
   const program = open.project.getProgram().compilerObject;
   const reachesPackage = program.getSourceFiles().some((file) => {

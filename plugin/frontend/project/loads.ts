@@ -1,4 +1,6 @@
-/** Finds the imports that may lead to compiled files at run time, so that a path to the source would load a second copy. */
+/**
+ * Finds the imports that may lead to compiled files at run time, so that a path to the source would load a second copy.
+ */
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { posix } from "node:path";
@@ -67,8 +69,8 @@ export function isByPath({ importer, specifier, file }: Load): boolean {
 }
 
 /**
- * Also accepts an alias within one package: one of `tsconfig.json`, or a name that Node resolves to the source under all
- * conditions. Another package may be installed elsewhere when the program is deployed.
+ * Also accepts an alias within one package: one of `tsconfig.json`, or a name that Node resolves to the source under
+ * all conditions. Another package may be installed elsewhere when the program is deployed.
  */
 export function loadsSource(load: Load, options: ts.CompilerOptions): boolean {
   const { importer, specifier, file } = load;

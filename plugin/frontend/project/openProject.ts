@@ -37,7 +37,8 @@ export interface LocatedProtocol {
  * Opens the protocol in a folder, with the compiler options of the nearest tsconfig.json upwards.
  *
  * @param folder Absolute, or relative to the working directory.
- * @returns The project; or diagnostics when there is no such folder, no tsconfig.json, one that does not parse, or no role.
+ * @returns The project; or diagnostics when there is no such folder, no tsconfig.json, one that does not parse, or no
+ * role.
  */
 export function openProject(folder: string): OpenResult {
   const absolute = resolve(folder);
@@ -164,7 +165,10 @@ function readConfig(
   return { options: optionsForAnalysis(declared, dirname(configFile)), ambient: parsed.fileNames.filter(isAmbient) };
 }
 
-/** Tests for a declaration file that is a script, or that augments the globals or a module. The others apply only where they are imported. */
+/**
+ * Tests for a declaration file that is a script, or that augments the globals or a module. The others apply only where
+ * they are imported.
+ */
 function isAmbient(path: string): boolean {
   const text = /\.d\.[cm]?ts$/.test(path) ? ts.sys.readFile(path) : undefined;
   if (text === undefined) return false;

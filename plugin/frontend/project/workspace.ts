@@ -1,4 +1,7 @@
-/** Creates TypeScript's programs, for the command line and for editors alike. No program changes once it has been created. */
+/**
+ * Creates TypeScript's programs, for the command line and for editors alike. No program changes once it has been
+ * created.
+ */
 import { posix } from "node:path";
 import { getLibFiles, libFolderInMemoryPath } from "@ts-morph/common";
 import { ts } from "ts-morph";
@@ -145,7 +148,9 @@ function parse(
   return ts.createSourceFile(path, text, options, parents);
 }
 
-/** Declaration files make up most of each program, and a process usually creates several programs with the same ones. */
+/**
+ * Declaration files make up most of each program, and a process usually creates several programs with the same ones.
+ */
 const declarations = new Map<string, ts.SourceFile>();
 
 function parseDeclarations(

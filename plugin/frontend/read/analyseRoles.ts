@@ -48,7 +48,9 @@ export interface Subject {
   readonly methods: readonly HandlerMethod[];
   /** Set for a generated component: the fields that count as state even if the class does not write them. */
   readonly state?: readonly string[];
-  /** The names of the variants to analyse. Other methods stay whole. @defaultValue those of every handler that switches */
+  /**
+   * The names of the variants to analyse. Other methods stay whole. @defaultValue those of every handler that switches
+   */
   readonly variants?: readonly string[];
   /** @defaultValue precise */
   readonly precision?: Precision;
@@ -97,8 +99,8 @@ export interface ProjectOptions extends Pick<AnalysisOptions, "beforeHandler"> {
 }
 
 /**
- * Analyses the internal roles of a project. The result is cached until the project's program changes, or until a caller asks for
- * a precise result in place of a summary.
+ * Analyses the internal roles of a project. The result is cached until the project's program changes, or until a caller
+ * asks for a precise result in place of a summary.
  */
 export function analyseProject(
   open: OpenProject,
@@ -117,8 +119,8 @@ export function analyseProject(
 }
 
 /**
- * Carries an analysis over to an edited project, if a fix or the optimizer has changed nothing but the options in the plan. This is
- * only for trying that plan: an arbitrary edit could add a statement that changes the modules.
+ * Carries an analysis over to an edited project, if a fix or the optimizer has changed nothing but the options in the
+ * plan. This is only for trying that plan: an arbitrary edit could add a statement that changes the modules.
  */
 export function reuseAnalysis(original: OpenProject, edited: OpenProject): void {
   const known = analyses.get(original);
@@ -375,7 +377,10 @@ export function analyseClasses(
     return variants === undefined || analysis.roles[i]?.handlers.has(name) === true ? [{ name }] : variants;
   };
 
-  /** The message type of a key function merges the parameters of all public methods, and does not say which columns may be missing. */
+  /**
+   * The message type of a key function merges the parameters of all public methods, and does not say which columns may
+   * be missing.
+   */
   function describeMessage(type: ts.Type, handler: string | undefined): Schema {
     const all = declared.flatMap(({ handlers }) => handlers);
     const own = all.filter(({ name }) => name === handler);

@@ -1,4 +1,7 @@
-/** Finds the classes that a role may receive, and the timers that it would lose: a node gets a copy of an argument, and a timer keeps the original. */
+/**
+ * Finds the classes that a role may receive, and the timers that it would lose: a node gets a copy of an argument, and
+ * a timer keeps the original.
+ */
 import { ts, type ClassDeclaration } from "ts-morph";
 import { alternativesOf } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";

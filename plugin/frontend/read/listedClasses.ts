@@ -5,7 +5,10 @@ import { isWrapper } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 import type { FieldDeclaration } from "./readFields.ts";
 
-/** Names the classes that the options of a field return: those that `{ classes: () => [A, B] }` names. `undefined` stands for any others. */
+/**
+ * Names the classes that the options of a field return: those that `{ classes: () => [A, B] }` names. `undefined`
+ * stands for any others.
+ */
 export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker): readonly (string | undefined)[] {
   const [options] = decoratorOf(field, "Durable")?.node.getArguments() ?? [];
   if (options === undefined) return [];

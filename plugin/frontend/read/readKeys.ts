@@ -75,7 +75,9 @@ function readKey(value: Expression, open: OpenProject, report: Report, handler?:
   return parts;
 }
 
-/** Reports a type error in a key function, such as a missing column, because the analysis sees only its consequences. */
+/**
+ * Reports a type error in a key function, such as a missing column, because the analysis sees only its consequences.
+ */
 function reportsTypeError(key: Node, open: OpenProject, report: Report): boolean {
   const file = key.getSourceFile();
   const error = typeErrorsIn(file.compilerNode, open.project.getProgram().compilerObject).find(({ start, end }) =>

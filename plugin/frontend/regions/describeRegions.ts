@@ -1,6 +1,6 @@
 /**
- * Builds the regions of a handler from its trace. The trace says what happens. Names, assignments and jumps come from the
- * syntax, because code that the analysis proved unreachable has no trace and still moves with its statement.
+ * Builds the regions of a handler from its trace. The trace says what happens. Names, assignments and jumps come from
+ * the syntax, because code that the analysis proved unreachable has no trace and still moves with its statement.
  */
 import { ts } from "ts-morph";
 import type { Trace } from "../../core/trace.ts";
@@ -81,7 +81,9 @@ function describeChildren({ children }: Trace, around: Surroundings): readonly D
   return children.flatMap((child) => (child.kind === "call" ? describeCall : describeStatement)(child, around));
 }
 
-/** The body of a helper or a callback is a region. The statements of any other function belong to the calling statement. */
+/**
+ * The body of a helper or a callback is a region. The statements of any other function belong to the calling statement.
+ */
 function describeCall(trace: Trace, around: Surroundings): readonly Described[] {
   const { seen } = around;
   const { checker, owner, nodeOf: find } = seen.context;
@@ -283,7 +285,10 @@ function usesOf(
   });
 }
 
-/** Tests for a part of a stored condition or discriminant. That may narrow a variable later than a forward would read its columns. */
+/**
+ * Tests for a part of a stored condition or discriminant. That may narrow a variable later than a forward would read
+ * its columns.
+ */
 function isStoredTest(node: ts.Node, { types }: Observations): boolean {
   const declaration = ts.findAncestor(node, (one) => (ts.isStatement(one) ? "quit" : ts.isVariableDeclaration(one)));
   if (declaration === undefined || !ts.isVariableDeclaration(declaration) || node.pos < declaration.name.end)

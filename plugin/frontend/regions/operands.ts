@@ -15,7 +15,9 @@ export interface OperandSearch {
   readonly seen: Observations;
   /** The events of the enclosing expression or statement. */
   readonly events: readonly TraceEvent[];
-  /** The reads by which an enclosing send or iteration looks into a value. They belong to the expression that yields it. */
+  /**
+   * The reads by which an enclosing send or iteration looks into a value. They belong to the expression that yields it.
+   */
   readonly consumed: readonly TraceEvent[];
   readonly conditional: boolean;
   /** False in code from which nothing can be hoisted, where types would be wasted. */
@@ -23,8 +25,8 @@ export interface OperandSearch {
 }
 
 /**
- * Returns the largest expressions at and below `node` that read state or may throw, and that are values: not the literal of
- * a message, and not a call with effects unless it yields a primitive.
+ * Returns the largest expressions at and below `node` that read state or may throw, and that are values: not the
+ * literal of a message, and not a call with effects unless it yields a primitive.
  */
 export function operandsOf(node: ts.Expression, search: OperandSearch): readonly Operand[] {
   if (search.events.length + search.consumed.length === 0 || isFunction(node)) return [];

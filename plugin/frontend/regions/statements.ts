@@ -46,7 +46,9 @@ export function declaredBy(node: ts.Node): readonly string[] {
   return declarationsOf(list).flatMap(({ name }) => boundNames(name).map(({ text }) => text));
 }
 
-/** Lists the `return`, `break`, `continue` and `throw` statements that leave a node, whether or not they are reachable. */
+/**
+ * Lists the `return`, `break`, `continue` and `throw` statements that leave a node, whether or not they are reachable.
+ */
 export function exitsOf(root: ts.Node): readonly ts.Statement[] {
   const exits: ts.Statement[] = [];
   const visit = (node: ts.Node): void => {
@@ -91,8 +93,8 @@ export function isTail(node: ts.Node): boolean {
 }
 
 /**
- * Finds the function or class member that binds `this` at a node. A computed name or a decorator runs outside its member, and
- * a function type sees the `this` around it, as an arrow function does.
+ * Finds the function or class member that binds `this` at a node. A computed name or a decorator runs outside its
+ * member, and a function type sees the `this` around it, as an arrow function does.
  */
 export function thisBinder(node: ts.Node): ts.Node | undefined {
   if (ts.isClassElement(node)) return node;

@@ -38,7 +38,10 @@ export class TypeQueries {
     return cached(texts, type, () => (this.isShadowed(type, at) ? "any" : this.checker.typeToString(type, at, FORMAT)));
   }
 
-  /** Tests whether a local type hides a name in the text of a type. TypeScript qualifies such a name only if it is exported. */
+  /**
+   * Tests whether a local type hides a name in the text of a type. TypeScript qualifies such a name only if it is
+   * exported.
+   */
   private isShadowed(type: ts.Type, at: ts.Node): boolean {
     if (ts.isSourceFile(typeScopeOf(at))) return false;
     const hasHiddenName = (node: ts.Node): boolean => {

@@ -4,8 +4,8 @@ import { createHash } from "node:crypto";
 import type { Definitions, ProtocolSchema, Schema } from "../../../decorators/schema.ts";
 
 /**
- * Digests the payload types of all handlers. The names of types, comments, `readonly` and the order of properties do not
- * affect the result.
+ * Digests the payload types of all handlers. The names of types, comments, `readonly` and the order of properties do
+ * not affect the result.
  */
 export function digestMessageTypes({ roles, definitions }: ProtocolSchema): string {
   const messages = Object.entries(roles).flatMap(([role, { handlers }]) =>

@@ -24,8 +24,8 @@ interface Send {
 }
 
 /**
- * Lists the roles that may send to a handler: those that `from` names; without `from`, those that send to it in the source;
- * and if none does or the option `external` is set, the external roles.
+ * Lists the roles that may send to a handler: those that `from` names; without `from`, those that send to it in the
+ * source; and if none does or the option `external` is set, the external roles.
  */
 export function permittedSenders(open: OpenProject, protocol: Protocol): (handler: Handler) => readonly string[] {
   const { sends, opaque } = findSends(open, protocol);

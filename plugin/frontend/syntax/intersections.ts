@@ -17,8 +17,9 @@ const LONGEST_TUPLE = 1024;
 const DEEPEST = 8;
 
 /**
- * Finds the *carrier*, which is the member that is no record. Each other member must follow from it, restrict its length or its
- * first elements, or be a *brand*, whose properties the carrier lacks and which exists only for the checker.
+ * Finds the *carrier*, which is the member that is no record. Each other member must follow from it, restrict its
+ * length or its first elements, or be a *brand*, whose properties the carrier lacks and which exists only for the
+ * checker.
  */
 export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChecker): Intersection {
   // `object` adds nothing, and a schema describes a generic member by its instance or its constraint.
@@ -36,7 +37,8 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
 
   const leading: ts.Type[] = [];
   for (let next; (next = type.getProperty(String(leading.length))) && !(next.flags & ts.SymbolFlags.Optional);) {
-    // The checker does not intersect such a property with the type of the elements, so the narrower one stands for both.
+    // The checker does not intersect such a property with the type of the elements, so the narrower one stands for
+    // both.
     const declared = checker.getTypeOfSymbol(next);
     const element = (isArray ? type.getNumberIndexType() : undefined) ?? declared;
     if (!(declared.flags & ts.TypeFlags.Any) && checker.isTypeAssignableTo(declared, element)) leading.push(declared);
@@ -64,7 +66,10 @@ export function readIntersection(type: ts.IntersectionType, checker: ts.TypeChec
     : { kind: "single", carrier, lengths };
 }
 
-/** Tests for one type that is written twice. Mutual assignability is weaker, because it ignores `any` and optional properties. */
+/**
+ * Tests for one type that is written twice. Mutual assignability is weaker, because it ignores `any` and optional
+ * properties.
+ */
 function isAlike(a: ts.Type, b: ts.Type | undefined, checker: ts.TypeChecker, depth = 0): boolean {
   if (a === b) return true;
   if (b === undefined || a.flags !== b.flags || depth > DEEPEST) return false;

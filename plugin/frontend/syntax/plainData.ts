@@ -59,7 +59,9 @@ export function classesIn(type: Type, at: Node, checker: ts.TypeChecker): readon
   return classes;
 }
 
-/** A message carries data, a durable field also instances of the author's classes, and a volatile field also functions. */
+/**
+ * A message carries data, a durable field also instances of the author's classes, and a volatile field also functions.
+ */
 export type Use = "message" | "durable" | "volatile";
 
 interface Walk {
@@ -208,7 +210,9 @@ function elementOfListInterface(type: Type, checker: ts.TypeChecker): Type | und
   return isList ? type.getNumberIndexType() : undefined;
 }
 
-/** Tests for an interface without methods that a package exports. It describes records, as one of the author's would. */
+/**
+ * Tests for an interface without methods that a package exports. It describes records, as one of the author's would.
+ */
 function isRecordOfPackage(type: Type, symbol: MorphSymbol): boolean {
   const isExported = (node: Node): boolean => Node.isInterfaceDeclaration(node) && node.isExported();
   // A namespace or a value of the same name is no part of the type, unless it is the constructor of its instances.

@@ -56,7 +56,10 @@ export function createTypeDescriber(
     return result;
   }
 
-  /** A type parameter stands for every subtype of its constraint, so each record in the constraint may have further properties. */
+  /**
+   * A type parameter stands for every subtype of its constraint, so each record in the constraint may have further
+   * properties.
+   */
   function describeConstraint(constraint: ts.Type): Schema {
     return readAs(bound, () => describe(constraint));
   }
@@ -131,7 +134,10 @@ export function createTypeDescriber(
     return passed.length === 0 ? translateObject(type) : unionOf([translateObject(type), ...passed]);
   }
 
-  /** Lists the values besides records of a type such as `Readonly<T>`, which leaves a primitive as it is and maps an array to an array. */
+  /**
+   * Lists the values besides records of a type such as `Readonly<T>`, which leaves a primitive as it is and maps an
+   * array to an array.
+   */
   function passedThrough(type: ts.Type, seen: readonly ts.Type[] = []): readonly Schema[] {
     const source = mappedSource(type, checker);
     if (source === undefined) return [];
@@ -225,7 +231,10 @@ export function createTypeDescriber(
       : [];
   }
 
-  /** Gives the `V` of `class Store<V> implements Cache<V>` the type argument of `Cache`, as the argument that it admits has. */
+  /**
+   * Gives the `V` of `class Store<V> implements Cache<V>` the type argument of `Cache`, as the argument that it admits
+   * has.
+   */
   function readingOfImplementer({ heritageClauses, typeParameters }: ts.ClassDeclaration, type: ts.Type): Reading {
     const parameters = typeParameters?.map((one) => checker.getTypeAtLocation(one)) ?? [];
     const clause = heritageClauses
@@ -249,8 +258,8 @@ export function createTypeDescriber(
   }
 
   /**
-   * Tests for a method that an interface declares as a property, as in `get: (key: string) => Value`. A record of options
-   * has the same form, so only a class that names the interface makes the property a method.
+   * Tests for a method that an interface declares as a property, as in `get: (key: string) => Value`. A record of
+   * options has the same form, so only a class that names the interface makes the property a method.
    */
   function isImplementedByMethod(type: ts.Type, property: ts.Symbol): boolean {
     if (property.flags & ts.SymbolFlags.Optional || checker.getTypeOfSymbol(property).getCallSignatures().length === 0)
@@ -368,12 +377,17 @@ function isOfPackage(type: ts.Type): boolean {
     .some((node) => node.getSourceFile().isDeclarationFile && isInModule(node));
 }
 
-/** The descriptions of types as they are declared, as the constraints of type parameters, or for known type arguments. */
+/**
+ * The descriptions of types as they are declared, as the constraints of type parameters, or for known type arguments.
+ */
 interface Reading {
   readonly names: Map<ts.Type, string>;
   readonly described: Map<ts.Type, Schema>;
   readonly enclosing: ts.Type[];
-  /** The type that a generic class implements, with the arguments that its declaration writes. A wrapper holds such a type. */
+  /**
+   * The type that a generic class implements, with the arguments that its declaration writes. A wrapper holds such a
+   * type.
+   */
   readonly implemented?: { readonly written: readonly ts.Type[]; readonly given: ts.Type };
 }
 
@@ -399,7 +413,10 @@ function hasGenericKeys(type: ts.Type, checker: ts.TypeChecker): boolean {
   return keys === undefined || isGeneric(keys);
 }
 
-/** Returns the generic `T` of a type of the form `{ [P in keyof T]: … }`. A patch such as `Partial<T>` counts as a record. */
+/**
+ * Returns the generic `T` of a type of the form `{ [P in keyof T]: … }`. A patch such as `Partial<T>` counts as a
+ * record.
+ */
 function mappedSource(type: ts.Type, checker: ts.TypeChecker): ts.Type | undefined {
   if (!(type.flags & ts.TypeFlags.Object) || !hasGenericKeys(type, checker)) return undefined;
   const [declaration] = type.getSymbol()?.declarations ?? [];

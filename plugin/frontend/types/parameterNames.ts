@@ -1,4 +1,7 @@
-/** The handlers that take their payload as separate arguments, whose names the option `parameters` of `@On` and `@Ask` lists. */
+/**
+ * The handlers that take their payload as separate arguments, whose names the option `parameters` of `@On` and `@Ask`
+ * lists.
+ */
 import type { ClassDeclaration, MethodDeclaration, ParameterDeclaration, Type } from "ts-morph";
 import { isParameterName } from "../../../decorators/markers.ts";
 import { lineageOf } from "../syntax/lineage.ts";
@@ -9,8 +12,9 @@ import { isRef } from "../syntax/riven/rivenTypes.ts";
 import { isScalar } from "./typeKinds.ts";
 
 /**
- * Returns the properties of the payload that a handler takes as its arguments, or undefined if it takes the whole payload. These are
- * the names that its decorator must list. RVN112 reports any other list, so a wrong one causes no further diagnostics.
+ * Returns the properties of the payload that a handler takes as its arguments, or undefined if it takes the whole
+ * payload. These are the names that its decorator must list. RVN112 reports any other list, so a wrong one causes no
+ * further diagnostics.
  */
 export function parameterNames(role: ClassDeclaration, handler: string): readonly string[] | undefined {
   const methods = lineageOf(role).classes.flatMap((node) => node.getInstanceMethod(handler) ?? []);

@@ -1,4 +1,7 @@
-/** The types of a handler's payload and reply. They come from the role's member, which has the type arguments of the base classes. */
+/**
+ * The types of a handler's payload and reply. They come from the role's member, which has the type arguments of the
+ * base classes.
+ */
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
 import { parameterNames } from "./parameterNames.ts";
@@ -41,8 +44,8 @@ function mayBeOmitted({ valueDeclaration: node }: ts.Symbol): boolean {
 /**
  * Describes a reply. The analysis relies on the description, and the runtime validates the reply against it.
  *
- * @param isExact False if the result and its parts may be `null` or `undefined` whatever the method declares, because the project
- *   lacks `strictNullChecks`. An external role's reply is input, and always has exactly its declared type.
+ * @param isExact False if the result and its parts may be `null` or `undefined` whatever the method declares, because
+ *   the project lacks `strictNullChecks`. An external role's reply is input, and always has exactly its declared type.
  */
 export function describeReply(
   method: ts.Type,

@@ -27,7 +27,10 @@ export function returnsCode(checker: ts.TypeChecker, call: ts.CallExpression | t
   return holdsCode(checker, checker.getTypeAtLocation(call), receivesCode);
 }
 
-/** @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may imitate. */
+/**
+ * @param ifUnknown The answer for a type such as `any`, and for a class of the author's, which another object may
+ * imitate.
+ */
 export function holdsCode(checker: ts.TypeChecker, root: ts.Type, ifUnknown: boolean): boolean {
   const types = new Set([root]);
   for (const given of types) {

@@ -14,8 +14,8 @@ const MAX_VARIANTS = 128;
 const MAX_ENVELOPES = 3;
 
 /**
- * Lists the variants of a message, or none if it has no discriminated union. The union is the payload itself or a required
- * property of an envelope, and the outermost one counts.
+ * Lists the variants of a message, or none if it has no discriminated union. The union is the payload itself or a
+ * required property of an envelope, and the outermost one counts.
  */
 export function variantsOf(message: string, payload: Schema, definitions: Definitions): readonly PayloadVariant[] {
   const tagsOf = ({ properties }: ObjectSchema, name: string): readonly Tag[] => {

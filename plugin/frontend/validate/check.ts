@@ -14,7 +14,10 @@ export interface Check {
   /** A node of an editor's program belongs to no ts-morph project, so it does not lead to its checker. */
   readonly checker: ts.TypeChecker;
   readonly roles: readonly RoleCode[];
-  /** Finds the evaluated nodes in the roles, and in the declarations that they use, that satisfy a predicate; see `SearchedCode.find`. */
+  /**
+   * Finds the evaluated nodes in the roles, and in the declarations that they use, that satisfy a predicate; see
+   * `SearchedCode.find`.
+   */
   readonly find: (question: string, test: (node: Node) => boolean) => readonly Node[];
   readonly analysis: ProjectAnalysis;
   /** Caches type queries about declarations. Those in a predicate of `find` are cached with it. */

@@ -1,4 +1,7 @@
-/** Finds the code of roles that may run in a node. Existing classes often have further methods, which only an application calls. */
+/**
+ * Finds the code of roles that may run in a node. Existing classes often have further methods, which only an
+ * application calls.
+ */
 import { Node, type MethodDeclaration } from "ts-morph";
 import { contains, overlap, type Span } from "../../model/span.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
@@ -8,8 +11,9 @@ import type { Check } from "./check.ts";
 import { moduleDeclaration } from "./roleCode.ts";
 
 /**
- * Returns a test for live code. A method is live if the analysis has executed it, if it has a decorator, or if live code contains its
- * name, which is how unanalysed code would call it. No rule relies on this: a call that the analysis has not followed is opaque.
+ * Returns a test for live code. A method is live if the analysis has executed it, if it has a decorator, or if live
+ * code contains its name, which is how unanalysed code would call it. No rule relies on this: a call that the analysis
+ * has not followed is opaque.
  */
 export function findLiveCode({ roles, analysis, open }: Check): (span: Span) => boolean {
   const servers = roles.filter(({ role }) => !role.external);

@@ -32,7 +32,9 @@ export interface RoleCode {
 /** A method that is triggered by a message, a timer, or the start or recovery of the node. */
 export interface Entry {
   readonly method: MethodDeclaration;
-  /** `On`, `Ask`, `Every`, `After`, `OnStart` or `OnRecover`. An override inherits the trigger of the overridden method. */
+  /**
+   * `On`, `Ask`, `Every`, `After`, `OnStart` or `OnRecover`. An override inherits the trigger of the overridden method.
+   */
   readonly trigger: RivenDecorator;
 }
 

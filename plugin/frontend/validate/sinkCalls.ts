@@ -1,4 +1,7 @@
-/** Tells a call of a sink from a call of the driver that has the same type. `Sink<T>` proves nothing, because it admits a bare `T`. */
+/**
+ * Tells a call of a sink from a call of the driver that has the same type. `Sink<T>` proves nothing, because it admits
+ * a bare `T`.
+ */
 import { Node, ts, type CallExpression, type NewExpression } from "ts-morph";
 import { overlap } from "../../model/span.ts";
 import { symbolOf } from "../syntax/declarationOf.ts";

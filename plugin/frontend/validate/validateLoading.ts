@@ -37,7 +37,10 @@ function checkLinks(loads: readonly Load[], { open, roles, report }: Check): voi
   }
 }
 
-/** The loaders skip an installed package unless it depends on Riven, and a deployment may install those of a workspace (RVN192). */
+/**
+ * The loaders skip an installed package unless it depends on Riven, and a deployment may install those of a workspace
+ * (RVN192).
+ */
 function checkPackages(loads: readonly Load[], { open, roles, find, report }: Check): void {
   const packageOf = (path: string): string | undefined => folderWith("package.json", posix.dirname(path));
   const unbound = new Set(loads.filter((one) => !isByPath(one)).map(({ file }) => packageOf(file.fileName)));

@@ -1,36 +1,40 @@
 /**
- * Allows only those graphs of stateful channels for which the argument below holds. A decoupling rule proves one channel in
- * isolation. This rule reads the final graph, so the order in which the steps were decided does not matter.
+ * Allows only those graphs of stateful channels for which the argument below holds. A decoupling rule proves one
+ * channel in isolation. This rule reads the final graph, so the order in which the steps were decided does not matter.
  *
  * All forwards into a component use one kind of channel, which makes the component one of three things:
  *
- * - A **hub** receives acknowledged forwards, or none. It has one instance, or else it and all its senders are partitioned by
- *   the same key (`partitionedSequence.ts`), and each key is a system of its own. A hub waits for at most one component, and
- *   never, through others, for itself.
- * - A **follower** receives ordered forwards, or is partitioned and receives the acknowledged forwards of a single instance. It
- *   has one sender and forwards no state. No output of a component that is connected to it leads to one of its direct inputs.
+ * - A **hub** receives acknowledged forwards, or none. It has one instance, or else it and all its senders are
+ *   partitioned by the same key (`partitionedSequence.ts`), and each key is a system of its own. A hub waits for at
+ *   most one component, and never, through others, for itself.
+ * - A **follower** receives ordered forwards, or is partitioned and receives the acknowledged forwards of a single
+ *   instance. It has one sender and forwards no state. No output of a component that is connected to it leads to one of
+ *   its direct inputs.
  * - A **collector** receives the unordered forwards of monotonic or hand-over decoupling. It forwards no state.
  *
- * If a hub or follower merges several sources, each activation forwards to it at most once. If several instances send to it,
- * no start handler does.
+ * If a hub or follower merges several sources, each activation forwards to it at most once. If several instances send
+ * to it, no start handler does.
  *
- * The hubs thus form trees. For an activation a that enters at a hub S, τ(a) is defined from the root outwards. If S waits for
- * no hub, it is the instant at which a ran. Otherwise it is the first instant at which a has run and all forwards of its instance,
- * up to its own, have taken effect in that hub. A fragment takes effect in a hub by the same definition. Ties keep the order of
- * execution. A direct input of a collector takes effect when it is handled. One of a follower takes effect just after the last
- * forward that its instance had applied, which may be before its message was sent.
- * - Conflict order. Each cell has one owner (`soleOwner.ts`). τ preserves the order in which an instance of a hub runs its
- *   activations and fragments. An activation has fragments in at most one hub, so no two hubs order it differently, and
- *   no other source comes between its fragments. A follower applies the forwards of its one sender in that sender's order.
- *   A collector is insensitive to order, and no other component observes its order.
- * - Causal and external order. A hub holds messages, replies, rejections, acknowledgements and all forwards to followers and
- *   collectors until τ. The only forwards that it does not hold are those that define τ. No activation takes effect before it
- *   consumes its message, except a direct input d of a follower. A cycle would have to leave d through a forward that d missed,
- *   and return to d. The follower forwards no state, so the cycle could return only through a message, caused by an output of a
- *   connected component. The precondition excludes that path. The follower's own outputs come after d, unless it is
- *   partitioned, which `partitionedSequence.ts` covers. If the follower and its sender are alone, `stateMachine.ts` has
- *   examined exactly those outputs of the sender that follow a forward.
- * - Channel order. All `@Fifo` messages of a sender enter at one instance, whose order τ preserves, and no fragment sends one.
+ * The hubs thus form trees. For an activation a that enters at a hub S, τ(a) is defined from the root outwards. If S
+ * waits for no hub, it is the instant at which a ran. Otherwise it is the first instant at which a has run and all
+ * forwards of its instance, up to its own, have taken effect in that hub. A fragment takes effect in a hub by the same
+ * definition. Ties keep the order of execution. A direct input of a collector takes effect when it is handled. One of a
+ * follower takes effect just after the last forward that its instance had applied, which may be before its message was
+ * sent.
+ * - Conflict order. Each cell has one owner (`soleOwner.ts`). τ preserves the order in which an instance of a hub runs
+ *   its activations and fragments. An activation has fragments in at most one hub, so no two hubs order it differently,
+ *   and no other source comes between its fragments. A follower applies the forwards of its one sender in that sender's
+ *   order. A collector is insensitive to order, and no other component observes its order.
+ * - Causal and external order. A hub holds messages, replies, rejections, acknowledgements and all forwards to
+ *   followers and collectors until τ. The only forwards that it does not hold are those that define τ. No activation
+ *   takes effect before it consumes its message, except a direct input d of a follower. A cycle would have to leave d
+ *   through a forward that d missed, and return to d. The follower forwards no state, so the cycle could return only
+ *   through a message, caused by an output of a connected component. The precondition excludes that path. The
+ *   follower's own outputs come after d, unless it is partitioned, which `partitionedSequence.ts` covers. If the
+ *   follower and its sender are alone, `stateMachine.ts` has examined exactly those outputs of the sender that follow a
+ *   forward.
+ * - Channel order. All `@Fifo` messages of a sender enter at one instance, whose order τ preserves, and no fragment
+ *   sends one.
  *
  * `forwardedRecords.ts` and `forwardedReads.ts` extend the argument to crashes.
  */

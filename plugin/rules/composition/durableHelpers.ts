@@ -8,10 +8,12 @@ import type { Composition, CompositionRule } from "../rule.ts";
 import { durableWritesOf } from "./startupDurability.ts";
 
 /**
- * Keeps the properties of a durable helper object in one component. The log stores the object as a whole, so two components
- * would each store a copy in which only their own properties are current, and no later plan could tell which.
+ * Keeps the properties of a durable helper object in one component. The log stores the object as a whole, so two
+ * components would each store a copy in which only their own properties are current, and no later plan could tell
+ * which.
  *
- * A property that no handler writes is read only there, too. An earlier version may have stored another value than the initial one.
+ * A property that no handler writes is read only there, too. An earlier version may have stored another value than the
+ * initial one.
  */
 export const durableHelpers: CompositionRule = {
   name: "durable helpers",

@@ -1,20 +1,22 @@
 /**
- * Extends the argument for a channel to forwards that read an unstable record. Let the fragment of an activation a of S read, in R,
- * an effect of an activation d whose record a crash then loses. In the original, the outputs of a would have waited for that record.
- * Here S may have revealed a, and a later reader in R could infer d from a write that the fragment skipped.
+ * Extends the argument for a channel to forwards that read an unstable record. Let the fragment of an activation a of S
+ * read, in R, an effect of an activation d whose record a crash then loses. In the original, the outputs of a would
+ * have waited for that record. Here S may have revealed a, and a later reader in R could infer d from a write that the
+ * fragment skipped.
  *
- * Mechanism. Once an instance has applied a forward, or has run its start handlers, all of its later outputs and acknowledgements
- * wait for the records on which that depended. So the crash leaves no trace of d, nor of anything that R has run since the fragment.
- * That is a run in which the forward was still in flight, and the original lost d's message or never fired its timer.
+ * Mechanism. Once an instance has applied a forward, or has run its start handlers, all of its later outputs and
+ * acknowledgements wait for the records on which that depended. So the crash leaves no trace of d, nor of anything that
+ * R has run since the fragment. That is a run in which the forward was still in flight, and the original lost d's
+ * message or never fired its timer.
  *
  * Precondition, with the *dependants* of `forwardedRecords.ts`:
- * - If d may be a start or recovery handler, S waits for R, or no dependant has an output. The original cannot skip such a
- *   handler, so it must be able to lose a instead.
+ * - If d may be a start or recovery handler, S waits for R, or no dependant has an output. The original cannot skip
+ *   such a handler, so it must be able to lose a instead.
  * - No dependant writes durable state in S. That record would survive d's, which precedes it in the original's log.
  *
- * Two kinds of forwards need no condition. A logged one is repeated after the crash, and takes effect then (`loggedForwards.ts`).
- * One that hands an entry over is the first access under its key in the incarnation, so all that it reads is stable
- * (`decoupling/handOver.ts`).
+ * Two kinds of forwards need no condition. A logged one is repeated after the crash, and takes effect then
+ * (`loggedForwards.ts`). One that hands an entry over is the first access under its key in the incarnation, so all that
+ * it reads is stable (`decoupling/handOver.ts`).
  */
 import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";

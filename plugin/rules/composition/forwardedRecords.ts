@@ -1,20 +1,22 @@
 /**
  * Allows a forward to write durable state only if nothing can reveal its activation before the record is stable. Let an
- * activation a of S forward such a write to R. The *dependants* of a are a itself and, if it changes state in S, all code in S
- * that may follow it there. The log of R knows nothing of that dependency.
+ * activation a of S forward such a write to R. The *dependants* of a are a itself and, if it changes state in S, all
+ * code in S that may follow it there. The log of R knows nothing of that dependency.
  *
  * Precondition:
  * - S forwards durable writes to no other component.
  * - S waits for R, or else no dependant has an output: a send, a reply, a rejection or a forward to a third component.
- * - If a changes state in S, then each effect that a dependant forwards to R is durable, or happens only together with a write
- *   to each field that a may store. An append will do too, because it always makes a record.
- * - If S has a log too, the forward is logged with a's record, and `loggedForwards.ts` replaces the last two conditions.
+ * - If a changes state in S, then each effect that a dependant forwards to R is durable, or happens only together with
+ *   a write to each field that a may store. An append will do too, because it always makes a record.
+ * - If S has a log too, the forward is logged with a's record, and `loggedForwards.ts` replaces the last two
+ *   conditions.
  *
  * Suppose that a crash loses a's record. R has then acknowledged no forward since a's, so S has released no output of a
- * dependant: it waits for R alone (`channelShapes.ts`), or there is none. A later record of R is lost too, because the log keeps
- * a prefix and a dependant forwards to the same instance (`partitionedSequence.ts`). Every other effect of a dependant in R
- * depends on a's record or on a later one, so nothing that observed it has left R. The crash discards all volatile state. No
- * trace of a or of its dependants remains, so the original may have lost their messages, and τ orders the other activations.
+ * dependant: it waits for R alone (`channelShapes.ts`), or there is none. A later record of R is lost too, because the
+ * log keeps a prefix and a dependant forwards to the same instance (`partitionedSequence.ts`). Every other effect of a
+ * dependant in R depends on a's record or on a later one, so nothing that observed it has left R. The crash discards
+ * all volatile state. No trace of a or of its dependants remains, so the original may have lost their messages, and τ
+ * orders the other activations.
  */
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";

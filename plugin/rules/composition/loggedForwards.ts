@@ -1,27 +1,31 @@
 /**
- * Lets an activation write durable state in two components, by logging its forward. A sender S stores the forward in the record
- * that holds its own writes (a durable outbox). The receiver R stores the forward's number with the forward's writes. After a
- * restart, S repeats what R has not acknowledged, R skips what it has applied, and R handles nothing else until then.
+ * Lets an activation write durable state in two components, by logging its forward. A sender S stores the forward in
+ * the record that holds its own writes (a durable outbox). The receiver R stores the forward's number with the
+ * forward's writes. After a restart, S repeats what R has not acknowledged, R skips what it has applied, and R handles
+ * nothing else until then.
  *
  * Precondition:
- * - Every stateful forward of the role is on an acknowledged channel, and leads to one component R. R has one instance and
- *   forwards no state. No sender is partially partitioned.
+ * - Every stateful forward of the role is on an acknowledged channel, and leads to one component R. R has one instance
+ *   and forwards no state. No sender is partially partitioned.
  * - All state of the role is durable. It has no start or recovery handler, no one-shot timer and no continuation.
  *   No code can tell a stored object from its restored copy.
  *
- * Without a crash, the argument of the decoupling rule applies unchanged. For a crash, call an activation *kept* if the record
- * of its first fragment survives, together with all that this fragment depends on. Let the original lose the messages of all other
- * activations: they released nothing, because outputs and forwards wait for the log, and they left nothing, because no state is
- * volatile. A kept activation a of S is *interrupted* if R has no record of its forward. τ(a) is then the instant at which R
- * applies the repeated forward. The original need not crash, because without volatile state and recovery handlers a crash
- * shows only as lost messages.
+ * Without a crash, the argument of the decoupling rule applies unchanged. For a crash, call an activation *kept* if the
+ * record of its first fragment survives, together with all that this fragment depends on. Let the original lose the
+ * messages of all other activations: they released nothing, because outputs and forwards wait for the log, and they
+ * left nothing, because no state is volatile. A kept activation a of S is *interrupted* if R has no record of its
+ * forward. τ(a) is then the instant at which R applies the repeated forward. The original need not crash, because
+ * without volatile state and recovery handlers a crash shows only as lost messages.
  * - Conflict order. Each log keeps a prefix, so a kept activation observed only kept ones. An instance of S repeats its
- *   forwards in its own order, after all kept activations of R and before any new one. R applies each forward to exactly the
- *   state that those with smaller τ left. A later activation of S that follows a takes effect no earlier, as it does without a crash.
- * - Causal and external order. S holds every output until R has stored all earlier forwards, and R's outputs wait for its log.
- *   An interrupted activation has therefore released nothing, nor has any that follows it in S, so no edge leads from them to an
- *   activation before the crash. The messages of a repeated forward leave at τ, and those that S was holding are lost.
- * - Channel order. `@Fifo` handlers enter at one component, and their order is that of its log. No forward sends to one.
+ *   forwards in its own order, after all kept activations of R and before any new one. R applies each forward to
+ *   exactly the state that those with smaller τ left. A later activation of S that follows a takes effect no earlier,
+ *   as it does without a crash.
+ * - Causal and external order. S holds every output until R has stored all earlier forwards, and R's outputs wait for
+ *   its log. An interrupted activation has therefore released nothing, nor has any that follows it in S, so no edge
+ *   leads from them to an activation before the crash. The messages of a repeated forward leave at τ, and those that S
+ *   was holding are lost.
+ * - Channel order. `@Fifo` handlers enter at one component, and their order is that of its log. No forward sends to
+ *   one.
  *
  * A crash thus preserves all of an activation's writes or none, as the original's single log does.
  */

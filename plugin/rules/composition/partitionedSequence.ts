@@ -14,23 +14,24 @@ import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
 
 /**
- * Re-proves each ordered or acknowledged channel after its ends have been partitioned. Such a channel orders the forwards
- * between two instances only. For a channel from S to R:
+ * Re-proves each ordered or acknowledged channel after its ends have been partitioned. Such a channel orders the
+ * forwards between two instances only. For a channel from S to R:
  *
  * - Neither is partitioned: the decoupling rule's proof applies.
- * - Only S is partitioned. If the channel is acknowledged, each instance of S waits for its own forwards, the instances share
- *   no cell, and an activation takes effect when R applies its forward, which defines one order. A channel that is merely
- *   ordered is refused, because two instances of S have no common order. `channelShapes.ts` has the further conditions.
- * - Only R is partitioned: R may apply an earlier activation of S after a later one. Only a direct input of R that an output
- *   of S or R caused can observe this, so there must be no such input. R's durable state is also divided among several logs,
- *   and a crash may spare a later record and lose an earlier one. So a handler that writes a record in R must neither access
- *   state in S nor be `@Fifo`, because either would order it against a writer of another log.
+ * - Only S is partitioned. If the channel is acknowledged, each instance of S waits for its own forwards, the instances
+ *   share no cell, and an activation takes effect when R applies its forward, which defines one order. A channel that
+ *   is merely ordered is refused, because two instances of S have no common order. `channelShapes.ts` has the further
+ *   conditions.
+ * - Only R is partitioned: R may apply an earlier activation of S after a later one. Only a direct input of R that an
+ *   output of S or R caused can observe this, so there must be no such input. R's durable state is also divided among
+ *   several logs, and a crash may spare a later record and lose an earlier one. So a handler that writes a record in R
+ *   must neither access state in S nor be `@Fifo`, because either would order it against a writer of another log.
  * - Both are partitioned by the same columns: the forwards of one key pass between two instances, and activations with
- *   different keys share no cell in S or R. That suffices for an acknowledged channel. On an ordered channel, no output may
- *   cause a direct input of R either, because the forwards of another key may be late.
- * - Either is partially partitioned: its partitions share the replicated cells. An earlier forward for one key may reach R
- *   after a later forward for another key, with an update of a replicated cell between them. The earlier activation would then
- *   observe the update and the later one would not, so the channel is refused.
+ *   different keys share no cell in S or R. That suffices for an acknowledged channel. On an ordered channel, no output
+ *   may cause a direct input of R either, because the forwards of another key may be late.
+ * - Either is partially partitioned: its partitions share the replicated cells. An earlier forward for one key may
+ *   reach R after a later forward for another key, with an update of a replicated cell between them. The earlier
+ *   activation would then observe the update and the later one would not, so the channel is refused.
  */
 export const partitionedSequence: CompositionRule = {
   name: "partitioned sequence",

@@ -1,6 +1,7 @@
 /**
- * The rules treat a slice of a shared helper as one forward per calling handler. The generated helper makes a single call, so
- * these forwards become one route. That changes no run if they agree on all that the runtime computes from the forwarded values.
+ * The rules treat a slice of a shared helper as one forward per calling handler. The generated helper makes a single
+ * call, so these forwards become one route. That changes no run if they agree on all that the runtime computes from the
+ * forwarded values.
  */
 import { holdersOf } from "../../analysis/keys/forwardKeys.ts";
 import { keyOf } from "../../analysis/slicing/executions.ts";
@@ -33,8 +34,8 @@ function twinsOf({ forwards }: Component, { region }: Forward): readonly Forward
 }
 
 /**
- * Describes a route by the variables of the helper, since the callers may pass different columns of their messages. The emitter
- * may read a column from any variable that holds it for the first caller, so the description lists all of them.
+ * Describes a route by the variables of the helper, since the callers may pass different columns of their messages. The
+ * emitter may read a column from any variable that holds it for the first caller, so the description lists all of them.
  */
 function routeOf(role: Role, { partitioning }: Component, forward: Forward): string {
   const { name, channel, wakes = [], live } = forward;
@@ -60,8 +61,8 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
 }
 
 /**
- * Gives the forwards of each shared statement one name, and the key of the first. None is suppressed, because the callers may
- * raise different maxima.
+ * Gives the forwards of each shared statement one name, and the key of the first. None is suppressed, because the
+ * callers may raise different maxima.
  */
 export function nameSharedForwards(role: Role, components: readonly Component[]): readonly Component[] {
   const taken = new Set([

@@ -1,6 +1,7 @@
 /**
  * Gives each field that changes a single owner. Every other argument assumes that conflict order arises only within a
- * component. A step compares just the components that it separates, so this rule compares the final code of all of them.
+ * component. A step compares just the components that it separates, so this rule compares the final code of all of
+ * them.
  */
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";

@@ -16,10 +16,10 @@ interface DurableWrite {
 /**
  * Keeps the durable writes of start and recovery handlers in the same log as all other durable writes.
  *
- * These handlers write before anything else in an incarnation. A node has one log, and a crash preserves a prefix of it, so no
- * later record survives without theirs. Each component and each partition has its own log, so a later record could survive in
- * one log while the startup record is lost in another. The lost record of a message handler can be explained as a lost message.
- * These handlers consume no message, so the original could never recover into that state.
+ * These handlers write before anything else in an incarnation. A node has one log, and a crash preserves a prefix of
+ * it, so no later record survives without theirs. Each component and each partition has its own log, so a later record
+ * could survive in one log while the startup record is lost in another. The lost record of a message handler can be
+ * explained as a lost message. These handlers consume no message, so the original could never recover into that state.
  */
 export const startupDurability: CompositionRule = {
   name: "startup durability",

@@ -17,10 +17,10 @@ import { prepareForwards } from "./splitCode.ts";
 import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
 
 /**
- * Hand-over decoupling moves a table of pending requests to a new component C2. A handler in C1 creates each entry under a key
- * that it never uses again, and hands the entry over. From then on only C2 accesses it, so the code in C2 need not be monotone:
- * it may count, overwrite, delete, arm timers, and answer with whichever message came first. (The rule extends the parking of
- * Chu et al., appendix A.2, to a cell with a single upstream write.)
+ * Hand-over decoupling moves a table of pending requests to a new component C2. A handler in C1 creates each entry
+ * under a key that it never uses again, and hands the entry over. From then on only C2 accesses it, so the code in C2
+ * need not be monotone: it may count, overwrite, delete, arm timers, and answer with whichever message came first. (The
+ * rule extends the parking of Chu et al., appendix A.2, to a cell with a single upstream write.)
  *
  * Precondition:
  * - No code in C1 accesses the moved state, and no code in C2 accesses other state. Values that a fragment needs are
@@ -28,37 +28,38 @@ import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
  * - Each activation forwards at most one fragment, and a counter, a mark or a random id in C1 gives each its own key
  *   (`analysis/uniqueness/uniqueKeys.ts`).
  *   A fragment accesses state only under its key. The fields that it accesses are called fed.
- * - A message handler of C2 that accesses fed state has no effect unless one entry exists, and accesses fed state only under
- *   that entry's key. The field starts empty, and only forwards add keys to it. A timer handler accesses fed state only under
- *   its timer's key, and its timer counts as fed. No other handler accesses fed state (`analysis/uniqueness/inferGates.ts`).
+ * - A message handler of C2 that accesses fed state has no effect unless one entry exists, and accesses fed state only
+ *   under that entry's key. The field starts empty, and only forwards add keys to it. A timer handler accesses fed
+ *   state only under its timer's key, and its timer counts as fed. No other handler accesses fed state
+ *   (`analysis/uniqueness/inferGates.ts`).
  * - No output of C2 leads to a message for another component that follows the same handlers in order.
  * - A forwarded fragment cannot throw, and writes nothing durable.
  * - No `@Fifo` order spans the components, no `@Fifo` handler is parked, and C2 contains only exact code.
  *
- * C2 parks a message until its entry has been created. τ(a) is the instant at which a ran in the component where its message
- * entered. For a parked message, it is the instant at which the message was finally handled.
- * - Conflict order: the cells of C1 are accessed at τ, and so are the cells of C2 that are not fed. Consider the fed cells under
- *   one key k. Only one activation a forwards under k. Every other access to them is by an activation d of C2 that ran after
- *   the entry was created or the timer was armed, and hence after a's fragment. So that fragment comes first and finds the
- *   initial values, τ(a) < τ(d), and the others follow one at a time, each at its τ.
- * - Causal order: a fragment sends or arms a timer after its activation took effect, and the consumer runs later. Parking only
- *   delays a consumer further.
- * - External order: no output leaves before its activation took effect, and no activation takes effect before its message was
- *   sent.
- * - Channel order: no forwarded fragment sends to a `@Fifo` handler, all `@Fifo` handlers enter at one component, and none of
- *   them is parked.
+ * C2 parks a message until its entry has been created. τ(a) is the instant at which a ran in the component where its
+ * message entered. For a parked message, it is the instant at which the message was finally handled.
+ * - Conflict order: the cells of C1 are accessed at τ, and so are the cells of C2 that are not fed. Consider the fed
+ *   cells under one key k. Only one activation a forwards under k. Every other access to them is by an activation d of
+ *   C2 that ran after the entry was created or the timer was armed, and hence after a's fragment. So that fragment
+ *   comes first and finds the initial values, τ(a) < τ(d), and the others follow one at a time, each at its τ.
+ * - Causal order: a fragment sends or arms a timer after its activation took effect, and the consumer runs later.
+ *   Parking only delays a consumer further.
+ * - External order: no output leaves before its activation took effect, and no activation takes effect before its
+ *   message was sent.
+ * - Channel order: no forwarded fragment sends to a `@Fifo` handler, all `@Fifo` handlers enter at one component, and
+ *   none of them is parked.
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Exceptions: the argument bounds what an activation of C2 accesses, and so holds for every prefix of it. A forward wakes
- * the messages for the entries that it has created, even if it then throws.
+ * Exceptions: the argument bounds what an activation of C2 accesses, and so holds for every prefix of it. A forward
+ * wakes the messages for the entries that it has created, even if it then throws.
  *
- * Quiescence: each forward is applied exactly once, because a repeated one would reset an entry that C2 has changed since.
- * A message that is still parked waits for an entry that was never created, or that was deleted and cannot return. The
- * original handler has no effect without it.
+ * Quiescence: each forward is applied exactly once, because a repeated one would reset an entry that C2 has changed
+ * since. A message that is still parked waits for an entry that was never created, or that was deleted and cannot
+ * return. The original handler has no effect without it.
  *
- * Durability: as for monotonic decoupling. A volatile counter or mark may repeat a key after a crash, but the entries are
- * volatile too, and C2 rejects forwards of earlier incarnations.
+ * Durability: as for monotonic decoupling. A volatile counter or mark may repeat a key after a crash, but the entries
+ * are volatile too, and C2 rejects forwards of earlier incarnations.
  */
 export const handOver: DecouplingRule = {
   name: "hand-over decoupling",

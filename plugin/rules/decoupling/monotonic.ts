@@ -10,8 +10,8 @@
  *   destination or the key of a write. An effect that such a condition guards fires once per key and is a function of
  *   that key. Every handler that can make the condition true also tests it, or else the testing handler has no other
  *   effect and is parked until the entry exists. An effect that C2 forwards to a third component counts as its own.
- * - Executing that code on a few messages in several orders reveals no difference (`analysis/reordering`). This follows from
- *   the previous condition, and guards against a fault in its proof.
+ * - Executing that code on a few messages in several orders reveals no difference (`analysis/reordering`). This follows
+ *   from the previous condition, and guards against a fault in its proof.
  * - No output of C2 leads to a message for another component that follows the same handlers in order.
  * - A forwarded fragment cannot throw, unless it is its whole handler. It writes nothing durable, because a log is
  *   ordered.
@@ -22,33 +22,37 @@
  * - an initial value counts as a write, and must agree with the writes that can replace it;
  * - a loop variable is not a function of the key, even over a constant list: the activation decides which iteration
  *   writes last;
- * - `@Determines` gives a function of the key only for the handlers that it names, and separate declarations may have different
- *   functions. Handlers that share one must build the key from columns of the same types;
- * - if only one activation ever forwards a key, because a counter or a mark in C1 ensures it, then everything in that forward
- *   is a function of the key. Its retransmissions store the same value.
+ * - `@Determines` gives a function of the key only for the handlers that it names, and separate declarations may have
+ *   different functions. Handlers that share one must build the key from columns of the same types;
+ * - if only one activation ever forwards a key, because a counter or a mark in C1 ensures it, then everything in that
+ *   forward is a function of the key. Its retransmissions store the same value.
  *
  * Otherwise two writes to the cell would not commute, and a reader could observe them against the order of τ.
  *
- * Once it is present, such a cell is a constant, so it may also supply a threshold or the list of a quantifier. A loop over a
- * growing set counts as the condition that its variable is a member. Every handler that adds a member, or makes the other
- * conditions true, then runs the loop again, and an effect that fires once per member is a function of that member. The order
- * of the iterations decides only the order of messages that leave one activation, which the network does not keep.
+ * Once it is present, such a cell is a constant, so it may also supply a threshold or the list of a quantifier. A loop
+ * over a growing set counts as the condition that its variable is a member. Every handler that adds a member, or makes
+ * the other conditions true, then runs the loop again, and an effect that fires once per member is a function of that
+ * member. The order of the iterations decides only the order of messages that leave one activation, which the network
+ * does not keep.
  *
- * A loop over peers or other configuration is a loop like any other. It may be empty, and if it encloses the mark, the peer that
- * receives the send must be a function of the mark's key. Handlers that share a mark send the same messages equally often, and
- * reply to the same part of its key. A test of an entry's value is a test of its presence only if the entry cannot hold null or
- * undefined. An exact threshold must not match the initial value, which would race with the first update.
+ * A loop over peers or other configuration is a loop like any other. It may be empty, and if it encloses the mark, the
+ * peer that receives the send must be a function of the mark's key. Handlers that share a mark send the same messages
+ * equally often, and reply to the same part of its key. A test of an entry's value is a test of its presence only if
+ * the entry cannot hold null or undefined. An exact threshold must not match the initial value, which would race with
+ * the first update.
  *
- * Rules of two handlers are the same only if their keys are the same functions of each other, and the same holds for an entry and
- * its tombstone. A handler may omit the test of an entry that it has just written only if that entry determines the rule's keys. A
- * test is repeated by a later one only if no write between them can change it, and a mark is set after its test. A lattice takes no
- * candidate from the state. Only a scalar may be replaced, because a size or a member of anything else could then disappear.
- * No key may be an object, because a repeated forward would bring another one. The columns of a received object determine it only if
- * no sender can add undeclared properties. A cell's mark stands for its presence only if nothing tests that it exists without it.
+ * Rules of two handlers are the same only if their keys are the same functions of each other, and the same holds for an
+ * entry and its tombstone. A handler may omit the test of an entry that it has just written only if that entry
+ * determines the rule's keys. A test is repeated by a later one only if no write between them can change it, and a mark
+ * is set after its test. A lattice takes no candidate from the state. Only a scalar may be replaced, because a size or
+ * a member of anything else could then disappear. No key may be an object, because a repeated forward would bring
+ * another one. The columns of a received object determine it only if no sender can add undeclared properties. A cell's
+ * mark stands for its presence only if nothing tests that it exists without it.
  *
- * A handler may return early for an element that is already in a set, if the element determines the cells that it tests. The
- * activation that added the element tested the same conditions, and so did every later write that could make them true, so the
- * skipped code would have had no effect. The early return replaces a mark only for an exact threshold on the size of that set.
+ * A handler may return early for an element that is already in a set, if the element determines the cells that it
+ * tests. The activation that added the element tested the same conditions, and so did every later write that could make
+ * them true, so the skipped code would have had no effect. The early return replaces a mark only for an exact threshold
+ * on the size of that set.
  *
  * τ(a) is the instant at which a ran in the component where its message entered. For a parked message, it is the
  * instant at which the message was finally handled.
@@ -61,7 +65,8 @@
  *   sum requires a sum that depends only on the contributions. Floating-point addition is not associative, so
  *   `Counter.value` adds in ascending order, and no other sum over state counts as monotone. A threshold on a maximum
  *   requires values of one primitive type, and may test only the most significant part of a lexicographic one.
- *   Arithmetic on state is monotone only if it cannot yield NaN as a value rises, and a string is compared only with a string.
+ *   Arithmetic on state is monotone only if it cannot yield NaN as a value rises, and a string is compared only with a
+ *   string.
  * - Causal order: a fragment sends only after its activation, and every contributor to the condition, took effect. The
  *   consumer runs later.
  * - External order: likewise, no output leaves before the activations that caused it took effect.
@@ -76,8 +81,8 @@
  * effect without it.
  *
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
- * stable. A crash of either component discards the volatile state of both. A volatile tombstone therefore hides no write to
- * durable state, whose content after a restart would show when a forward had arrived.
+ * stable. A crash of either component discards the volatile state of both. A volatile tombstone therefore hides no
+ * write to durable state, whose content after a restart would show when a forward had arrived.
  */
 import { withUndeclaredProperties } from "../../analysis/dependencies/undeclaredProperties.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";

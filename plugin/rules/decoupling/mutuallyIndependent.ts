@@ -22,8 +22,9 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * A continuation runs in the component of the handler that created it, and its accesses count as that handler's. A handler
- * that settles its promise shares a field with the creator, and so a component. Its activation has one fragment too.
+ * A continuation runs in the component of the handler that created it, and its accesses count as that handler's. A
+ * handler that settles its promise shares a field with the creator, and so a component. Its activation has one fragment
+ * too.
  *
  * Durability: the durable state that an activation reads or writes is in the write-ahead log of its one component,
  * which is synced before any of its messages or forwards leaves. A crash may lose the last activations of one component

@@ -17,8 +17,8 @@ import { runsOnce } from "./refusals/splitRefusals.ts";
 export interface ParkedMessages {
   readonly parks: { readonly [handler: string]: AwaitedEntry };
   /**
-   * The handlers that cannot be parked. The runtime needs an entry whose key it can compute from the message, and which only
-   * forwards create.
+   * The handlers that cannot be parked. The runtime needs an entry whose key it can compute from the message, and which
+   * only forwards create.
    */
   readonly blockers: readonly OrderBlocker[];
 }
@@ -56,8 +56,8 @@ function testOf({ receiver }: Split, handler: string, field: string): Span | und
 }
 
 /**
- * Lists the entries that the forward `name` may create and for which messages may be parked. Returns undefined if the runtime
- * cannot compute one of their keys.
+ * Lists the entries that the forward `name` may create and for which messages may be parked. Returns undefined if the
+ * runtime cannot compute one of their keys.
  */
 export function wakesOf(
   split: Split,
@@ -71,7 +71,10 @@ export function wakesOf(
   return wakes.length === 0 ? {} : { wakes };
 }
 
-/** Returns the writes that may create an entry. A write to a nested cell only updates an existing entry, except in a lattice. */
+/**
+ * Returns the writes that may create an entry. A write to a nested cell only updates an existing entry, except in a
+ * lattice.
+ */
 function writesOf(split: Split, field: string): readonly { readonly name: string; readonly write: WriteEffect }[] {
   const { role } = split.receiver;
   const isLattice = role.fields.some(({ name, is }) => name === field && is.kind === "state" && "lattice" in is.shape);
@@ -120,7 +123,9 @@ export function uniqueKeysOf(
   );
 }
 
-/** Lists the forwards that store under a key from a counter or behind a mark, with the reason why that key may repeat. */
+/**
+ * Lists the forwards that store under a key from a counter or behind a mark, with the reason why that key may repeat.
+ */
 export function repeatedKeysOf(
   { role, owned }: DecouplingStep,
   { slices, receiver }: Split,

@@ -108,7 +108,9 @@ function raises(view: WriteView, type: Primitive): boolean {
     );
 }
 
-/** Operations that yield a number whatever their operands are. It may be NaN, which fails the test and is never written. */
+/**
+ * Operations that yield a number whatever their operands are. It may be NaN, which fails the test and is never written.
+ */
 const ARITHMETIC: ReadonlySet<string> = new Set([
   ...["*", "/", "%", "-", "**", "Number"],
   ...["Math.abs", "Math.ceil", "Math.floor", "Math.max", "Math.min", "Math.round", "Math.trunc"],

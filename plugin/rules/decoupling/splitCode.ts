@@ -19,7 +19,10 @@ import { refuseUnevenSlices } from "./refusals/sharedHelpers.ts";
 
 export type Prepared = { readonly split: Split } | { readonly refusals: readonly Diagnostic[] };
 
-/** Slices the effects on the new component's state out of the other components' handlers. Three rules ask for the same split. */
+/**
+ * Slices the effects on the new component's state out of the other components' handlers. Three rules ask for the same
+ * split.
+ */
 export const prepareForwards = memoise((step: DecouplingStep): Prepared => {
   const fragments = statefulFragments(step);
   const upstreamAccesses = refuseUpstreamAccess(step);

@@ -57,8 +57,8 @@ export interface ChosenKeys {
 }
 
 /**
- * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key, and
- * `fragments` that the key is taken from a collection that `send` may seal.
+ * The reasons why a routing key is illegal. `out-of-scope` means that a moved statement cannot see a column of the key,
+ * and `fragments` that the key is taken from a collection that `send` may seal.
  */
 export type Blocker =
   | KeyBlocker
@@ -257,7 +257,8 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
 }
 
 /**
- * Explains why no key is legal: by an access that rules out every key, or else by what rules out the key that most accesses use.
+ * Explains why no key is legal: by an access that rules out every key, or else by what rules out the key that most
+ * accesses use.
  */
 function mainBlocker({ role }: PartitioningStep, { refused }: KeyGroup): readonly KeyBlocker[] {
   const weight = ({ handler, key, blocker }: RefusedKey): number => {

@@ -28,20 +28,22 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Evaluating t cannot fail for any message of the type, whatever the handler tests first, so a sender never fails in place of the receiver.
+ * Evaluating t cannot fail for any message of the type, whatever the handler tests first, so a sender never fails in
+ * place of the receiver.
  *
- * Configuration. φ may strip configuration from the ends of a key. That makes φ differ between nodes, which is harmless: two
- * activations conflict only within one node, whose partitions all have its arguments. t and the equations never mention
- * configuration, so nothing assumes that a sender and a receiver, or two nodes of a role, have the same.
+ * Configuration. φ may strip configuration from the ends of a key. That makes φ differ between nodes, which is
+ * harmless: two activations conflict only within one node, whose partitions all have its arguments. t and the equations
+ * never mention configuration, so nothing assumes that a sender and a receiver, or two nodes of a role, have the same.
  *
- * Drawn keys. An access may instead have a key k for which φ(k) is an injective function g of one random draw d of at least
- * 120 bits (analysis/keys/drawnKeys.ts). It then places no condition on t. The runtime repeats each such draw until g(d)
- * belongs to the partition that runs the activation, and the handler sees only the last.
+ * Drawn keys. An access may instead have a key k for which φ(k) is an injective function g of one random draw d of at
+ * least 120 bits (analysis/keys/drawnKeys.ts). It then places no condition on t. The runtime repeats each such draw
+ * until g(d) belongs to the partition that runs the activation, and the handler sees only the last.
  * - The original could have drawn d, and neither system's handlers can observe a discarded draw. The activation is
  *   therefore one of the original, with d as its input.
- * - Conflict order needs only that each access runs on the partition that owns φ(k). That holds by the choice of d, so it
- *   also holds if d collides with an existing key. The other edges do not depend on keys.
- * - g is injective, so each draw succeeds with probability 1/n for n partitions. Conditioning costs log₂ n of the draw's bits.
+ * - Conflict order needs only that each access runs on the partition that owns φ(k). That holds by the choice of d, so
+ *   it also holds if d collides with an existing key. The other edges do not depend on keys.
+ * - g is injective, so each draw succeeds with probability 1/n for n partitions. Conditioning costs log₂ n of the
+ *   draw's bits.
  * - A handler with no other access may go to any partition. Senders rotate, unless it is `@Fifo` or sends forwards.
  * A counter cannot be treated alike. Skipping the numbers of other partitions can answer 2 before 1.
  */

@@ -1,41 +1,44 @@
 /**
- * Ordered partitioning divides a component that is fed by one sequence. Each partition applies its own subsequence in order,
- * and no partition waits for another. A replicated state machine can thus order its commands in one place, and execute
- * them in parallel by key. (The rule goes beyond Chu et al.)
+ * Ordered partitioning divides a component that is fed by one sequence. Each partition applies its own subsequence in
+ * order, and no partition waits for another. A replicated state machine can thus order its commands in one place, and
+ * execute them in parallel by key. (The rule goes beyond Chu et al.)
  *
  * Precondition:
- * - The component R runs nothing but forwards of one component S, on one ordered or acknowledged channel. It has no direct
- *   inputs, timers, continuations or start handlers, and it forwards nothing itself.
+ * - The component R runs nothing but forwards of one component S, on one ordered or acknowledged channel. It has no
+ *   direct inputs, timers, continuations or start handlers, and it forwards nothing itself.
  * - R meets the precondition of co-hashing or dependencies. The key of a forward may be any primitive that it carries,
  *   including one that S has read from its state or that changes in a loop. One activation may forward several times.
  * - The sequence has one source. `composition/partitionedSequence.ts` re-proves the channel if S is partitioned too.
  *
- * An activation takes effect where it was ordered: τ(a) is the instant at which a ran in S, however late its fragments run.
- * - Conflict order. S accesses its own cells at τ. Two fragments that access a common cell of R have the same key, so one
- *   partition runs both, in the order in which S forwarded them. That is the order of τ. The forwards of one activation are
- *   consecutive in the sequence, so no other activation comes between them on any partition, even if they go to several.
- * - Causal order. The message that a consumes was sent before a ran in S. Every fragment of a sends at or after τ(a), and its
- *   consumer runs later. That consumer is not in R, unless it passes through S first and so has a later τ.
- * - External order. Likewise, an output of a is received after τ(a), and whatever an external node sends afterwards is ordered
- *   later. R has no direct input, through which a node could find one partition behind another.
+ * An activation takes effect where it was ordered: τ(a) is the instant at which a ran in S, however late its fragments
+ * run.
+ * - Conflict order. S accesses its own cells at τ. Two fragments that access a common cell of R have the same key, so
+ *   one partition runs both, in the order in which S forwarded them. That is the order of τ. The forwards of one
+ *   activation are consecutive in the sequence, so no other activation comes between them on any partition, even if
+ *   they go to several.
+ * - Causal order. The message that a consumes was sent before a ran in S. Every fragment of a sends at or after τ(a),
+ *   and its consumer runs later. That consumer is not in R, unless it passes through S first and so has a later τ.
+ * - External order. Likewise, an output of a is received after τ(a), and whatever an external node sends afterwards is
+ *   ordered later. R has no direct input, through which a node could find one partition behind another.
  * - Channel order. `@Fifo` messages enter at S, which handles them in τ order. No forwarded fragment sends to a `@Fifo`
  *   handler.
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Quiescence: each partition has its own stream, which S retransmits until it is acknowledged, and consumes it unconditionally.
+ * Quiescence: each partition has its own stream, which S retransmits until it is acknowledged, and consumes it
+ * unconditionally.
  *
  * Crashes. One partition may have applied a later forward while another has lost an earlier one. That partition applies
- * nothing after the gap, so no activation observes it, and the lost fragment's sends are omissions. The restart discards
- * all volatile state, and the forwards of the earlier incarnation.
+ * nothing after the gap, so no activation observes it, and the lost fragment's sends are omissions. The restart
+ * discards all volatile state, and the forwards of the earlier incarnation.
  *
- * Durability: each partition has its own log, so a crash may keep a later record and lose an earlier one. Durable writes are
- * therefore refused if state in S or `@Fifo` orders them (`composition/partitionedSequence.ts`), or if one activation forwards
- * several times (`refuseDividedRecord`). A partition that has read a lost record is like one with a gap
- * (`composition/forwardedReads.ts`).
+ * Durability: each partition has its own log, so a crash may keep a later record and lose an earlier one. Durable
+ * writes are therefore refused if state in S or `@Fifo` orders them (`composition/partitionedSequence.ts`), or if one
+ * activation forwards several times (`refuseDividedRecord`). A partition that has read a lost record is like one with a
+ * gap (`composition/forwardedReads.ts`).
  *
- * The `@Fifo` messages of a single node are no such sequence, because they outlive a restart of their receiver. One partition
- * could handle a message before the restart, and another could handle an earlier one after it (RVN312).
+ * The `@Fifo` messages of a single node are no such sequence, because they outlive a restart of their receiver. One
+ * partition could handle a message before the restart, and another could handle an earlier one after it (RVN312).
  */
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";

@@ -4,9 +4,9 @@
  *
  * Precondition. The fields are divided into replicated fields R and partitioned fields K. A handler that writes R, or
  * uses a whole field of K, is *replicated*: every partition runs it. All other handlers are *keyed*.
- * - Every replicated handler is exact, apart from the constructs that `sequentially` admits (model/exact.ts). A keyed handler may be a summary, such as a handler
- *   with continuations, but no handler writes through an alias to a field that a replicated handler uses,
- *   unless that handler only reads or removes entries of K.
+ * - Every replicated handler is exact, apart from the constructs that `sequentially` admits (model/exact.ts). A keyed
+ *   handler may be a summary, such as a handler with continuations, but no handler writes through an alias to a field
+ *   that a replicated handler uses, unless that handler only reads or removes entries of K.
  * - The only input of a replicated handler is the time of day.
  * - A replicated handler has no journal append, no one-shot timer without a key, and no forward. It
  *   throws on all partitions at the same statement, or on none, so each runs the same prefix of it.
@@ -16,21 +16,22 @@
  * - Each of its other sends is either independent of K, so that one partition sends it, or inside such a loop, so that
  *   each partition sends its own.
  * - Fields that are iterated or listed are partitioned by their first key and start empty. Those that one key, effect
- *   or reply of a replicated handler combines have the same φ (dependencies.ts), so that their entries under one key are on one
- *   partition. The sizes of fields add up wherever their entries are.
+ *   or reply of a replicated handler combines have the same φ (dependencies.ts), so that their entries under one key
+ *   are on one partition. The sizes of fields add up wherever their entries are.
  * - Keyed handlers satisfy co-hashing or dependencies when R is treated as configuration. They do not write R.
  * - Periodic timers that write R or use K are replicated. Other periodic timers and start handlers run on the first
  *   partition, with its replica of R. A start handler cannot be replicated: it must precede all messages, but a
  *   partition could handle one before it learns of the round.
- * - An interval that the constructor starts is a periodic timer, if no handler touches it (core/interpreter/initialTimers.ts).
- *   Other timers of the constructor fire on the
- *   first partition, and cannot be replicated.
+ * - An interval that the constructor starts is a periodic timer, if no handler touches it
+ *   (core/interpreter/initialTimers.ts). Other timers of the constructor fire on the first partition, and cannot be
+ *   replicated.
  * - Recovery handlers may read R, and access K only as under co-hashing.
  * - Either all state is durable or none is.
  *
  * Mechanism. A coordinator receives and numbers the messages of replicated handlers, collects a vote from every
  * partition, and then commits them in order. The vote is a barrier: a partition that has voted holds all other input
- * until it has applied the commit. The coordinator reads the clock when it decides, and every partition uses that reading.
+ * until it has applied the commit. The coordinator reads the clock when it decides, and every partition uses that
+ * reading.
  *
  * For a replicated activation a, τ(a) is the instant at which the first partition applied it. For a keyed one, it is
  * the instant at which its only fragment ran. Partition p is *frozen* for a from its vote for a until it applies a. All
@@ -55,21 +56,22 @@
  *
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
- * Summaries. The argument uses two facts about a keyed handler: it writes no cell of R, and it accesses K under its key. A
- * summary lists every access, and without a write through an alias each write changes only the cell that it names. A
- * continuation is a keyed activation of its own (coHashing.ts). A frozen partition holds timers and replies like messages, so
- * a continuation too runs before the vote or after the commit, and reads the replica as of its τ. An exact handler neither
- * creates nor resumes a continuation. Only a replicated write could give two keys one mutable object, so without one, a write through an alias
- * changes only the entries of its own key, and their partition has the values that the original has.
+ * Summaries. The argument uses two facts about a keyed handler: it writes no cell of R, and it accesses K under its
+ * key. A summary lists every access, and without a write through an alias each write changes only the cell that it
+ * names. A continuation is a keyed activation of its own (coHashing.ts). A frozen partition holds timers and replies
+ * like messages, so a continuation too runs before the vote or after the commit, and reads the replica as of its τ. An
+ * exact handler neither creates nor resumes a continuation. Only a replicated write could give two keys one mutable
+ * object, so without one, a write through an alias changes only the entries of its own key, and their partition has the
+ * values that the original has.
  *
- * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent of K, and otherwise
- * it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's rejection is the original's. The
- * coordinator does not log the reply address, so a repeated round does not answer, which is an omission.
- * An `async` handler that waits for no promise ends within its activation. It sets no timer, so it does not matter where
- * its synchronous start ends.
+ * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent
+ * of K, and otherwise it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's
+ * rejection is the original's. The coordinator does not log the reply address, so a repeated round does not answer,
+ * which is an omission. An `async` handler that waits for no promise ends within its activation. It sets no timer, so
+ * it does not matter where its synchronous start ends.
  *
- * The clock. P reads the clock once in a, and the model allows any value. Every fragment of a sees the same one, also when
- * the round is repeated after a crash, so it acts as a column of the message.
+ * The clock. P reads the clock once in a, and the model allows any value. Every fragment of a sees the same one, also
+ * when the round is repeated after a crash, so it acts as a column of the message.
  *
  * Quiescence. A partition is frozen only while it awaits a commit. The coordinator and the partitions crash together,
  * so that commit arrives.
@@ -81,10 +83,11 @@
  * restarted node first replays the missing rounds in order. All replicas are then equal, and a has been applied either
  * entirely or, if it never became durable, not at all. Its sends may be lost, which is an omission.
  *
- * A repeated round must act as it did, or would have, before the crash. A partition therefore votes only once its earlier writes
- * are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A component with volatile
- * state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated. No code may tell an object from its
- * restored copy (`core/interpreter/recovery.ts`), because only some partitions restore what the round has stored.
+ * A repeated round must act as it did, or would have, before the crash. A partition therefore votes only once its
+ * earlier writes are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A
+ * component with volatile state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated. No
+ * code may tell an object from its restored copy (`core/interpreter/recovery.ts`), because only some partitions restore
+ * what the round has stored.
  */
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
@@ -138,10 +141,14 @@ export function forceReplication(step: PartitioningStep): Partitioning | undefin
   return undefined;
 }
 
-/** Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every partition. */
+/**
+ * Returns the refusals of the keyed handlers alone. The other rules would blame a handler that can run on every
+ * partition.
+ */
 function refuseKeyed(step: PartitioningStep): readonly Diagnostic[] | undefined {
-  // The other rules report state that cannot be replicated. The refusal of the keyed handlers covers their own `@Fifo` order.
-  // A listing whose sort has ties is explained once the keys agree; the other rules would only ask for a sorted list.
+  // The other rules report state that cannot be replicated. The refusal of the keyed handlers covers their own `@Fifo`
+  // order. A listing whose sort has ties is explained once the keys agree; the other rules would only ask for a sorted
+  // list.
   const canReplicate = ({ checks, division }: Prepared): boolean =>
     !checks
       .flatMap(({ blockers }) => blockers.map(({ reason }) => reason))
@@ -245,7 +252,8 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const timers = placed.filter(({ kind }) => kind === "timer");
   const starts = [...timers, ...placed.filter(({ kind }) => kind === "start")];
   const starting = findStartingEntries(division);
-  // The accesses of an opaque handler are only assumed, so they justify no further refusal. The handler has a blocker of its own.
+  // The accesses of an opaque handler are only assumed, so they justify no further refusal. The handler has a blocker
+  // of its own.
   const isOpaque = everywhere.some(({ handler }) => inferFootprint(step.role, handler).opaque.length > 0);
   const divided: readonly DivisionBlocker[] =
     starts.length > 0 || isOpaque
@@ -297,7 +305,8 @@ function isKeyed({ blockers }: ReplicationCheck): boolean {
 }
 
 function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]): boolean {
-  // The search may replicate any collection. If one of its writers cannot run everywhere, the fault lies with the code that ignores its keys.
+  // The search may replicate any collection. If one of its writers cannot run everywhere, the fault lies with the code
+  // that ignores its keys.
   const isCollection = (field: string): boolean => replicas.has(field) && !isKeyless(state.role, field);
   const writesCollection = ({ body }: Handler): boolean =>
     body?.effects.some((effect) => effect.kind === "write" && isCollection(effect.cell.field)) === true;

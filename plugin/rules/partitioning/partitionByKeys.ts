@@ -116,7 +116,10 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
   return undefined;
 }
 
-/** Keeps one diagnostic per code and span, because one expression may make several accesses. A random key has one cause, wherever it is used. */
+/**
+ * Keeps one diagnostic per code and span, because one expression may make several accesses. A random key has one cause,
+ * wherever it is used.
+ */
 function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const placeOf = ({ code, span, scenario, label }: Diagnostic): string =>
     code === "RVN190"

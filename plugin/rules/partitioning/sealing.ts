@@ -6,19 +6,22 @@
  *   are equal on all partitions.
  * - A sealed column is a union over entries: each element derives from one entry (analysis/replication/seals.ts). The
  *   fields start empty, so each entry is on one partition.
- * - The receiver cannot observe the merge order. Either the list is sorted by a total order that ends with the keys of its entries, and the merge
- *   sorts it again, or the receiver's loops over it have independent iterations, or it looks entries up by key or sorts them itself, also after storing them
- *   (analysis/replication/sealConsumers.ts). An external receiver observes the iteration order of lists, maps, sets and
- *   records alike, so it receives only collections that were built from such a sorted list.
- * - A merge that sorts again compares the values that the sender compared: no write lies between the sort and the reads of the elements.
- * - A sort compares only values that every element has: columns of the message, or the listed entry and its required properties.
- *   The same holds for the place in an element from which the merge or the receiver takes the key.
- * - All fragments reach one instance. A receiver's routing key is never taken from a collection that may be sealed (chooseKeys.ts),
- *   and senders do not rotate fragments.
+ * - The receiver cannot observe the merge order. Either the list is sorted by a total order that ends with the keys of
+ *   its entries, and the merge sorts it again, or the receiver's loops over it have independent iterations, or it looks
+ *   entries up by key or sorts them itself, also after storing them (analysis/replication/sealConsumers.ts). An
+ *   external receiver observes the iteration order of lists, maps, sets and records alike, so it receives only
+ *   collections that were built from such a sorted list.
+ * - A merge that sorts again compares the values that the sender compared: no write lies between the sort and the reads
+ *   of the elements.
+ * - A sort compares only values that every element has: columns of the message, or the listed entry and its required
+ *   properties. The same holds for the place in an element from which the merge or the receiver takes the key.
+ * - All fragments reach one instance. A receiver's routing key is never taken from a collection that may be sealed
+ *   (chooseKeys.ts), and senders do not rotate fragments.
  *
- * The reply to a request is sealed as for an external receiver (analysis/replication/replies.ts). It may also hold counts of entries, which the
- * merge adds: each entry is on one partition, and sums of such integers are exact. If the merged reply is too large, the original
- * keeps its effects and rejects the request. The partitions keep theirs too, so dropping that reply is an omission.
+ * The reply to a request is sealed as for an external receiver (analysis/replication/replies.ts). It may also hold
+ * counts of entries, which the merge adds: each entry is on one partition, and sums of such integers are exact. If the
+ * merged reply is too large, the original keeps its effects and rejects the request. The partitions keep theirs too, so
+ * dropping that reply is an omission.
  *
  * Mechanism. Each partition sends its fragment with the round number, the index of the message in the round, and the
  * number of partitions. The receiver's runtime buffers the fragments until all have arrived, and then delivers one

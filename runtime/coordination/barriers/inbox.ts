@@ -1,7 +1,7 @@
 /**
- * The receiving end of logged channels (outbox.ts). It logs the number of each forward in the same record as its effects, and
- * skips a forward that an earlier incarnation has applied. After a start it handles nothing else until every sender has repeated
- * its logged forwards, so no message finds an interrupted activation half applied.
+ * The receiving end of logged channels (outbox.ts). It logs the number of each forward in the same record as its
+ * effects, and skips a forward that an earlier incarnation has applied. After a start it handles nothing else until
+ * every sender has repeated its logged forwards, so no message finds an interrupted activation half applied.
  */
 import type { Method } from "../../kernel/system/componentObject.ts";
 import { FieldSlot } from "../../kernel/state/changes.ts";

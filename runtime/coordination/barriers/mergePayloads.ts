@@ -5,7 +5,8 @@ import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
 
 /**
  * Merges the payloads of a sealed message. In each sealed column, arrays are concatenated in partition order, and Maps,
- * Sets and records are united; the result is sorted if the column has an order. Counts are added. All other columns must be equal.
+ * Sets and records are united; the result is sorted if the column has an order. Counts are added. All other columns
+ * must be equal.
  *
  * @param fragments At least one encoded payload, in partition order.
  * @throws Error when the payloads are incompatible.

@@ -1,7 +1,7 @@
 /**
- * The sending end of a logged channel, which lets one activation write durable state in two components. A forward enters the
- * sender's log in the same record as its activation's writes, and stays there until the receiver has stored its effects. After a
- * restart the sender repeats these forwards, and then releases the receiver (inbox.ts).
+ * The sending end of a logged channel, which lets one activation write durable state in two components. A forward
+ * enters the sender's log in the same record as its activation's writes, and stays there until the receiver has stored
+ * its effects. After a restart the sender repeats these forwards, and then releases the receiver (inbox.ts).
  */
 import type { Method } from "../../kernel/system/componentObject.ts";
 import { type RuntimeState, LOGGED, type WrittenForward, senderName } from "../../kernel/state/runtimeState.ts";

@@ -152,7 +152,10 @@ export class PartitionParticipant implements Participant {
     forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
   }
 
-  /** Serves only at the coordinator's round. At any other, the replicated fields could differ from those of the other partitions. */
+  /**
+   * Serves only at the coordinator's round. At any other, the replicated fields could differ from those of the other
+   * partitions.
+   */
   #release({ round }: { readonly round: number }): void {
     if (this.#last === round) this.gate.release();
     else {

@@ -3,8 +3,8 @@ import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import type { Description } from "../../kernel/wire/description.ts";
 
 /**
- * Numbered messages that an instance keeps in its write-ahead log until their receivers have stored their effects. Removals
- * are written with the next entry, which saves a sync.
+ * Numbered messages that an instance keeps in its write-ahead log until their receivers have stored their effects.
+ * Removals are written with the next entry, which saves a sync.
  */
 export class WrittenEntries<Entry> {
   readonly #entries: FieldSlot;

@@ -145,7 +145,8 @@ export class ChannelSender {
     for (const { message } of done) this.#onAcknowledged(message);
     if (channel !== "acknowledged") return;
     this.#oldest = this.#findOldest();
-    // The log passes activations out of order. A message that stayed behind a later one could be overtaken by its successor.
+    // The log passes activations out of order. A message that stayed behind a later one could be overtaken by its
+    // successor.
     const held = this.#held;
     const released = held.filter(({ activation }) => activation < this.#oldest);
     if (released.length > 0) this.#held = held.filter(({ activation }) => activation >= this.#oldest);

@@ -2,18 +2,18 @@
  * Guards against second names for durable state that a constructor creates.
  *
  * Recovery puts new containers into the durable fields. Another reference to an initial container would be detached by
- * that: writes through it would be lost, and reads would be stale. An alias that a handler creates is safe, because the log
- * identifies containers by number, and a volatile field is initialised again at every start.
+ * that: writes through it would be lost, and reads would be stale. An alias that a handler creates is safe, because the
+ * log identifies containers by number, and a volatile field is initialised again at every start.
  */
 import { isMutable, mayCapture, walkReferences } from "../../kernel/state/walkReferences.ts";
 
 /**
- * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so if the
- * constructor has left one behind, the durable fields get copies and the initial containers are revoked.
+ * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so
+ * if the constructor has left one behind, the durable fields get copies and the initial containers are revoked.
  *
  * @param fields The own properties of the instance, read before the membrane replaced them with accessors.
- * @param hasContinuations True if the constructor has left a timer or a reaction pending. Most such roles capture nothing, and an
- *   initial container may be a constant of a module, so only writes fail then.
+ * @param hasContinuations True if the constructor has left a timer or a reaction pending. Most such roles capture
+ *   nothing, and an initial container may be a constant of a module, so only writes fail then.
  * @throws Error when a mutable container is reachable from a durable field and by any other path.
  */
 export function guardAliases(

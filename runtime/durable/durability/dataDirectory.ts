@@ -20,8 +20,8 @@ export interface DataDirectory {
   /** The lock, which every other process that writes here must also hold. A temporary directory has none. */
   readonly lock: Server | undefined;
   /**
-   * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the instances
-   * have opened their logs, and before they handle anything.
+   * Records which logs exist, so that a later start notices when one is gone or exchanged. Must be called after the
+   * instances have opened their logs, and before they handle anything.
    *
    * @param starting True while other instances may still be opening their logs.
    * @param stamp Replaces {@link Layout.stamp}.

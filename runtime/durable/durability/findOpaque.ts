@@ -1,6 +1,9 @@
 import type { Definitions, Schema } from "../../../decorators/schema.ts";
 
-/** Returns the description of the first opaque type inside `schema`, or undefined if the schema describes all of its values. */
+/**
+ * Returns the description of the first opaque type inside `schema`, or undefined if the schema describes all of its
+ * values.
+ */
 export function findOpaque(schema: Schema, definitions: Definitions): string | undefined {
   // The set grows during the iteration, and holds each definition of a recursive type only once.
   const reached = new Set([schema]);

@@ -69,8 +69,8 @@ export function readRecords(directory: string, stored: Layout, path: string): re
 }
 
 /**
- * Finds the stored decisions that some partition has not applied, and that the coordinator could not send again unchanged.
- * Skipping one, or sending it in another node's name, would make the replicated fields diverge.
+ * Finds the stored decisions that some partition has not applied, and that the coordinator could not send again
+ * unchanged. Skipping one, or sending it in another node's name, would make the replicated fields diverge.
  *
  * @param fieldsByLog The runtime's own fields in each readable log.
  */
@@ -159,8 +159,8 @@ function compareTypes(stored: Layout, expected: Layout): readonly DataProblem[] 
 }
 
 /**
- * Checks a stored value against a type that it was not written under. A widened type still needs this: an object may have
- * properties that its old type did not name.
+ * Checks a stored value against a type that it was not written under. A widened type still needs this: an object may
+ * have properties that its old type did not name.
  */
 function inspectType(
   { table }: Deployment,

@@ -1,6 +1,6 @@
 /**
- * Guards against byte arrays that share memory, such as an array and its `subarray`. The log sees only the arrays that an
- * activation has read, so it would miss a write through another, and recovery would separate the two.
+ * Guards against byte arrays that share memory, such as an array and its `subarray`. The log sees only the arrays that
+ * an activation has read, so it would miss a write through another, and recovery would separate the two.
  */
 import { isBound } from "../../../decorators/binding.ts";
 import type { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
@@ -24,7 +24,8 @@ export class OverlappingBytes {
   ) {}
 
   /**
-   * Checks an activation whose handler has returned. An overlap between volatile fields only makes messages wait longer.
+   * Checks an activation whose handler has returned. An overlap between volatile fields only makes messages wait
+   * longer.
    *
    * @throws TypeError when the activation has changed an array that overlaps an older one, and either is durable.
    */

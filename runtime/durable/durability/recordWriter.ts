@@ -44,8 +44,8 @@ export class RecordWriter implements ChangeListener {
   /** The keys already written, by container. Usually there are few. */
   #seen: Map<object, SmallSet<unknown>> | undefined;
   /**
-   * The keys that have changed since the first removal from each container. They are written after all removals, so that a key
-   * that is removed and inserted many times does not repeat its value.
+   * The keys that have changed since the first removal from each container. They are written after all removals, so
+   * that a key that is removed and inserted many times does not repeat its value.
    */
   #reordered: Map<object, { readonly removed: SmallSet<unknown>; readonly written: Set<unknown> }> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
@@ -308,7 +308,9 @@ export class RecordWriter implements ChangeListener {
     map.forEach((value, key) => this.#pair(key, value));
   }
 
-  /** Omits holes, because one assignment can create billions of them. Keeps a number that is no index, as in `row[-1]`. */
+  /**
+   * Omits holes, because one assignment can create billions of them. Keeps a number that is no index, as in `row[-1]`.
+   */
   #array(array: readonly unknown[]): void {
     if (array === lastRead.batch) return this.#batch(array.length);
     let dense = 0;

@@ -156,8 +156,8 @@ export class FileLog implements Storage {
   }
 
   /**
-   * Syncs all appended records, seals the log, and closes its files. Later records are neither written nor acknowledged,
-   * as after a crash, because a new segment would replace the sealed one in the manifest.
+   * Syncs all appended records, seals the log, and closes its files. Later records are neither written nor
+   * acknowledged, as after a crash, because a new segment would replace the sealed one in the manifest.
    */
   async close(): Promise<void> {
     this.sync(() => undefined);
@@ -218,7 +218,9 @@ export class FileLog implements Storage {
     this.#writing = undefined;
   }
 
-  /** Ends a batch before a snapshot, which begins a segment, and at a size that keeps the segment readable in one piece. */
+  /**
+   * Ends a batch before a snapshot, which begins a segment, and at a size that keeps the segment readable in one piece.
+   */
   #nextBatch(): readonly Entry[] {
     let bytes = 0;
     const next = this.#entries.findIndex(({ payload, snapshot }, index) => {

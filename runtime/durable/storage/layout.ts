@@ -255,7 +255,10 @@ export type DataProblem =
   | { readonly kind: "foreign"; readonly text: string }
   /** A log is missing, damaged or not the recorded one. `riven cluster replace` discards it. */
   | { readonly kind: "lost"; readonly text: string; readonly instance: InstanceAddress }
-  /** A partition has yet to apply a decision that this deployment cannot deliver. A run of the old version resolves this. */
+  /**
+   * A partition has yet to apply a decision that this deployment cannot deliver. A run of the old version resolves
+   * this.
+   */
   | { readonly kind: "pending"; readonly text: string }
   /** The durable fields of a role have changed. `riven migrate` converts them. */
   | { readonly kind: "changed"; readonly text: string; readonly role: string }

@@ -35,7 +35,9 @@ export class NotSent extends Error {
 export type HandlerOf<R> = { [K in keyof R & string]: R[K] extends (...args: never[]) => unknown ? K : never }[keyof R &
   string];
 
-/** The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class. */
+/**
+ * The class of a role. Without a property, TypeScript would check the handler's name before it infers a generic class.
+ */
 type Receiver<R> = RoleClass<R> & { readonly name: string };
 
 /** The payload type of a handler, or the list of its arguments if it takes several. */
@@ -45,7 +47,9 @@ export type PayloadOf<R, H extends keyof R> = R[H] extends (...parameters: infer
 
 type OneOrAll<P extends readonly unknown[]> = P extends readonly [unknown?] ? P[0] : P;
 
-/** A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise. */
+/**
+ * A node of role `R` as an application sees it. Each handler takes the arguments of its method, and returns a promise.
+ */
 export type Remote<R> = {
   readonly [H in HandlerOf<R>]: R[H] extends (...parameters: infer P) => infer Result
     ? (...values: Arguments<P>) => Promise<Awaited<Result>>
@@ -94,7 +98,8 @@ export interface Client<C> {
   /** Lists the ids of a role's nodes. */
   nodes(role: RoleClass): readonly string[];
   /**
-   * Returns an object with the handlers of a node as methods. One with `@Ask` acts like {@link ask}, and one with `@On` like {@link send}.
+   * Returns an object with the handlers of a node as methods. One with `@Ask` acts like {@link ask}, and one with `@On`
+   * like {@link send}.
    *
    * @param options Applies to every call.
    * @example
@@ -105,7 +110,8 @@ export interface Client<C> {
   /**
    * Calls an `@Ask` handler, and waits for its reply.
    *
-   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message`, `code`, `status` and `statusCode`.
+   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message`, `code`,
+   * `status` and `statusCode`.
    * @example
    * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
    */
@@ -117,8 +123,8 @@ export interface Client<C> {
     options?: SendOptions,
   ): Promise<ReplyOf<R, H>>;
   /**
-   * Answers the requests to one of the `asks` of this client's role. `reply` is ordinary application code, and may await
-   * anything. Without it, requests are rejected. Returns a function that removes it.
+   * Answers the requests to one of the `asks` of this client's role. `reply` is ordinary application code, and may
+   * await anything. Without it, requests are rejected. Returns a function that removes it.
    *
    * @example
    * bank.answer("charge", async ({ account, cents }) => ({ ok: await gateway.charge(account, cents) }));
@@ -378,7 +384,8 @@ export class ApplicationClient<C> implements Client<C> {
     const call = this.#pending.get(address?.id ?? "");
     if (call?.completion !== "reply" || call.route.ask === undefined) return;
     if (from.role !== call.destination.role || from.id !== call.destination.id) return;
-    // No analysis relies on the types in an application, so it receives what a direct call would return, such as a missing entry.
+    // No analysis relies on the types in an application, so it receives what a direct call would return, such as a
+    // missing entry.
     this.#settle(call, readReply(call.route.ask, from, payload));
   }
 
@@ -461,7 +468,10 @@ function keyOf(by: readonly PropertyKey[], payload: unknown): string {
   return Buffer.from(encodePayload(values)).toString("latin1");
 }
 
-/** Tests whether `ask` and `send` take a list of arguments. A sole argument stands alone, because it may itself be a list. */
+/**
+ * Tests whether `ask` and `send` take a list of arguments. A sole argument stands alone, because it may itself be a
+ * list.
+ */
 function takesSeveral(parameters: readonly string[] = []): boolean {
   return parameters.length > 1;
 }

@@ -1,4 +1,6 @@
-/** Encodes, validates and routes the messages of an application. It needs no activation, because it has nothing to undo. */
+/**
+ * Encodes, validates and routes the messages of an application. It needs no activation, because it has nothing to undo.
+ */
 import { printRejection } from "../schema/inputRules.ts";
 import { type DeployedHandler, type Deployment, receives } from "../system/deployment.ts";
 import { References, sendToOutbox, type Outbox, type Target } from "../system/references.ts";

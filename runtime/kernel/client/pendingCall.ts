@@ -10,8 +10,8 @@ import type { Routed } from "./clientOutbox.ts";
 export type Completion = "credit" | "reply" | "answer";
 
 /**
- * A call or a send that has not settled. It is also the message that the transport carries, so the client needs no table to
- * find the call when the message receives credit.
+ * A call or a send that has not settled. It is also the message that the transport carries, so the client needs no
+ * table to find the call when the message receives credit.
  */
 export class PendingCall implements Outgoing {
   readonly destination: DeployedInstance;

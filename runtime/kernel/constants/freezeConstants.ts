@@ -1,6 +1,7 @@
 /**
- * Enforces that constants and classes are as the compiler has analysed them. A change in one process would not reach the other
- * partitions, and could falsify a proof: `counts.get(FLAGS.isShared ? "all" : m.user)` is keyed by user only while that flag is off.
+ * Enforces that constants and classes are as the compiler has analysed them. A change in one process would not reach
+ * the other partitions, and could falsify a proof: `counts.get(FLAGS.isShared ? "all" : m.user)` is keyed by user only
+ * while that flag is off.
  */
 import { types } from "node:util";
 import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";

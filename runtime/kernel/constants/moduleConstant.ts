@@ -1,4 +1,6 @@
-/** Finds the constants on which a rewrite relies, and their parts. plugin/core/initialisation/constants.ts selects them. */
+/**
+ * Finds the constants on which a rewrite relies, and their parts. plugin/core/initialisation/constants.ts selects them.
+ */
 import { ambient } from "../../../decorators/ambient.ts";
 import { ANY_KEY, type LoadedModules } from "../../../decorators/constants.ts";
 

@@ -2,7 +2,8 @@
  * Runs the activations of one instance. The writes, messages, timers and log record of each take effect together.
  *
  * An *exception* ends its handler, and the activation commits what has happened so far. A *fault*, such as a value that
- * the log cannot store, prevents the commit: the host undoes the activation if it can, and otherwise stops the instance.
+ * the log cannot store, prevents the commit: the host undoes the activation if it can, and otherwise stops the
+ * instance.
  */
 import { NATIVE_PROMISE, type Scheduler, type Thenable } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";

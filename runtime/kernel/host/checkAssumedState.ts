@@ -1,6 +1,6 @@
 /**
- * A rewrite may rely on facts about state that no handler has produced: that of a constructor's argument, or of the log. The
- * compiler cannot see that state, so an instance checks the facts before it starts.
+ * A rewrite may rely on facts about state that no handler has produced: that of a constructor's argument, or of the
+ * log. The compiler cannot see that state, so an instance checks the facts before it starts.
  */
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { memberOf } from "../routing/fieldPaths.ts";

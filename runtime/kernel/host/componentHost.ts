@@ -110,9 +110,10 @@ export class ComponentHost {
   /** True if the host restored durable state. */
   readonly recovered: boolean;
   /**
-   * True if a crash loses state, so that the whole node must restart. Constants, functions in fields and one-shot timers count as volatile
-   * state, and so do continuations, and forwards in flight, at both ends of their channel. Start and recovery handlers count too, because
-   * they run only when the node starts, and so do identities that the log does not restore.
+   * True if a crash loses state, so that the whole node must restart. Constants, functions in fields and one-shot
+   * timers count as volatile state, and so do continuations, and forwards in flight, at both ends of their channel.
+   * Start and recovery handlers count too, because they run only when the node starts, and so do identities that the
+   * log does not restore.
    */
   readonly hasVolatileState: boolean;
 
@@ -129,7 +130,10 @@ export class ComponentHost {
   readonly #ownership: OwnershipCheck | undefined;
   readonly #scope: HostScope;
   readonly #continuations: Scheduler | undefined;
-  /** Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do so. */
+  /**
+   * Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do
+   * so.
+   */
   readonly startTimers: () => void;
 
   /**
@@ -303,8 +307,9 @@ export class ComponentHost {
   }
 
   /**
-   * Holds all later output until the records of the latest activation are stable. The sender of a forward may have revealed its
-   * activation, and a later output could show which writes the fragment skipped. Rounds and logged forwards are repeated instead.
+   * Holds all later output until the records of the latest activation are stable. The sender of a forward may have
+   * revealed its activation, and a later output could show which writes the fragment skipped. Rounds and logged
+   * forwards are repeated instead.
    */
   #fence(): void {
     if (this.channels !== undefined && this.coordination === undefined) this.#durability?.fence();

@@ -1,14 +1,14 @@
 /**
- * The membrane sits between a handler and its node's state. It rolls back an activation after a fault, and reports reads
- * and writes to an optional observer.
+ * The membrane sits between a handler and its node's state. It rolls back an activation after a fault, and reports
+ * reads and writes to an optional observer.
  *
  * Fields become accessors on the instance itself, so closures that captured `this` use them too. Handlers receive views
  * of containers: a wrapper class for a Map or Set, and a Proxy for a record or array. A container that a handler
  * creates stays unwrapped until the activation ends, because undoing the statement that stored it also undoes its
  * contents.
  *
- * If nothing needs to know its writes, the volatile state is *untracked*: handlers and their continuations use it directly.
- * Only the fields, the durable collections and the partitioned containers then pass the membrane.
+ * If nothing needs to know its writes, the volatile state is *untracked*: handlers and their continuations use it
+ * directly. Only the fields, the durable collections and the partitioned containers then pass the membrane.
  *
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
@@ -32,13 +32,15 @@ import { hasFixedProperty } from "../state/trackedRecord.ts";
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
   readonly guard?: StateGuard | undefined;
-  /** Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance. */
+  /**
+   * Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance.
+   */
   readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
   /** Receives the exception of a condition of `@Forget`. */
   readonly onConditionError?: (error: unknown) => void;
   /**
-   * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the guard or
-   * `@Forget`.
+   * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the
+   * guard or `@Forget`.
    *
    * @defaultValue true
    */
@@ -48,11 +50,11 @@ export interface MembraneOptions {
 }
 
 /**
- * Wraps the state of a constructed role or component. State is every own property, except for the functions and topology
- * bindings that no handler has replaced. Afterwards the instance must be accessed only through the membrane.
+ * Wraps the state of a constructed role or component. State is every own property, except for the functions and
+ * topology bindings that no handler has replaced. Afterwards the instance must be accessed only through the membrane.
  *
- * Reading a field that holds an object with hidden content, such as a WeakMap, throws a TypeError, because changes to it
- * could not be undone.
+ * Reading a field that holds an object with hidden content, such as a WeakMap, throws a TypeError, because changes to
+ * it could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
   const { observer, guard, durable } = options;

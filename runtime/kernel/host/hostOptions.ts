@@ -15,7 +15,9 @@ export interface ActivationFailure {
   readonly instance: DeployedInstance;
   readonly handler: string;
   readonly error: unknown;
-  /** True for a fault, after which the activation's changes and messages were discarded. An exception undoes nothing. */
+  /**
+   * True for a fault, after which the activation's changes and messages were discarded. An exception undoes nothing.
+   */
   readonly isRolledBack: boolean;
   /** The error was sent to the asker, as the reply to a request. */
   readonly isAnswered?: true;
@@ -72,7 +74,8 @@ export interface ComponentHostOptions {
   /** Observes the reads and writes of handlers. External roles are not observed. */
   readonly observer?: StateObserver | undefined;
   /**
-   * Tracks the state even if nothing else requires that. The ownership check then also finds writes inside constant fields.
+   * Tracks the state even if nothing else requires that. The ownership check then also finds writes inside constant
+   * fields.
    *
    * @defaultValue false
    */

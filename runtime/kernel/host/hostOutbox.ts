@@ -26,7 +26,9 @@ interface SendingHost {
 export class HostOutbox implements Outbox {
   /** The sender of the current message, which forwards inherit. */
   sender: DeployedNode;
-  /** Set if the running activation has lost a forward, and so must not commit. It outlasts any `catch` in the handler. */
+  /**
+   * Set if the running activation has lost a forward, and so must not commit. It outlasts any `catch` in the handler.
+   */
   fault: RangeError | undefined;
 
   readonly #host: SendingHost;
@@ -39,7 +41,9 @@ export class HostOutbox implements Outbox {
   /** The messages of the running activation, or undefined between activations. */
   #messages: Outgoing[] | undefined;
   #deadLetters: DeadLetter[] = [];
-  /** Describes the first message that the running activation could not encode. A `catch` in the handler would hide that. */
+  /**
+   * Describes the first message that the running activation could not encode. A `catch` in the handler would hide that.
+   */
   #unencoded: { readonly error: PayloadError; readonly text: string } | undefined;
 
   constructor(

@@ -32,13 +32,16 @@ export interface NodeRuntimeOptions {
   /** The directory for durable state. Required if an instance has any. */
   readonly data?: string | undefined;
   /**
-   * Called when durable state cannot be written, or a handler violates ownership. The process must then exit. By default
-   * the error is thrown as an uncaught exception.
+   * Called when durable state cannot be written, or a handler violates ownership. The process must then exit. By
+   * default the error is thrown as an uncaught exception.
    */
   readonly onStorageFailure?: ((error: Error) => void) | undefined;
   /** Receives the duration of each sync of a log, in milliseconds. */
   readonly onSync?: ((milliseconds: number) => void) | undefined;
-  /** Present when a recorded run is repeated. Timers then fire only through {@link NodeRuntime.tick} and {@link NodeRuntime.expire}. */
+  /**
+   * Present when a recorded run is repeated. Timers then fire only through {@link NodeRuntime.tick} and
+   * {@link NodeRuntime.expire}.
+   */
   readonly replayed?: { readonly inputs: InputSource } | undefined;
 }
 
@@ -325,7 +328,9 @@ export class NodeRuntime implements Backlog {
     this.#clocks.get(host)?.catchUp();
   }
 
-  /** Logs only the first problems of each kind and minute, to avoid flooding the log. The counters record all of them. */
+  /**
+   * Logs only the first problems of each kind and minute, to avoid flooding the log. The counters record all of them.
+   */
   #logProblem(line: string, kind = "failures, dead letters and dropped messages"): void {
     if (Date.now() - this.#problemsSince > 60_000) {
       this.#problems.clear();
@@ -353,7 +358,9 @@ function throwLater(error: Error): void {
   });
 }
 
-/** Tests for an error by which a handler says no to a request. The language's own errors are bugs, whose stacks matter. */
+/**
+ * Tests for an error by which a handler says no to a request. The language's own errors are bugs, whose stacks matter.
+ */
 function isRefusal({ error, isAnswered }: ActivationFailure): boolean {
   return isAnswered === true && !LANGUAGE_ERRORS.some((kind) => error instanceof kind);
 }

@@ -83,7 +83,8 @@ export class OwnershipCheck implements StateGuard {
     const { components, handlers, timers } = this.#routes;
     const own = components[this.instance.component];
     const message = lookUp(handlers, handler);
-    // A drawn id shares the partition of the routing key, but differs from it. A function that is stored under one may use both.
+    // A drawn id shares the partition of the routing key, but differs from it. A function that is stored under one may
+    // use both.
     const related = own?.continues === undefined ? [message] : Object.values(handlers);
     const hasSecondKey = related.some((one) => one?.draws !== undefined && one.component === message?.component);
     return {
@@ -111,7 +112,10 @@ export class OwnershipCheck implements StateGuard {
     for (const [place, value] of roots) if (place instanceof ConstantPlace) this.#protect(place, value, helpers);
   }
 
-  /** Registers the objects that several partitioned entries share. It must be called while all initial entries are present. */
+  /**
+   * Registers the objects that several partitioned entries share. It must be called while all initial entries are
+   * present.
+   */
   protectShared(fields: Iterable<Field>): void {
     for (const [object, field] of this.#findShared(fields)) this.#markReadOnly(object, new SharedPlace(this, field));
   }
@@ -211,7 +215,10 @@ export class OwnershipCheck implements StateGuard {
     return isOwned;
   }
 
-  /** Tests whether the running activation may access the entries whose owner cannot be computed; see `partitionOfMessage`. */
+  /**
+   * Tests whether the running activation may access the entries whose owner cannot be computed; see
+   * `partitionOfMessage`.
+   */
   get ownsKeyless(): boolean {
     return this.#routingKey === NO_KEY && this.instance.partition === 0;
   }
@@ -339,8 +346,8 @@ class ReplicaPlace extends UniformPlace {
 }
 
 /**
- * A place that restricts reads too. Code may fetch its container without using it, as `const { a, b } = this.tables` does,
- * because the compiler counts that as no access. Bytes are an exception, because no view would see their use.
+ * A place that restricts reads too. Code may fetch its container without using it, as `const { a, b } = this.tables`
+ * does, because the compiler counts that as no access. Bytes are an exception, because no view would see their use.
  */
 abstract class ExclusivePlace extends UniformPlace {
   read(value?: unknown): void {
@@ -531,7 +538,9 @@ class WrittenContainers implements ChangeListener {
   }
 }
 
-/** Lists the keys that a handler may have used. A record converts its keys to strings, but the routing hash does not. */
+/**
+ * Lists the keys that a handler may have used. A record converts its keys to strings, but the routing hash does not.
+ */
 function readingsOf(keys: readonly unknown[], areNames: readonly boolean[]): readonly (readonly unknown[])[] {
   return keys.reduce<readonly (readonly unknown[])[]>(
     (prefixes, key, index) => {

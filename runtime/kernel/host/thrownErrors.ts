@@ -6,7 +6,10 @@ import { rawOf } from "../state/membraneViews.ts";
 
 export const LANGUAGE_ERRORS: readonly ErrorConstructor[] = [TypeError, RangeError, ReferenceError, SyntaxError];
 
-/** Returns a thrown value if printing it neither runs the author's code nor reads the state, and otherwise an error with its data. */
+/**
+ * Returns a thrown value if printing it neither runs the author's code nor reads the state, and otherwise an error with
+ * its data.
+ */
 export function printableError(error: unknown): unknown {
   if (Object(error) !== error) return error;
   const raw = rawOf(error as object) ?? (error as object);

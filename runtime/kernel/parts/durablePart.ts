@@ -49,8 +49,8 @@ export interface ActivationLog {
   /** Records that the running activation sets or clears a one-shot timer. */
   timerChanged(): void;
   /**
-   * Records that the running activation leaves a continuation behind, or resumes one. Its locals may refer to any field,
-   * and carry what its earlier activations read, so it depends on all of them.
+   * Records that the running activation leaves a continuation behind, or resumes one. Its locals may refer to any
+   * field, and carry what its earlier activations read, so it depends on all of them.
    */
   continued(): void;
   /**
@@ -89,11 +89,16 @@ export interface DurableFields extends ContainerLog {
   readonly names: readonly string[];
   /** Durable fields that have no slot yet. */
   readonly missing: readonly string[];
-  /** Between two activations, tests whether other code has changed durable state through a view. The log would miss that change. */
+  /**
+   * Between two activations, tests whether other code has changed durable state through a view. The log would miss that
+   * change.
+   */
   readonly isChangedFromOutside: boolean;
   /** Registers the slot of a field, if the field is durable. */
   adopt(slot: FieldSlot): void;
-  /** Restricts instances to the listed classes and those of the fields' current values, which recovery can find again. */
+  /**
+   * Restricts instances to the listed classes and those of the fields' current values, which recovery can find again.
+   */
   learnClasses(listed: readonly { readonly prototype: unknown }[]): void;
   /** Tests for a durable field, or a container that one holds. */
   logs(holder: object): boolean;
@@ -154,7 +159,10 @@ export interface OpenLog extends Storage {
 /** The part of the durable state that held containers need. */
 export interface ContainerLog {
   has(container: object): boolean;
-  /** Counts towards the next snapshot, which drops the containers that have left the state, which then need no comparison. */
+  /**
+   * Counts towards the next snapshot, which drops the containers that have left the state, which then need no
+   * comparison.
+   */
   charged: number;
   /** Receives each container that enters the log. */
   onAdded: ((container: object) => void) | undefined;

@@ -55,8 +55,8 @@ export interface Sending {
  * Prepare, vote and commit are internal forwards of the activation whose message or timer reached the coordinator. Each
  * carries its `round`.
  *
- * The ends of a logged channel need the same from their driver. The sender acts as a coordinator whose rounds are its logged
- * forwards, and the receiver starts frozen like a durable partition.
+ * The ends of a logged channel need the same from their driver. The sender acts as a coordinator whose rounds are its
+ * logged forwards, and the receiver starts frozen like a durable partition.
  */
 export interface HostCoordination {
   /** The partitions whose votes a coordinator needs. */
@@ -94,7 +94,9 @@ export interface Participant extends HostCoordination {
   end?(message: Incoming): void;
   /** Decides how to treat a message that the running activation sends. By default the instance sends it whole. */
   sendingOf?(role: string, message: string): Sending;
-  /** Decides how to treat the reply of the running activation, or its rejection. By default the instance sends it whole. */
+  /**
+   * Decides how to treat the reply of the running activation, or its rejection. By default the instance sends it whole.
+   */
   replyingOf?(isRejection: boolean): Sending;
   /**
    * Drops all further inputs, and calls `done` once every partition has applied and stored every decision. Without

@@ -26,8 +26,9 @@ export function partitionOf(key: KeyValue, partitions: number): number {
 }
 
 /**
- * Returns the partition that receives a message, which is 0 if its key cannot be computed. A test in the handler may protect the key's
- * expression, but not the sender. The same function fails for each entry that such a message uses, so failure acts as one more key.
+ * Returns the partition that receives a message, which is 0 if its key cannot be computed. A test in the handler may
+ * protect the key's expression, but not the sender. The same function fails for each entry that such a message uses, so
+ * failure acts as one more key.
  */
 export function partitionOfMessage<From>(
   key: (payload: never, from: From) => KeyValue,

@@ -18,7 +18,9 @@ export interface Variant {
 
 export interface HandlerRoute {
   readonly component: string;
-  /** Restricts the route to one variant of a message. The route's own name, such as `receive:put`, is then no method. */
+  /**
+   * Restricts the route to one variant of a message. The route's own name, such as `receive:put`, is then no method.
+   */
   readonly variant?: Variant;
   /** Without a key, every message goes to the first partition. */
   readonly key?: KeyFunction;
@@ -44,8 +46,8 @@ export interface HandlerRoute {
    */
   readonly above?: (payload: never) => Bound;
   /**
-   * Marks a forward on an acknowledged channel that its sender logs, and repeats after a crash. The value is a digest of the
-   * forward's type, by which another version recognises a stored forward that it cannot deliver.
+   * Marks a forward on an acknowledged channel that its sender logs, and repeats after a crash. The value is a digest
+   * of the forward's type, by which another version recognises a stored forward that it cannot deliver.
    */
   readonly logged?: string;
   /** Parks the message at the receiver until `field`, a map or a set, has an entry for the key. */
@@ -57,7 +59,9 @@ export interface HandlerRoute {
 }
 
 export interface DrawnKey {
-  /** The id is `randomBytes(n).toString(encoding)` for an n of at least 15. Without an encoding, it is `randomUUID()`. */
+  /**
+   * The id is `randomBytes(n).toString(encoding)` for an n of at least 15. Without an encoding, it is `randomUUID()`.
+   */
   readonly encoding?: "hex" | "base64" | "base64url";
   readonly key: (id: string) => KeyValue;
 }
@@ -75,8 +79,8 @@ export type InternalChannel = "repeatable" | "ordered" | "acknowledged";
 export type Bound = number | bigint | string | readonly Bound[];
 
 /**
- * Describes the sends of a replicated activation, by `Role.handler`, and its reply, as `reply`. Only the first partition
- * sends an unlisted message.
+ * Describes the sends of a replicated activation, by `Role.handler`, and its reply, as `reply`. Only the first
+ * partition sends an unlisted message.
  */
 export interface ReplicatedRoute {
   readonly sends?: { readonly [message: string]: ReplicatedSend };
@@ -91,8 +95,8 @@ export type ReplicatedSend =
   | { readonly sealed: readonly SealedColumn[] };
 
 /**
- * A column to merge. Lists are concatenated; maps, sets and records are united; counts are added. `order` sorts the elements or `[key,
- * value]` pairs.
+ * A column to merge. Lists are concatenated; maps, sets and records are united; counts are added. `order` sorts the
+ * elements or `[key, value]` pairs.
  */
 export interface SealedColumn {
   readonly path: readonly string[];
@@ -131,8 +135,9 @@ export interface ComponentRoute {
   /** The collections in the constructor's arguments that must be empty, because every partition iterates them. */
   readonly startsEmpty?: readonly string[];
   /**
-   * The mutable state that the component owns, besides its replicas, by field or by a path such as `rack.coats`. State that
-   * another component lists is out of bounds, and all other fields are constant. Without this property, nothing is checked.
+   * The mutable state that the component owns, besides its replicas, by field or by a path such as `rack.coats`. State
+   * that another component lists is out of bounds, and all other fields are constant. Without this property, nothing is
+   * checked.
    */
   readonly state?: { readonly [field: string]: StateShare };
   /** The fields whose initial values the instances of a node do not compare, such as a logger or a drawn id. */
@@ -141,11 +146,19 @@ export interface ComponentRoute {
   readonly timers?: { readonly [timer: string]: StateShare };
   /** For each replicated or recovery handler, the partitioned fields that it may iterate, count or clear. */
   readonly iterates?: { readonly [handler: string]: readonly string[] };
-  /** For each handler, the fields that it may use freely, because no other instance and no output depends on the result. */
+  /**
+   * For each handler, the fields that it may use freely, because no other instance and no output depends on the result.
+   */
   readonly unchecked?: { readonly [handler: string]: readonly string[] };
-  /** For each handler of the original, the fields that its code here only logs or counts in. The verifier ignores those accesses. */
+  /**
+   * For each handler of the original, the fields that its code here only logs or counts in. The verifier ignores those
+   * accesses.
+   */
   readonly sinks?: { readonly [handler: string]: readonly string[] };
-  /** For each handler of the original, the fields that its code here uses, and of which it also logs parts that it may not own. */
+  /**
+   * For each handler of the original, the fields that its code here uses, and of which it also logs parts that it may
+   * not own.
+   */
   readonly logs?: { readonly [handler: string]: readonly string[] };
 }
 
@@ -159,10 +172,14 @@ export type StateShare = "whole" | "first" | KeyedState;
 
 /** A field whose entries are divided among the partitions. */
 export interface KeyedState {
-  /** The position of each segment of the routing key among the keys of an entry: 0 for `field[key]`, 1 for `field[x][key]`. */
+  /**
+   * The position of each segment of the routing key among the keys of an entry: 0 for `field[key]`, 1 for
+   * `field[x][key]`.
+   */
   readonly at: readonly number[];
   /**
-   * Computes the routing key from the keys of an entry. It is `unknown` if no function can, as with a declared dependency.
+   * Computes the routing key from the keys of an entry. It is `unknown` if no function can, as with a declared
+   * dependency.
    *
    * @defaultValue the keys at those positions
    */

@@ -1,4 +1,7 @@
-/** Routes that each take one variant of a message. Below the references and above the methods, each is a handler of its own. */
+/**
+ * Routes that each take one variant of a message. Below the references and above the methods, each is a handler of its
+ * own.
+ */
 import type { RoutingTable, Variant } from "./routingTable.ts";
 
 /** Returns the value of a payload's discriminant, or undefined if the payload lacks it. */

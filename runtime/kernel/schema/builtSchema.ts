@@ -6,7 +6,8 @@ import type { ProtocolSchema } from "../../../decorators/schema.ts";
 const DECLARATION = "export const schema: ProtocolSchema =";
 
 /**
- * Reads `rewritten/schema.ts` beside a module. The file's initializer is JSON, so reading it needs no TypeScript loader.
+ * Reads `rewritten/schema.ts` beside a module. The file's initializer is JSON, so reading it needs no TypeScript
+ * loader.
  *
  * @returns undefined when the protocol has not been built.
  * @throws Error when the file has been changed.

@@ -33,8 +33,8 @@ export interface Mismatch {
  *   another member of a union. An opaque type has no such values.
  * - `argument`: plain data that may have undeclared properties, and collaborators. A collaborator cannot be copied, so
  *   its type must have a method and expose no mutable data.
- * - `analysed`: an argument of a rewritten role. It must hold nothing that the compiler's description of its type lacks, so
- *   whatever the type leaves open must be plain data.
+ * - `analysed`: an argument of a rewritten role. It must hold nothing that the compiler's description of its type
+ *   lacks, so whatever the type leaves open must be plain data.
  */
 export type Strictness = "data" | "message" | "argument" | "analysed";
 
@@ -392,8 +392,8 @@ function mostRelevant(mismatches: readonly Mismatch[]): Mismatch | undefined {
 }
 
 /**
- * Each object is checked once against a recursive type. Otherwise a union whose members share a recursive property would
- * take time that is exponential in the depth of the value.
+ * Each object is checked once against a recursive type. Otherwise a union whose members share a recursive property
+ * would take time that is exponential in the depth of the value.
  */
 function compileReference(schema: Schema, name: string, context: Context): Validator {
   const known = context.references.get(name);

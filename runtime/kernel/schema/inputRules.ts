@@ -46,7 +46,8 @@ export interface InputRules {
   /**
    * Copies a decoded payload without the properties that the handler does not declare.
    *
-   * @param warns Emits a process warning for the names that no earlier one has listed, because a direct call would have kept the data.
+   * @param warns Emits a process warning for the names that no earlier one has listed, because a direct call would have
+   * kept the data.
    */
   narrow(payload: unknown, warns: boolean): unknown;
   /** Decodes and validates the payload of a message from an external role. */

@@ -5,8 +5,8 @@ import { isBound } from "../../../decorators/binding.ts";
 import { alternativesOf, type Definitions, type Schema } from "../../../decorators/schema.ts";
 
 /**
- * Tests whether a copy of a constructor argument would behave like the argument. That excludes closures, which would keep
- * the original, and `#` members, accessors of its own and cycles.
+ * Tests whether a copy of a constructor argument would behave like the argument. That excludes closures, which would
+ * keep the original, and `#` members, accessors of its own and cycles.
  */
 export function isCopyable(value: unknown, ancestors: readonly object[] = []): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function";

@@ -1,6 +1,6 @@
 /**
- * Decides what becomes of the timers that a constructor starts. Every instance of a node runs the constructor, but only the one to
- * which the routing table assigns a timer may fire it.
+ * Decides what becomes of the timers that a constructor starts. Every instance of a node runs the constructor, but only
+ * the one to which the routing table assigns a timer may fire it.
  */
 import { ALL_INITIAL_TIMERS, initialInterval, isInitialTimer } from "../../../decorators/schema.ts";
 import type { DeployedRole } from "../system/deployment.ts";
@@ -32,7 +32,8 @@ export class InitialTimers {
   /**
    * Registers the next timer.
    *
-   * @returns the key under which this instance sets the timer, which is the same in every process. Undefined if it sets none.
+   * @returns the key under which this instance sets the timer, which is the same in every process. Undefined if it sets
+   * none.
    * @throws Error when the compiler has not seen the timer, so that every instance of the node would fire it.
    */
   add(interval: Interval | undefined): string | undefined {

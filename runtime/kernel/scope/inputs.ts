@@ -25,7 +25,10 @@ export interface InputSource {
   discard(): void;
 }
 
-/** An application may have replaced a global by a bound function that calls the original, which must not ask the host again. */
+/**
+ * An application may have replaced a global by a bound function that calls the original, which must not ask the host
+ * again.
+ */
 function outsideHost(read: () => number): number {
   const { scope } = ambient;
   ambient.scope = globalThis;
@@ -103,7 +106,10 @@ export class Inputs {
     throw new Error("No random id belongs to this partition. A function that is declared injective is not.");
   }
 
-  /** Ends a loop that waits for the clock, which would block the whole process. A sweep of a large state reads it often too, but ends. */
+  /**
+   * Ends a loop that waits for the clock, which would block the whole process. A sweep of a large state reads it often
+   * too, but ends.
+   */
   #countReading(): void {
     if (++this.#readings < MANY_READINGS) return;
     const time = outsideHost(() => performance.now());

@@ -93,8 +93,8 @@ export function restrictAnchored(view: object, place: Place): void {
 }
 
 /**
- * Anchors the instances in the initial value of some fields, because a closure that the constructor has created may have
- * captured any of them.
+ * Anchors the instances in the initial value of some fields, because a closure that the constructor has created may
+ * have captured any of them.
  */
 export function anchorInitial(slots: readonly { readonly name: string; value: unknown }[], tracker: ViewTracker): void {
   const seen = new Set<object>();

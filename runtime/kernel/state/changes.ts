@@ -31,7 +31,8 @@ export interface ChangeListener {
   /**
    * Reports the elements in `[from, to)`. The length may also have changed.
    *
-   * @param removed Set if the change has only removed this many elements, so that the others in the range have merely moved.
+   * @param removed Set if the change has only removed this many elements, so that the others in the range have merely
+   * moved.
    */
   elements(array: unknown[], from: number, to: number, removed?: number): void;
 }

@@ -36,8 +36,8 @@ export class FieldDependencies {
   }
 
   /**
-   * Records that a handler reads or assigns a container in a field. A container can come to be in two fields only if one
-   * activation uses both, and stores some container.
+   * Records that a handler reads or assigns a container in a field. A container can come to be in two fields only if
+   * one activation uses both, and stores some container.
    */
   noteContainerIn(slot: FieldSlot): void {
     if ((this.#containerField ??= slot) === slot) return;

@@ -24,7 +24,9 @@ export function declaredPrototypeOf(instance: object): object | null {
   return prototype && (declared.get(prototype) ?? prototype);
 }
 
-/** Ends the prototype chain of an instance in a Proxy. Methods are copied in front of it, so calls do not pay for it. */
+/**
+ * Ends the prototype chain of an instance in a Proxy. Methods are copied in front of it, so calls do not pay for it.
+ */
 export function interceptLateProperties(instance: object, properties: LateProperties): void {
   late.set(instance, properties);
   toFastProperties(instance); // Redefining fields put V8 in dictionary mode, which is five times slower.

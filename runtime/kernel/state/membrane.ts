@@ -24,7 +24,9 @@ export interface StateMembrane extends Membrane {
   inspect(id: string): object;
   /** False if the volatile state is untracked, so that {@link rollback} cannot restore it. */
   readonly canUndo: boolean;
-  /** Adds to the undo log what other code has changed in the records that it has looked up since the last activation. */
+  /**
+   * Adds to the undo log what other code has changed in the records that it has looked up since the last activation.
+   */
   closeRecords(): void;
   /** Lists the state fields. The caller must not modify them. */
   readonly fields: () => Iterable<FieldSlot>;

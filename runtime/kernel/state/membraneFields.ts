@@ -28,8 +28,8 @@ export function installField(instance: object, name: string, value: unknown, tra
 }
 
 /**
- * Watches a field that starts with a function or a binding. Most such fields never change, so one becomes state only when a
- * handler assigns it.
+ * Watches a field that starts with a function or a binding. Most such fields never change, so one becomes state only
+ * when a handler assigns it.
  */
 export function installDormantField(instance: object, name: string, value: unknown, tracker: StateTracker): void {
   let tracked: Accessor | undefined;

@@ -15,8 +15,8 @@ export interface Holder {
 const MAX_ROUTES = 4;
 
 /**
- * Returns current paths without cycles to a container, shortest first. Every entry of a field that reaches the container has at
- * least one. A container that was removed from the state has none.
+ * Returns current paths without cycles to a container, shortest first. Every entry of a field that reaches the
+ * container has at least one. A container that was removed from the state has none.
  *
  * @param select Chooses the holders that count, if a container has several.
  */

@@ -72,8 +72,9 @@ export class StateTracker implements StateActivity {
   /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
   turns: { noteUse(container: object): void } | undefined = undefined;
   /**
-   * Defined if the volatile state is untracked. Handlers then receive its containers themselves, except for those whose keys
-   * the guard checks. Only a durable field or collection is logged, and it must not share an object with that state.
+   * Defined if the volatile state is untracked. Handlers then receive its containers themselves, except for those whose
+   * keys the guard checks. Only a durable field or collection is logged, and it must not share an object with that
+   * state.
    */
   untracked: { isLogged(holder: object): boolean } | undefined = undefined;
   /** The role or component whose state this is. */
@@ -93,7 +94,8 @@ export class StateTracker implements StateActivity {
 
   /**
    * @param dependencies Present when the component has durable state.
-   * @param seesEveryWrite True if every write must pass a view or be logged by its continuation, as an observer and `@Forget` require.
+   * @param seesEveryWrite True if every write must pass a view or be logged by its continuation, as an observer and
+   * `@Forget` require.
    */
   constructor(
     readonly observer: StateObserver | undefined,
@@ -120,7 +122,8 @@ export class StateTracker implements StateActivity {
     return {
       view,
       begin: () => {
-        // An overlay that code outside an activation has left would absorb later removals, which no rollback would undo.
+        // An overlay that code outside an activation has left would absorb later removals, which no rollback would
+        // undo.
         if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
         this.finish();
       },
@@ -273,8 +276,9 @@ export class StateTracker implements StateActivity {
   }
 
   /**
-   * Returns the paths at which a read counts. A constant may be stored under many keys, and reading it under one says nothing
-   * about the others. If a continuation holds it, the activation that obtained it has reported the read of its entry.
+   * Returns the paths at which a read counts. A constant may be stored under many keys, and reading it under one says
+   * nothing about the others. If a continuation holds it, the activation that obtained it has reported the read of its
+   * entry.
    */
   private pathsRead(container: object): readonly CellPath[] {
     return this.pathsObserved(container, this.written.has(container) ? undefined : this.usedHolders);
@@ -330,7 +334,9 @@ export class StateTracker implements StateActivity {
     this.finish();
   }
 
-  /** Finds the aliases that no view has seen being stored, because they lie inside new containers or are byte arrays. */
+  /**
+   * Finds the aliases that no view has seen being stored, because they lie inside new containers or are byte arrays.
+   */
   private noteNestedAliases(): void {
     const { dependencies } = this;
     if (dependencies === undefined || dependencies.shared || !dependencies.usesSeveral) return;
@@ -452,8 +458,9 @@ export class StateTracker implements StateActivity {
   }
 
   /**
-   * Tests whether a store, which has adopted `next`, puts back the container that the activation has found in the cell. That is no write.
-   * Any other store is one, even of a constant that is already there: in another order, or on another replica, it would change the cell.
+   * Tests whether a store, which has adopted `next`, puts back the container that the activation has found in the cell.
+   * That is no write. Any other store is one, even of a constant that is already there: in another order, or on another
+   * replica, it would change the cell.
    */
   putsBack(previous: unknown, next: unknown, holder: object, step: CellStep): boolean {
     if (typeof next !== "object" || next === null || previous !== next) return false;

@@ -9,8 +9,8 @@ const Existing = function (object: object): object {
 } as unknown as new (object: object) => object;
 
 /**
- * Stores the view in a private field of the Map or Set itself, where no other code can see it. This is twenty times faster than a
- * WeakMap, and several times faster than defining a property that is not enumerable.
+ * Stores the view in a private field of the Map or Set itself, where no other code can see it. This is twenty times
+ * faster than a WeakMap, and several times faster than defining a property that is not enumerable.
  */
 class Viewed extends Existing {
   #view: object | undefined;
@@ -47,8 +47,8 @@ export function rawOf(value: object): object | undefined {
 export const originals = new WeakMap<object, object>();
 
 /**
- * Returns the key under which a collection stores a value. The views of an object differ between activations, and an instance
- * may have been a key before it was anchored.
+ * Returns the key under which a collection stores a value. The views of an object differ between activations, and an
+ * instance may have been a key before it was anchored.
  */
 export function keyOf(value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
@@ -133,7 +133,8 @@ let budget = 0;
 
 /**
  * Tests whether a value is a small, deeply frozen record, as those from messages are. Such a record needs no view.
- * Collections and bytes never qualify, nor does a record with an explicitly undefined property, which no message contains.
+ * Collections and bytes never qualify, nor does a record with an explicitly undefined property, which no message
+ * contains.
  */
 export function isImmutable(value: object): boolean {
   if (lastRead.indexOf(value) >= 0) return true;

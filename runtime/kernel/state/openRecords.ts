@@ -28,7 +28,10 @@ export class OpenRecords {
   readonly #records: RawRecord[] = [];
   /** The saved content of each record, as alternating names and values. */
   readonly #contents: (readonly unknown[])[] = [];
-  /** The records that have been too large. The engine lists all names before the first, so another attempt would take linear time. */
+  /**
+   * The records that have been too large. The engine lists all names before the first, so another attempt would take
+   * linear time.
+   */
   #large: WeakSet<object> | undefined;
 
   get size(): number {

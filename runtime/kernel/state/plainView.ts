@@ -1,6 +1,6 @@
 /**
- * Some of Node's functions read an object's internals or compare prototypes, so they would misread the views of the state, and
- * frozen collections and dates. They receive the copies that this module makes.
+ * Some of Node's functions read an object's internals or compare prototypes, so they would misread the views of the
+ * state, and frozen collections and dates. They receive the copies that this module makes.
  */
 import { inspect, types } from "node:util";
 import { isFrozenDate } from "../wire/codec/dates.ts";
@@ -32,7 +32,10 @@ const CLASSES = new Map(
   [Object, Array, Map, Set, Date, Uint8Array].map(({ name, prototype }) => [name, prototype as object]),
 );
 
-/** Implements `structuredClone`. Jest's own returns objects of another realm, which neither the codec nor the state recognises. */
+/**
+ * Implements `structuredClone`. Jest's own returns objects of another realm, which neither the codec nor the state
+ * recognises.
+ */
 export function clone<T>(value: T, options?: Parameters<typeof structuredClone>[1]): T {
   const copy = globalThis.structuredClone(plainView(value), options) as T;
   const parts = new Set<unknown>(copy instanceof Object ? [] : [copy]);

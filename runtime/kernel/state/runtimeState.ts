@@ -14,7 +14,10 @@ export interface RuntimeState {
   written(): void;
 }
 
-/** The names of the runtime's entries in the logs: the sender's forwards, its last number, and the receiver's last numbers. */
+/**
+ * The names of the runtime's entries in the logs: the sender's forwards, its last number, and the receiver's last
+ * numbers.
+ */
 export const LOGGED = { forwards: "#outbox", sent: "#sent", applied: "#applied" } as const;
 
 /** A forward in the form in which the log stores it. `type` is the digest that its route had. */

@@ -26,6 +26,9 @@ export interface StateObserver {
   onRead(path: CellPath, aspect: CellAspect, value: unknown): void;
   /** Reports a write. `commutes` is true for the change to `size` that one insertion or deletion makes. */
   onWrite(path: CellPath, aspect: CellAspect, value: unknown, commutes: boolean): void;
-  /** Reports that the next accesses are those of a continuation of `handler`, or of the running activation again if it is undefined. */
+  /**
+   * Reports that the next accesses are those of a continuation of `handler`, or of the running activation again if it
+   * is undefined.
+   */
   onResume?(handler: string | undefined): void;
 }

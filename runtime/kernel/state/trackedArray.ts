@@ -68,7 +68,10 @@ export class Spliced implements Change {
 const MAX_SPREAD = 2 ** 14;
 const MAX_LENGTH = 2 ** 32 - 1;
 
-/** Tests whether a splice cannot fail halfway. Beyond the greatest length, the engine throws only after it has stored the elements. */
+/**
+ * Tests whether a splice cannot fail halfway. Beyond the greatest length, the engine throws only after it has stored
+ * the elements.
+ */
 export function canSplice(array: readonly unknown[], inserted: readonly unknown[]): boolean {
   return inserted.length <= MAX_SPREAD && array.length + inserted.length <= MAX_LENGTH;
 }
@@ -212,7 +215,9 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     return true;
   }
 
-  /** Returns the removed elements, or undefined if nothing has happened because something must see each element move. */
+  /**
+   * Returns the removed elements, or undefined if nothing has happened because something must see each element move.
+   */
   splice(offset: number, count: number, values: readonly unknown[]): unknown[] | undefined {
     const { raw, tracker } = this;
     const isObserved = tracker.observer !== undefined || this.place !== undefined;
@@ -258,7 +263,10 @@ export class TrackedArray implements ProxyHandler<unknown[]> {
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "size", this.raw.length);
   }
 
-  /** Reports a length change. Stores beyond the end commute, as maxima do. A `push` also reads the length, so it does not. */
+  /**
+   * Reports a length change. Stores beyond the end commute, as maxima do. A `push` also reads the length, so it does
+   * not.
+   */
   private noteLengthWrite(commutes: boolean): void {
     if (this.tracker.observer !== undefined) this.tracker.noteWriteOf(this.raw, "size", this.raw.length, commutes);
   }

@@ -32,7 +32,8 @@ export class Overwritten implements Change {
   ) {}
 
   undo(): void {
-    // Only the value is restored, because the property may be sealed or hidden. What an accessor reads has its own entry.
+    // Only the value is restored, because the property may be sealed or hidden. What an accessor reads has its own
+    // entry.
     const { record, name, previous } = this;
     if (!isOwnAccessor(record, name)) Reflect.defineProperty(record, name, { value: previous });
   }
@@ -43,8 +44,9 @@ export class Overwritten implements Change {
 }
 
 /**
- * The places at which a rollback puts the deleted properties of a record back. Saving the order at each deletion would take
- * linear time. From its first deletion on, a large record therefore ranks its names in the order of their insertion.
+ * The places at which a rollback puts the deleted properties of a record back. Saving the order at each deletion would
+ * take linear time. From its first deletion on, a large record therefore ranks its names in the order of their
+ * insertion.
  */
 interface NameList {
   /** It lacks the names that a closure has inserted without the view. */

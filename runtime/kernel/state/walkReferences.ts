@@ -72,7 +72,10 @@ export function childrenOf(value: object): Iterable<unknown> {
   return Object.getOwnPropertyNames(value).map((name): unknown => Object.getOwnPropertyDescriptor(value, name)?.value);
 }
 
-/** Lists the enumerable properties of an object without running a getter of the author's. A view reads its own accessors. */
+/**
+ * Lists the enumerable properties of an object without running a getter of the author's. A view reads its own
+ * accessors.
+ */
 export function dataEntries(value: object): readonly (readonly [string, unknown])[] {
   if (rawOf(value) !== undefined) return Object.entries(value);
   return Object.keys(value).flatMap((name) => {

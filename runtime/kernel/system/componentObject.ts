@@ -58,13 +58,18 @@ export function takingPayload(method: Method, parameters: readonly string[] | un
 interface Copying {
   readonly className: string;
   readonly isSharedAt: (path: readonly PropertyKey[]) => boolean;
-  /** The instances that have been copied. Undefined for a driver, which shares its collaborators with the application. */
+  /**
+   * The instances that have been copied. Undefined for a driver, which shares its collaborators with the application.
+   */
   readonly instances: Set<object> | undefined;
   /** For each collection that has been copied, the property of an instance that leads to it, if there is one. */
   readonly holders: Map<object, string | undefined>;
 }
 
-/** @throws Error when an argument contains itself, the arguments contain one instance twice, or a helper's `@Durable` would have no effect. */
+/**
+ * @throws Error when an argument contains itself, the arguments contain one instance twice, or a helper's `@Durable`
+ * would have no effect.
+ */
 export function constructComponent(
   { componentClass }: Pick<DeployedComponent, "componentClass">,
   configuration: readonly unknown[],
@@ -81,7 +86,10 @@ export function constructComponent(
   return object;
 }
 
-/** The log holds only the fields of a role, so a restart would silently lose such a helper's data. The compiler reports RVN120. */
+/**
+ * The log holds only the fields of a role, so a restart would silently lose such a helper's data. The compiler reports
+ * RVN120.
+ */
 function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
   const durable = describeDurable(componentClass);
   for (const [field, root] of dataEntries(object).filter(([name]) => !durable.includes(name))) {
@@ -102,9 +110,9 @@ function refuseDurableHelpers(object: object, componentClass: RoleClass): void {
 
 /**
  * Copies the plain data in an argument, once for each path to it. A constructor may store an argument as state, and the
- * compiler assumes that no two paths, arguments or instances share a mutable object, and that no part is frozen. An injected instance of a class
- * is copied too. Functions, collaborators and instances that cannot be copied are passed by reference. The path decides what is a
- * collaborator, because the same instance may be analysed state at another.
+ * compiler assumes that no two paths, arguments or instances share a mutable object, and that no part is frozen. An
+ * injected instance of a class is copied too. Functions, collaborators and instances that cannot be copied are passed
+ * by reference. The path decides what is a collaborator, because the same instance may be analysed state at another.
  *
  * @param keys The path from the argument to the value.
  */
@@ -164,7 +172,10 @@ function requireUnshared(value: object, { className, instances }: Copying): void
 /** Every partition and restart copies the same arguments. */
 const reportedHolders = new Set<string>();
 
-/** Injected objects may communicate through a collection that they share. It may also be a constant, so this is no error. */
+/**
+ * Injected objects may communicate through a collection that they share. It may also be a constant, so this is no
+ * error.
+ */
 function warnIfShared(
   collection: object,
   keys: readonly PropertyKey[],

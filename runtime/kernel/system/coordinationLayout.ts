@@ -61,7 +61,10 @@ export function replicationOf(
   return { component: names.indexOf(component), coordinator, sends, readsClock };
 }
 
-/** Lists the implicit handlers: the control messages of the barrier, and replicated timers, which are delivered as messages. */
+/**
+ * Lists the implicit handlers: the control messages of the barrier, and replicated timers, which are delivered as
+ * messages.
+ */
 export function coordinationHandlers(
   routes: RoleRoutes,
   components: readonly DeployedComponent[],

@@ -136,7 +136,10 @@ export interface DeployedRole {
   readonly nodes: readonly DeployedNode[];
   /** The constructor arguments of each node, by id. All its components take the same. Drivers have none. */
   readonly configurations: ReadonlyMap<string, readonly unknown[]>;
-  /** Tests whether the nodes share an instance at a path of an argument with the application, because its type is not analysed. */
+  /**
+   * Tests whether the nodes share an instance at a path of an argument with the application, because its type is not
+   * analysed.
+   */
   readonly isSharedAt: (argument: number, path: readonly PropertyKey[]) => boolean;
   /** The instances of each node, by node id, then component index, then partition. */
   readonly instances: ReadonlyMap<string, readonly (readonly DeployedInstance[])[]>;
@@ -216,7 +219,10 @@ export function issuingInstances({ instances, roles }: Deployment): readonly Dep
   return instances.filter(({ role }) => roles.get(role)?.issuesOperations === true);
 }
 
-/** A rewrite is proven for the classes that the compiler saw, and its components would ignore the overrides of a subclass. */
+/**
+ * A rewrite is proven for the classes that the compiler saw, and its components would ignore the overrides of a
+ * subclass.
+ */
 function requireAnalysed(role: RoleClass, rewritten: RewrittenSystem | undefined): void {
   if (rewritten?.roles?.includes(role) !== false || Object.keys(rewritten.components).length === 0) return;
   const { name } = roleOf(role);
@@ -226,7 +232,10 @@ function requireAnalysed(role: RoleClass, rewritten: RewrittenSystem | undefined
   fail(`The rewrite ${problem}. Run a class that has @Role() in the protocol's folder, and build again.`);
 }
 
-/** Refuses components that were built for other types. They would misread input and durable state that have the current ones. */
+/**
+ * Refuses components that were built for other types. They would misread input and durable state that have the current
+ * ones.
+ */
 function checkBuiltSchema(current: ProtocolSchema | undefined, built: ProtocolSchema | undefined): void {
   if (current === undefined || built === undefined || current === built) return;
   for (const section of ["roles", "definitions"] as const) {
@@ -326,7 +335,9 @@ function checkMembers(
   }
 }
 
-/** @throws Error when an argument holds something that the compiler has not seen, and that could invalidate the rewrite. */
+/**
+ * @throws Error when an argument holds something that the compiler has not seen, and that could invalidate the rewrite.
+ */
 function checkAnalysedArguments(
   role: string,
   configurations: Members["configurations"],

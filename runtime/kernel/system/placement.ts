@@ -1,6 +1,6 @@
 /**
- * Identifies key functions by their results. The compiler's `keyCode` covers their code, but neither the environment that
- * they read, nor the dependencies of a package, nor a hand-written table.
+ * Identifies key functions by their results. The compiler's `keyCode` covers their code, but neither the environment
+ * that they read, nor the dependencies of a package, nor a hand-written table.
  */
 import { hashKey } from "../routing/partitionOf.ts";
 import type { ComponentRoute } from "../routing/routingTable.ts";

@@ -1,4 +1,6 @@
-/** The references, memberships and senders that the runtime binds to a node. Calling a method on one sends a message. */
+/**
+ * The references, memberships and senders that the runtime binds to a node. Calling a method on one sends a message.
+ */
 import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
 import { unlistedInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";

@@ -1,6 +1,6 @@
 /**
- * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the instance
- * that asked, whose payload is `{ value }` or `{ error }`.
+ * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the
+ * instance that asked, whose payload is `{ value }` or `{ error }`.
  */
 import { ERROR_CODES } from "../../../decorators/schema.ts";
 import type { DeployedAsk } from "./deployment.ts";
@@ -30,11 +30,16 @@ export type Outcome = { readonly value: unknown } | { readonly error: unknown };
 export interface Request {
   readonly ask: DeployedAsk;
   readonly asker: Target;
-  /** Undefined if no caller waits, as in a repeated round. A result that cannot be sent fails the handler all the same. */
+  /**
+   * Undefined if no caller waits, as in a repeated round. A result that cannot be sent fails the handler all the same.
+   */
   readonly address: ReplyAddress | undefined;
 }
 
-/** Decodes a reply. A role passes `findProblem`, which rejects an invalid one, because the compiler relies on the declared type. */
+/**
+ * Decodes a reply. A role passes `findProblem`, which rejects an invalid one, because the compiler relies on the
+ * declared type.
+ */
 export function readReply(
   { message, shapes }: DeployedAsk,
   from: LogicalAddress,

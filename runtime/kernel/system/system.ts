@@ -23,9 +23,10 @@ export interface RoleInstances {
 /**
  * A closed-loop client: an external role, extended by a class that issues operations.
  *
- * `request(n)` sends the messages of the client's n-th operation (counting from 0) and returns the operation's id.
- * It may instead return a promise, such as that of a call to an `@Ask` handler: the operation completes when the promise
- * settles. The handlers of the external role return the id of the operation that the received message completes, or undefined.
+ * `request(n)` sends the messages of the client's n-th operation (counting from 0) and returns the operation's id. It
+ * may instead return a promise, such as that of a call to an `@Ask` handler: the operation completes when the promise
+ * settles. The handlers of the external role return the id of the operation that the received message completes, or
+ * undefined.
  */
 export interface ClientDriver {
   /**
@@ -88,8 +89,8 @@ export interface SystemDefinition {
   /** The rewrite that `runInMemory` runs unless its options override it. `riven/unplugin` and `riven/jest` set it. */
   readonly rewritten?: RewrittenSystem;
   /**
-   * The types at the protocol's boundaries, with which input is validated. The command line, bundlers and `riven/jest` derive
-   * them from the source. Other programs get them from `rewritten/index.ts`.
+   * The types at the protocol's boundaries, with which input is validated. The command line, bundlers and `riven/jest`
+   * derive them from the source. Other programs get them from `rewritten/index.ts`.
    */
   readonly schema?: ProtocolSchema | undefined;
   /** The inputs from which `generateSystem` created the clients. Only that function sets it. */
@@ -151,8 +152,8 @@ export function system(definition: SystemDefinition): SystemDefinition {
 /**
  * Declares the nodes of one role.
  *
- * @param nodes The ids, or a count, or an object that gives each id its own constructor arguments. Counted nodes are named
- *   after the role: `participant-1`, `participant-2` and so on.
+ * @param nodes The ids, or a count, or an object that gives each id its own constructor arguments. Counted nodes are
+ *   named after the role: `participant-1`, `participant-2` and so on.
  * @param configuration The arguments of the role's constructor, for all nodes.
  * @throws RangeError when the count is not a positive integer.
  * @example

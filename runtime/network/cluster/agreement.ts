@@ -6,9 +6,10 @@
  * Two processes never run in different views: a process reports a later view only after it has stopped running, and a
  * view is used only after all processes have reported it.
  *
- * The processes also agree on whether the node starts or **recovers**. It recovers if a volatile process has a past: its log comes
- * from an incarnation that has been connected to all siblings, so that the node may have run. Each process incarnation learns that
- * about itself before it reports anything, so the answer is the same for all that run in one view.
+ * The processes also agree on whether the node starts or **recovers**. It recovers if a volatile process has a past:
+ * its log comes from an incarnation that has been connected to all siblings, so that the node may have run. Each
+ * process incarnation learns that about itself before it reports anything, so the answer is the same for all that run
+ * in one view.
  */
 
 export interface NodeShape {
@@ -21,7 +22,9 @@ export interface NodeShape {
 
 /** What a process tells its siblings on connecting and after every change. */
 export interface Report {
-  /** The latest known incarnation of each volatile process, in the order of {@link NodeShape.volatile}; 0 if unknown. */
+  /**
+   * The latest known incarnation of each volatile process, in the order of {@link NodeShape.volatile}; 0 if unknown.
+   */
   readonly view: readonly number[];
   /** `connected` means that the process has a report from every sibling. */
   readonly phase: "waiting" | "connected" | "running";
@@ -37,7 +40,9 @@ export interface Agreement {
   /** The latest report of each connected sibling, in the order of {@link NodeShape.processes}. */
   readonly reports: readonly (Report | null)[];
   readonly isRunning: boolean;
-  /** True if the node runs its recovery handlers in this view. Until the process runs, it speaks only of its own past. */
+  /**
+   * True if the node runs its recovery handlers in this view. Until the process runs, it speaks only of its own past.
+   */
   readonly recovers: boolean;
 }
 

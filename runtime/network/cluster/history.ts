@@ -1,6 +1,6 @@
 /**
- * Decides whether a data directory is an old copy. A directory cannot tell by itself, so every process durably remembers
- * the latest incarnation of each of its peers.
+ * Decides whether a data directory is an old copy. A directory cannot tell by itself, so every process durably
+ * remembers the latest incarnation of each of its peers.
  */
 import { objectOf } from "./clusterFile.ts";
 
@@ -9,8 +9,8 @@ export interface History {
   /** The latest process incarnation. */
   readonly incarnation: number;
   /**
-   * A random mark for each of the latest incarnations. An old copy can catch up with the number by restarting, but it never
-   * has the mark that a peer saw under that number.
+   * A random mark for each of the latest incarnations. An old copy can catch up with the number by restarting, but it
+   * never has the mark that a peer saw under that number.
    */
   readonly lineage?: readonly string[] | undefined;
   /** Names the `riven cluster scatter` that wrote the directory. A later one sorts higher. */

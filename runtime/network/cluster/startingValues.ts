@@ -1,6 +1,7 @@
 /**
- * The processes of one node stand for one object, so they must start from equal values. Each evaluates the system's module by itself,
- * and with `instances(Server, 1, process.env.SECRET ?? randomUUID())` each would sign with a secret of its own.
+ * The processes of one node stand for one object, so they must start from equal values. Each evaluates the system's
+ * module by itself, and with `instances(Server, 1, process.env.SECRET ?? randomUUID())` each would sign with a secret
+ * of its own.
  */
 import { digestsOf, type IsExempt, type StartingValue } from "../../kernel/constants/digests.ts";
 import { findConstant, isObject, mayChange } from "../../kernel/constants/moduleConstant.ts";

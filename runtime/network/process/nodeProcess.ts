@@ -1,4 +1,6 @@
-/** One server process, through all of its incarnations. `riven start`, `riven run` and `riven relay` all run this class. */
+/**
+ * One server process, through all of its incarnations. `riven start`, `riven run` and `riven relay` all run this class.
+ */
 import { setTimeout as elapse } from "node:timers/promises";
 import {
   advance,
@@ -30,7 +32,10 @@ export interface ProcessStore {
   beginIncarnation(): number | Promise<number>;
   /** Is called after the logs have been opened, and before anything is handled. */
   recordLogs(): void | Promise<void>;
-  /** True until {@link ProcessStore.recordJoin}. The logs of a new process do not mean that its node has run. @defaultValue false */
+  /**
+   * True until {@link ProcessStore.recordJoin}. The logs of a new process do not mean that its node has
+   * run. @defaultValue false
+   */
   readonly isNew?: boolean;
   /** Is called before the process lets its node run. The record must be durable on return. */
   recordJoin?(): void;
@@ -272,7 +277,9 @@ export class NodeProcess {
     if (after.isRunning && !before.isRunning) this.#startHosts(incarnation);
   }
 
-  /** Ends the time in which a restart counts as a first start, before a sibling can run on the report of this agreement. */
+  /**
+   * Ends the time in which a restart counts as a first start, before a sibling can run on the report of this agreement.
+   */
   #recordJoin(agreement: Agreement): void {
     if (this.#store?.isNew === true && reportOf(agreement).phase !== "waiting") this.#store.recordJoin?.();
   }

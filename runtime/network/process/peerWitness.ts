@@ -1,4 +1,6 @@
-/** Keeps a process whose directory is an old copy from serving, by comparing its history with what its peers remember. */
+/**
+ * Keeps a process whose directory is an old copy from serving, by comparing its history with what its peers remember.
+ */
 import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { ClusterFile, ClusterProcess } from "../cluster/clusterFile.ts";
@@ -60,8 +62,8 @@ export class PeerWitness implements Witness {
   }
 
   /**
-   * Asks the reachable processes about this one, and then calls `serve`. If a peer that has refused the directory before does
-   * not answer, it keeps asking in the background.
+   * Asks the reachable processes about this one, and then calls `serve`. If a peer that has refused the directory
+   * before does not answer, it keeps asking in the background.
    *
    * @throws Error when the directory is an old copy.
    */

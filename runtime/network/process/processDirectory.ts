@@ -26,9 +26,14 @@ export interface ProcessRecord extends History {
   readonly instances: readonly string[];
   /** The latest incarnation of each peer that this process has been connected to. */
   readonly seen?: { readonly [process: string]: Sighting } | undefined;
-  /** A peer that has found this directory to be an old copy. The process does not serve until that peer withdraws this. */
+  /**
+   * A peer that has found this directory to be an old copy. The process does not serve until that peer withdraws this.
+   */
   readonly refusedBy?: string | undefined;
-  /** The values of `Layout.stamp` that belong with this file: two while an incarnation begins. The empty text means none. */
+  /**
+   * The values of `Layout.stamp` that belong with this file: two while an incarnation begins. The empty text means
+   * none.
+   */
   readonly stamps?: readonly string[] | undefined;
   /** True from the formatting until the process has first been connected to all of its siblings. */
   readonly isNew?: boolean | undefined;

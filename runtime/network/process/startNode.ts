@@ -46,7 +46,10 @@ export interface StartNodeOptions extends Program, AccessOptions {
 export interface RunningNode {
   /** True while the process runs in a node incarnation, as `/readyz` reports. */
   readonly isReady: boolean;
-  /** Resolves after {@link stop}. Rejects if the storage fails or proves to be an old copy, after which the process serves nothing. */
+  /**
+   * Resolves after {@link stop}. Rejects if the storage fails or proves to be an old copy, after which the process
+   * serves nothing.
+   */
   readonly stopped: Promise<void>;
   /** Finishes the accepted work, disconnects, and syncs and seals the logs. */
   stop(): Promise<void>;
@@ -89,7 +92,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
         .map((one) => [one.name, one.instances]),
     );
   const { timeZone, locale } = Intl.DateTimeFormat().resolvedOptions();
-  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their time zone and locale.
+  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their
+  // time zone and locale.
   const base = contractOfCluster(deployment, file, node.role, options.build);
   const contract = {
     ...base,
@@ -224,7 +228,10 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   };
 }
 
-/** Lists the processes whose logs must agree with those of `own`: a durable coordinated component, or the ends of logged channels. */
+/**
+ * Lists the processes whose logs must agree with those of `own`: a durable coordinated component, or the ends of logged
+ * channels.
+ */
 function sharersOf(
   { roles, table }: Deployment,
   placements: readonly Placement[],

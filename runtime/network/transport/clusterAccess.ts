@@ -15,7 +15,9 @@ export interface AccessOptions {
   readonly cluster: string | ClusterFile;
   /** The directory that holds `ca.crt`, `tls.crt` and `tls.key`. They are read again when they change. */
   readonly tls?: string | undefined;
-  /** Uses plain TCP instead of TLS, which lets any local process speak as any node. All addresses must be on loopback. */
+  /**
+   * Uses plain TCP instead of TLS, which lets any local process speak as any node. All addresses must be on loopback.
+   */
   readonly insecureLoopback?: boolean | undefined;
 }
 

@@ -18,7 +18,9 @@ export interface Address {
   readonly port: number;
 }
 
-/** A connection whose peer has a certificate of the cluster. It begins with the frames of a handshake, which are JSON. */
+/**
+ * A connection whose peer has a certificate of the cluster. It begins with the frames of a handshake, which are JSON.
+ */
 export class Connection {
   readonly socket: Socket;
   /** The identities in the peer's certificate. Undefined on plain TCP, where the peer may claim any. */

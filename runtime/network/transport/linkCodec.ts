@@ -23,7 +23,9 @@ export interface Peer {
   readonly kind: "client" | "server" | "sibling";
 }
 
-/** The numbers on the wire. Those from `nodes` and `instances` upwards stand for the external nodes that a link names. */
+/**
+ * The numbers on the wire. Those from `nodes` and `instances` upwards stand for the external nodes that a link names.
+ */
 export interface Numbering {
   readonly deployment: Deployment;
   readonly handlers: ReadonlyMap<string, number>;
@@ -160,7 +162,9 @@ export class LinkDecoder {
     return acknowledgement;
   }
 
-  /** Only siblings may use internal channels and carry another sender. A client's role is checked later, with a reply. */
+  /**
+   * Only siblings may use internal channels and carry another sender. A client's role is checked later, with a reply.
+   */
   #checkSender(from: LogicalAddress, to: DeployedInstance, name: string): void {
     if (!this.#peerNodes.has(from)) throw new FrameError("a message with a forged sender");
     const handler = this.#numbering.deployment.roles.get(to.role)?.handlers.get(name);

@@ -1,4 +1,6 @@
-/** Authenticates processes by mutual TLS. A certificate's URI names a logical node: `spiffe://<cluster>/<Role>/<id>`. */
+/**
+ * Authenticates processes by mutual TLS. A certificate's URI names a logical node: `spiffe://<cluster>/<Role>/<id>`.
+ */
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -73,7 +75,9 @@ export class Credentials {
     );
   }
 
-  /** Adopts changed files for new connections. Unusable files, as in the middle of a rotation, are logged and ignored. */
+  /**
+   * Adopts changed files for new connections. Unusable files, as in the middle of a rotation, are logged and ignored.
+   */
   reload(log: Log): void {
     try {
       const files = readFiles(this.#directory);

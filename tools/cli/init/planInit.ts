@@ -90,7 +90,9 @@ const NEW_CONFIG = `{
 }
 `;
 
-/** @param sources Absolute path of the folder for protocols. Editors read plugins from the configuration that covers it. */
+/**
+ * @param sources Absolute path of the folder for protocols. Editors read plugins from the configuration that covers it.
+ */
 function configureTypeScript(folder: string, sources: string, hasPlugins: boolean): readonly Change[] {
   const config = existsSync(join(folder, "tsconfig.json")) ? nearestConfig(sources) : undefined;
   const path = config === undefined ? "tsconfig.json" : displayPath(config, folder);

@@ -25,7 +25,8 @@ export interface DataOptions {
 export const CLUSTER_HELP = `the cluster file, which supplies the nodes and the partition count (default for gathered data: ${CLUSTER_FILE})`;
 
 /**
- * Lays out the system that will run on a directory. The nodes of a cluster are those of its file, and not those of `run.ts`.
+ * Lays out the system that will run on a directory. The nodes of a cluster are those of its file, and not those of
+ * `run.ts`.
  *
  * @throws Error when the cluster file is unusable, or describes another cluster.
  */

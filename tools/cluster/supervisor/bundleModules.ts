@@ -77,8 +77,8 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
 }
 
 /**
- * Makes the project's packages visible from the bundle's temporary folder. A library may resolve its plugins from the file
- * of its caller, as pino does for a transport.
+ * Makes the project's packages visible from the bundle's temporary folder. A library may resolve its plugins from the
+ * file of its caller, as pino does for a transport.
  */
 function linkPackages(inputs: readonly string[], folder: string): void {
   const [riven] = inputs
@@ -164,7 +164,8 @@ const installedPackages = (
         if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))
           return { path, external: true };
         if (!isInstalledJavaScript(found.path)) {
-          // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer it.
+          // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer
+          // it.
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
           // esbuild finds the nearest configuration only for a path that it has resolved itself.
           if (tsconfig === undefined && source === found.path) return undefined;
@@ -174,7 +175,8 @@ const installedPackages = (
           return kind === "require-call" || isEsModule(found.path)
             ? { path, external: true }
             : { path, namespace: COMMONJS };
-        // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a default import means.
+        // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a
+        // default import means.
         if (standaloneRoot !== undefined || isProjectModule(found.path)) return undefined;
         if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
           return undefined;

@@ -49,9 +49,9 @@ export interface LaunchOptions extends RunOptions {
   /** Omits TLS, to measure its cost. Any local process can then take part in the run. */
   readonly plainTcp?: boolean | undefined;
   /**
-   * Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. A benchmark that gives each
-   * process a fraction of a core sets it. Heartbeats would otherwise use much of that fraction, and the pauses that enforce it
-   * would look like overload.
+   * Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. A benchmark that gives
+   * each process a fraction of a core sets it. Heartbeats would otherwise use much of that fraction, and the pauses
+   * that enforce it would look like overload.
    *
    * @defaultValue 1
    */
@@ -69,7 +69,8 @@ const JOIN_SECONDS = 3;
 
 /**
  * A system that runs with one operating-system process per instance, over mutual TLS on loopback. It restarts a process
- * that crashes. It can also kill and profile the processes, and measure the system under load. Call {@link RunningSystem.stop} to end the processes.
+ * that crashes. It can also kill and profile the processes, and measure the system under load. Call
+ * {@link RunningSystem.stop} to end the processes.
  *
  * @example
  * import voting from "./run.ts";

@@ -1,6 +1,6 @@
 /**
- * Edits a module without adding or removing a line, so that stack traces keep their line numbers even without a source map.
- * `magic-string` is an ES module, which a user's Jest could not load from here.
+ * Edits a module without adding or removing a line, so that stack traces keep their line numbers even without a source
+ * map. `magic-string` is an ES module, which a user's Jest could not load from here.
  */
 import { createRequire } from "node:module";
 import type { Node } from "@babel/types";
@@ -11,7 +11,10 @@ interface Edit {
   readonly start: number;
   readonly end: number;
   readonly text: string;
-  /** Orders the edits at one position: the ends of expressions from the inside out, `RANKS`, and the starts from the outside in. */
+  /**
+   * Orders the edits at one position: the ends of expressions from the inside out, `RANKS`, and the starts from the
+   * outside in.
+   */
   readonly rank: number;
 }
 
@@ -54,7 +57,9 @@ export class Edits {
       this.#edits.push({ start: startOf(first), end: startOf(first), text, rank: RANKS.beforeStatement });
   }
 
-  /** Surrounds an expression, in parentheses. In code without semicolons, these must not join it to a neighbouring line. */
+  /**
+   * Surrounds an expression, in parentheses. In code without semicolons, these must not join it to a neighbouring line.
+   */
   wrap(path: Path, before: string, after = ""): void {
     const { node } = path;
     const statement = closest(path, (one) => /Statement$|^Class.*Property$|Declaration$/.test(one.node.type));
@@ -67,7 +72,9 @@ export class Edits {
     this.#edits.push({ start: endOf(node), end: endOf(node), text: ";", rank: RANKS.semicolon });
   }
 
-  /** Finds the next token of a kind, or else returns `limit`. Only punctuation, keywords and comments may precede it. */
+  /**
+   * Finds the next token of a kind, or else returns `limit`. Only punctuation, keywords and comments may precede it.
+   */
   find(token: string, from: number, limit = this.source.length): number {
     const skipped = /\/\/.*|\/\*[^]*?\*\/|[^]/y;
     skipped.lastIndex = from;

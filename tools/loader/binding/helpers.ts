@@ -1,7 +1,7 @@
 /**
- * The code that follows each bound module. `$riven()` returns the object of decorators/ambient.ts, with the helpers below. It is
- * hoisted, because a cyclic import can call a module's functions before the module runs. It takes every global from
- * `globalThis`, because the module may declare a `Proxy` or a `Symbol` of its own.
+ * The code that follows each bound module. `$riven()` returns the object of decorators/ambient.ts, with the helpers
+ * below. It is hoisted, because a cyclic import can call a module's functions before the module runs. It takes every
+ * global from `globalThis`, because the module may declare a `Proxy` or a `Symbol` of its own.
  */
 import { SET_NAME } from "./keepNames.ts";
 import { NATIVE_DRIVER } from "./lowerAsync.ts";
@@ -78,7 +78,8 @@ ambient.loop = () => new Loop();`;
 
 /**
  * `wrap(value, name)` gives a value of Node the same proxy each time, if it needs one:
- * - An input or a timer looks up the host when it is called. A test may put the proxy back where the host finds it, hence `isBusy`.
+ * - An input or a timer looks up the host when it is called. A test may put the proxy back where the host finds it,
+ *   hence `isBusy`.
  * - A function that would misread the views of the state gets plain arguments.
  * - `assert.ok` gets a default message, because Node's own quotes the source file, and so would differ after a rewrite.
  * - A module wraps its members, except for a stub that a test has installed, and expects to find again outside a host.

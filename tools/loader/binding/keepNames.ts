@@ -20,10 +20,10 @@ export function keepClassName(path: Path, edits: Edits): void {
 }
 
 /**
- * Edits the output of esbuild's `keepNames`, without moving any code of the author. Naming a closure costs more than creating it,
- * so a function that gets the right name from its place is no longer named again. If the bundler has renamed its variable, as in
- * `const resolve2 = __name(() => {}, "resolve")`, it gets such a place: `({ resolve: () => {} }).resolve`. The helper is hoisted for
- * cyclic imports.
+ * Edits the output of esbuild's `keepNames`, without moving any code of the author. Naming a closure costs more than
+ * creating it, so a function that gets the right name from its place is no longer named again. If the bundler has
+ * renamed its variable, as in `const resolve2 = __name(() => {}, "resolve")`, it gets such a place:
+ * `({ resolve: () => {} }).resolve`. The helper is hoisted for cyclic imports.
  */
 export function withCheapNames(code: string): string {
   const helper = /^var (__name\d*) = \(target, value\) => __defProp.*;$/m.exec(code);

@@ -1,4 +1,7 @@
-/** Lists what the callback of a timer can reach, so that a host need not assume that it holds all that its creator has used. */
+/**
+ * Lists what the callback of a timer can reach, so that a host need not assume that it holds all that its creator has
+ * used.
+ */
 import {
   closest,
   endOf,
@@ -13,8 +16,9 @@ import {
 } from "./syntax.ts";
 
 /**
- * Returns an expression such as `[[this], [m, "id"]]`, which has each captured value with the properties that the arrow function
- * loads from it. Returns undefined if a captured variable can change, or cannot be named. The constants of a module hold no state.
+ * Returns an expression such as `[[this], [m, "id"]]`, which has each captured value with the properties that the arrow
+ * function loads from it. Returns undefined if a captured variable can change, or cannot be named. The constants of a
+ * module hold no state.
  */
 export function listCaptures(arrow: Path, paths: readonly Path[], resolve: Resolver): string | undefined {
   const captures = new Set<string>();

@@ -1,7 +1,8 @@
 /**
- * Turns each `async` function into a plain one that runs its parameters and its body as a generator, which a host can resume
- * synchronously. `async get({ key }) { … }` becomes `get(_0) { return $riven().__async(this, arguments, function* get$({ key }) { … }, …); }`.
- * Vitest finds the fixtures of a test in this form, which is that of esbuild.
+ * Turns each `async` function into a plain one that runs its parameters and its body as a generator, which a host can
+ * resume synchronously. `async get({ key }) { … }` becomes
+ * `get(_0) { return $riven().__async(this, arguments, function* get$({ key }) { … }, …); }`. Vitest finds the fixtures
+ * of a test in this form, which is that of esbuild.
  */
 import type { ForOfStatement, Function as FunctionNode, Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
@@ -18,7 +19,10 @@ import {
   type Use,
 } from "./syntax.ts";
 
-/** Drives the generator outside a host. Each function has its own copy, so that stack traces show where the callers wait. */
+/**
+ * Drives the generator outside a host. Each function has its own copy, so that stack traces show where the callers
+ * wait.
+ */
 export const NATIVE_DRIVER =
   "async ($) => { while ($.step()) try { $.value = await $.value; } catch (e) { $.fail(e); } return $.value; }";
 
@@ -129,8 +133,9 @@ export function lowerAsync(paths: readonly Path[], edits: Edits, sharesDriver = 
 }
 
 /**
- * Tests whether every call of a function sees the same variables around it, so that one generator function serves all calls.
- * That holds for the members of a class, and for a declared function, unless the code around them runs more than once.
+ * Tests whether every call of a function sees the same variables around it, so that one generator function serves all
+ * calls. That holds for the members of a class, and for a declared function, unless the code around them runs more than
+ * once.
  */
 function hasFixedScope(path: Path, hasSimpleParameters: boolean): boolean {
   const { node, parent, key } = path;
@@ -156,7 +161,10 @@ function isField(node: Node | undefined): boolean {
   return node !== undefined && FIELDS.has(node.type);
 }
 
-/** Turns `for await` into a plain loop over at most one element, which an outer loop repeats. Jumps and labels keep their meaning. */
+/**
+ * Turns `for await` into a plain loop over at most one element, which an outer loop repeats. Jumps and labels keep
+ * their meaning.
+ */
 function lowerLoop(path: Path, loop: ForOfStatement, edits: Edits): void {
   let labelled = path;
   while (labelled.parent?.node.type === "LabeledStatement") labelled = labelled.parent;

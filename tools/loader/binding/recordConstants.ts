@@ -1,13 +1,17 @@
 /**
- * Makes a module record its top-level variables, so that a rewritten system can later freeze those on which it relies. The loader
- * freezes nothing itself: it does not know the plan, and a test of the plain class may stub what it likes. It copies the content
- * of each constant instead, by which runtime/kernel/constants finds a change that came before the start.
+ * Makes a module record its top-level variables, so that a rewritten system can later freeze those on which it relies.
+ * The loader freezes nothing itself: it does not know the plan, and a test of the plain class may stub what it likes.
+ * It copies the content of each constant instead, by which runtime/kernel/constants finds a change that came before the
+ * start.
  */
 import type { Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
 import { closest, endOf, isFunction, isVariable, isWritten, resolverOf, startOf, type Path } from "./syntax.ts";
 
-/** Implements `LoadedModules` of decorators/constants.ts. The walk stops at the instances of packages, which may reach the whole heap. */
+/**
+ * Implements `LoadedModules` of decorators/constants.ts. The walk stops at the instances of packages, which may reach
+ * the whole heap.
+ */
 export const LOADED_MODULES = `
 const { Array, Date, Set } = globalThis;
 const types = globalThis.process?.getBuiltinModule?.("node:util").types;
@@ -133,7 +137,10 @@ function isDefaultData({ node, parent, key }: Path): boolean {
   return isDefault && node.type !== "Identifier" && !isFunction(node) && !node.type.startsWith("Class");
 }
 
-/** Tests for the object in a write such as `LIMITS.plans.free = 0`, whose path begins with a top-level variable or an import. */
+/**
+ * Tests for the object in a write such as `LIMITS.plans.free = 0`, whose path begins with a top-level variable or an
+ * import.
+ */
 function isWrittenConstant(path: Path, isTopLevel: (name: string, from: Path) => boolean): boolean {
   const { parent, key } = path;
   if (key !== "object" || parent?.node.type !== "MemberExpression" || !isWritten(parent)) return false;

@@ -50,7 +50,10 @@ export function isFunction(node: Node): node is FunctionNode {
   return "params" in node;
 }
 
-/** Finds the innermost ancestor that passes a test. The key and the decorators of a member are evaluated outside that member. */
+/**
+ * Finds the innermost ancestor that passes a test. The key and the decorators of a member are evaluated outside that
+ * member.
+ */
 export function closest(path: Path, test: (ancestor: Path) => boolean): Path | undefined {
   for (let child = path; child.parent !== undefined; child = child.parent)
     if (child.key !== "key" && child.key !== "decorators" && test(child.parent)) return child.parent;
@@ -139,7 +142,10 @@ export function inferredName({ parent, key }: Path): string | undefined {
   return target && target.type === "Identifier" ? target.name : "";
 }
 
-/** `native` stands for syntax that would change its meaning in a generator. Such a function stays as it is, and a host rejects its promise. */
+/**
+ * `native` stands for syntax that would change its meaning in a generator. Such a function stays as it is, and a host
+ * rejects its promise.
+ */
 export type Use = "this" | "super" | "arguments" | "native";
 
 /** Lists the arrow functions around a node, and then the code whose `this` they share. */

@@ -8,8 +8,8 @@ const FIRINGS = 3;
 /** The number of additional firings at quiescence, which let work that waits for the timer complete. */
 const FIRINGS_AT_QUIESCENCE = 4;
 /**
- * The number of callbacks and deadlines that fire before quiescence, which each run draws. If all could, most requests would
- * meet their deadline, because a reply takes two steps and a deadline only one.
+ * The number of callbacks and deadlines that fire before quiescence, which each run draws. If all could, most requests
+ * would meet their deadline, because a reply takes two steps and a deadline only one.
  */
 const EARLY_CALLBACKS = [0, 1, 2, 5, 20] as const;
 /** A callback always fires if fewer than this many callbacks led to it. A run has finitely many of those. */
@@ -27,7 +27,10 @@ interface Caused {
 export class OneShots {
   readonly #choose: Choose;
   readonly #fired = new Map<string, number>();
-  /** The number of callbacks that led to each callback that has not fired yet, by key, and to the activations after them. */
+  /**
+   * The number of callbacks that led to each callback that has not fired yet, by key, and to the activations after
+   * them.
+   */
   readonly #generations = new Map<string | Caused | undefined, number>();
   #early: number | undefined;
 

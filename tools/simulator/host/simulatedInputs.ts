@@ -1,4 +1,6 @@
-/** Supplies the clock and the random draws of simulated hosts, and records them so that a replay can be given the same. */
+/**
+ * Supplies the clock and the random draws of simulated hosts, and records them so that a replay can be given the same.
+ */
 import { createHash } from "node:crypto";
 import type { Choose, InputKind, InputSource, InputValues } from "../../../runtime/index.ts";
 
@@ -15,8 +17,8 @@ const TICKS = [1, 0, 1, 20, 400, 1100, 11_000, 61_000, 3_600_001, -20] as const;
 const SALTS = 256;
 
 /**
- * Random values come from a counter and not from choices, because shrinking makes choices equal. Ids would then collide,
- * and code that draws until it finds a suitable one would not end.
+ * Random values come from a counter and not from choices, because shrinking makes choices equal. Ids would then
+ * collide, and code that draws until it finds a suitable one would not end.
  */
 export class SimulatedInputs implements InputSource {
   readonly #choose: Choose;
@@ -49,10 +51,11 @@ export class SimulatedInputs implements InputSource {
   }
 
   /**
-   * Constructs a host. A construction is not an activation, so its inputs are a function of `seed` instead of being recorded.
+   * Constructs a host. A construction is not an activation, so its inputs are a function of `seed` instead of being
+   * recorded.
    *
-   * @param isPartial True if each component runs only a part of the constructor. The position of a draw then says nothing,
-   *   so all draws of a kind are equal.
+   * @param isPartial True if each component runs only a part of the constructor. The position of a draw then says
+   *   nothing, so all draws of a kind are equal.
    */
   construct<T>(seed: string, isPartial: boolean, create: () => T): T {
     this.#construction = { seed, counts: isPartial ? undefined : new Map() };

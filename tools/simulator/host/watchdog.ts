@@ -1,9 +1,9 @@
 /**
  * Ends simulated code that runs without bound. The time limit also bounds what a loop can allocate.
  *
- * A limit for each activation would cost more than most activations. A whole run therefore gets one limit first, and only a run
- * that may contain a slow activation is repeated with a limit for each. A slow machine thus changes the time that a run takes, and not
- * its verdict.
+ * A limit for each activation would cost more than most activations. A whole run therefore gets one limit first, and
+ * only a run that may contain a slow activation is repeated with a limit for each. A slow machine thus changes the time
+ * that a run takes, and not its verdict.
  */
 import { Script } from "node:vm";
 import { isDeepStrictEqual } from "node:util";
@@ -91,8 +91,8 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
 }
 
 /**
- * Calls the deterministic function `run`, and calls it again under a guard if it takes long. An activation that then exceeds
- * 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises.
+ * Calls the deterministic function `run`, and calls it again under a guard if it takes long. An activation that then
+ * exceeds 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises.
  *
  * @param campaign Any object that is the same for runs of a similar length.
  * @example
@@ -152,7 +152,10 @@ interface Attempt {
   isStarved: boolean;
 }
 
-/** A garbage collection can exceed the limit in any activation, but only a runaway exceeds it in the same activation twice. */
+/**
+ * A garbage collection can exceed the limit in any activation, but only a runaway exceeds it in the same activation
+ * twice.
+ */
 function isConclusive({ terminated, isStarved }: Attempt, previous: Attempt | undefined): boolean {
   return terminated.length === 0 || (!isStarved && isDeepStrictEqual(terminated, previous?.terminated));
 }

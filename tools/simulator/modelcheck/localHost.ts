@@ -2,8 +2,8 @@
  * Runs one instance for the model checker: the real host and class, with simulated storage and clock. Its state is a
  * function of its inputs, and `describe` serialises all of it.
  *
- * A generator or a closure cannot be serialised. While the instance may have a continuation, it is therefore described by its
- * last state without one, and by the inputs since then.
+ * A generator or a closure cannot be serialised. While the instance may have a continuation, it is therefore described
+ * by its last state without one, and by the inputs since then.
  */
 import { isSink } from "../../../decorators/sink.ts";
 import {
@@ -202,7 +202,10 @@ export class LocalHost {
     return view;
   }
 
-  /** Tests whether anything could still resume a continuation: a timer, a request, or a promise or resolver in the state. */
+  /**
+   * Tests whether anything could still resume a continuation: a timer, a request, or a promise or resolver in the
+   * state.
+   */
   #isSuspended(state: readonly unknown[]): boolean {
     let found = this.#clock.pending.some(({ handler }) => resumptionOf(handler) !== undefined);
     walkReferences(state, (value) => (found ||= typeof value === "function" ? !isSink(value) : OPAQUE in value));

@@ -45,8 +45,8 @@ export interface Access {
 }
 
 /**
- * Omits the accesses to fields that their handler only logs or counts in, and marks the reads that may only be logged. The routing table
- * lists both, for one component or for any. A continuation counts as the handler that has created it.
+ * Omits the accesses to fields that their handler only logs or counts in, and marks the reads that may only be logged.
+ * The routing table lists both, for one component or for any. A continuation counts as the handler that has created it.
  *
  * @example
  * const accesses = withoutSinks(step.accesses, deployment, { role: "Locker", component: "main" }, "store");
@@ -100,7 +100,8 @@ function lastAccessBefore(accesses: readonly Access[], index: number, cell: Cell
 }
 
 /**
- * Tests whether a printed value names a kind of container, or contains a bracket. Equal texts then do not imply equal values.
+ * Tests whether a printed value names a kind of container, or contains a bracket. Equal texts then do not imply equal
+ * values.
  *
  * @example
  * isContainer("a record"); // true

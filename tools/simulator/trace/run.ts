@@ -92,7 +92,10 @@ export interface Fragment {
 /** The first error that no code of a step handled. */
 export interface Failure {
   readonly error: unknown;
-  /** True for a fault, and false for an exception. After a fault, the step has no writes, and no message but a rejection. */
+  /**
+   * True for a fault, and false for an exception. After a fault, the step has no writes, and no message but a
+   * rejection.
+   */
   readonly isRolledBack: boolean;
   /** The request that was rejected with the error. Another handler or a timer may have woken it. */
   readonly request?: string;
@@ -260,7 +263,9 @@ export interface SimulatedRun {
   readonly durable: ReadonlyMap<DeployedNode, readonly StoredByInstance[]>;
   /** One sentence for each message whose payload or sender failed input validation. */
   readonly rejections: readonly string[];
-  /** Present if the run ended early, because a handler touched state that its instance or its routing key does not own. */
+  /**
+   * Present if the run ended early, because a handler touched state that its instance or its routing key does not own.
+   */
   readonly violation?: OwnershipError | undefined;
   /** Failures outside the handlers of roles, such as unhandled messages and drivers that threw. */
   readonly problems: readonly string[];

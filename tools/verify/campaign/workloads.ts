@@ -73,7 +73,10 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Tests whether a system has invariants that no workload checks. Only the author's own clients are known to respect them. */
+/**
+ * Tests whether a system has invariants that no workload checks. Only the author's own clients are known to respect
+ * them.
+ */
 export function skipsInvariants(workloads: readonly Workload[]): boolean {
   return (
     workloads.every(({ name }) => name !== "declared") &&

@@ -61,7 +61,10 @@ function findDivergentReplica(
   return undefined;
 }
 
-/** A stored value: a leaf with text, or a branch with entries by key. The keys of a Set are its elements. Only an array has a length. */
+/**
+ * A stored value: a leaf with text, or a branch with entries by key. The keys of a Set are its elements. Only an array
+ * has a length.
+ */
 type Tree =
   | { readonly text: string; readonly entries?: ReadonlyMap<string, Tree>; readonly length?: number | undefined }
   | undefined;

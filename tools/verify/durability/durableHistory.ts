@@ -299,7 +299,10 @@ export class DurableHistory {
 
 const NO_DEPENDENCIES: ReadonlySet<Activation> = new Set();
 
-/** Tests whether an activation left a read to a forward, and the original could have lost the input of the cell's writer. */
+/**
+ * Tests whether an activation left a read to a forward, and the original could have lost the input of the cell's
+ * writer.
+ */
 function bindsInstanceOnly(activation: Activation, cell: Cell, { cause }: Activation): boolean {
   if (cause.kind === "start" || cause.kind === "recover") return false;
   const forwarded = forwardedFragments(activation);

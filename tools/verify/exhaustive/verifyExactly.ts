@@ -93,7 +93,8 @@ const now = performance.now.bind(performance);
  * are checked smallest first, because most violations already appear in small ones.
  *
  * @throws HostCallError if the system's code reads the clock or draws a random value.
- * @throws Error if the rewritten system does not match the original's roles, or if an activation outlasts the time limit.
+ * @throws Error if the rewritten system does not match the original's roles, or if an activation outlasts the time
+ * limit.
  * @example
  * ```ts
  * const { verdict, checks } = verifyExactly({ system, rewritten, clients: 2, operations: 1 });

@@ -7,8 +7,9 @@ import { describeMessage } from "../describe.ts";
 import type { Problem } from "../verdict.ts";
 
 /**
- * Finds the first two messages to the handlers of one declaration, at one node, that agree on a determinant but differ on its dependent
- * column. Routing relies on the assumption, so this violation takes precedence over the differences that it causes.
+ * Finds the first two messages to the handlers of one declaration, at one node, that agree on a determinant but differ
+ * on its dependent column. Routing relies on the assumption, so this violation takes precedence over the differences
+ * that it causes.
  */
 export function findViolatedAssumption(run: SimulatedRun): Problem | undefined {
   const first = new Map<string, LogicalMessage>();

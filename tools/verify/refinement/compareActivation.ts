@@ -104,7 +104,8 @@ function compareReads(
   const accesses = fragments
     .flatMap((fragment) => fragment.accesses)
     .filter((access) => access.kind !== "read" || !isAboveRoutingKey(deployment, access));
-  // A membrane learns the aliases of a container as handlers use them, so after a restart it reports a write under fewer paths.
+  // A membrane learns the aliases of a container as handlers use them, so after a restart it reports a write under
+  // fewer paths.
   const changed = new Set(changesOf(original.accesses).map(({ cell }) => cell.name));
   const firstChange = fragments.length > 1 ? -1 : accesses.findIndex(({ kind }) => kind !== "read");
   const isComparable = ({ cell, kind }: Access, at: number): boolean =>
@@ -204,8 +205,9 @@ function readsBeforeChanges(accesses: readonly Access[]): Observed {
 }
 
 /**
- * Compares the last reads of a cell if equally many changes follow them. A forward may carry an operand that the original never evaluates, as in
- * an empty loop, so that one system's last read precedes a write and the other's follows it.
+ * Compares the last reads of a cell if equally many changes follow them. A forward may carry an operand that the
+ * original never evaluates, as in an empty loop, so that one system's last read precedes a write and the other's
+ * follows it.
  */
 function lastReadDifference(
   rewritten: readonly Access[],

@@ -191,7 +191,10 @@ function perform(
   }
 }
 
-/** Lists what an activation has read from the clock and drawn. A sliced handler draws upstream, so the order is the original's. */
+/**
+ * Lists what an activation has read from the clock and drawn. A sliced handler draws upstream, so the order is the
+ * original's.
+ */
 function inputsOf({ fragments, undone }: Activation): readonly RecordedInput[] {
   return [...fragments, ...undone].sort((a, b) => a.at - b.at).flatMap(({ inputs }) => inputs);
 }

@@ -1,6 +1,7 @@
 /**
- * Extends the watchdog to activations that end the whole process, as one huge allocation does. The process keeps the name of the
- * running activation in a file. If it dies, its parent starts it again, and that activation then fails without being run.
+ * Extends the watchdog to activations that end the whole process, as one huge allocation does. The process keeps the
+ * name of the running activation in a file. If it dies, its parent starts it again, and that activation then fails
+ * without being run.
  */
 import { createHash } from "node:crypto";
 import { openSync, writeSync } from "node:fs";

@@ -13,7 +13,10 @@ const SAMPLES = 300;
 /** Changing the time zone empties the caches of V8, so fewer messages are compared in other zones. */
 const ZONED_SAMPLES = 30;
 
-/** Offsets of the clock in milliseconds, which differ in every unit from years down, fixed results of `Math.random`, and time zones. */
+/**
+ * Offsets of the clock in milliseconds, which differ in every unit from years down, fixed results of `Math.random`, and
+ * time zones.
+ */
 const ENVIRONMENTS = [
   { offset: 35_000_000_123, random: 0, zone: "Pacific/Pago_Pago" },
   { offset: -75_123_456_789, random: 0.999_999, zone: "Asia/Kathmandu" },

@@ -1,4 +1,7 @@
-/** The verifier's process: reads a job from standard input, and writes the report to file descriptor 3. Its argument is a file in a scratch folder. */
+/**
+ * The verifier's process: reads a job from standard input, and writes the report to file descriptor 3. Its argument is
+ * a file in a scratch folder.
+ */
 import { writeFileSync } from "node:fs";
 import { json } from "node:stream/consumers";
 import { tuneV8ForShortRuns } from "../../tuneV8.ts";

@@ -5,8 +5,8 @@
  *     if (voters.has(from.id)) return;
  *     this.votes.set(id, voters.add(from.id));
  *
- * The result creates an empty set if there is none, and adds the element unless it is present. It has the same effect in every
- * state, because a missing set has no elements, and a set that has the element exists already.
+ * The result creates an empty set if there is none, and adds the element unless it is present. It has the same effect
+ * in every state, because a missing set has no elements, and a set that has the element exists already.
  */
 import type { Condition, Effect, HandlerBody, WriteEffect } from "../../../model/effect.ts";
 import type { Exact } from "../../../model/exact.ts";

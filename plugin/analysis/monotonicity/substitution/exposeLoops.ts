@@ -1,5 +1,6 @@
 /**
- * The model leaves two things about loops over configuration implicit, which decide whether an effect is a function of its key:
+ * The model leaves two things about loops over configuration implicit, which decide whether an effect is a function of
+ * its key:
  *
  * - Such a loop has no guard, although it may be empty.
  * - A send to each peer has no destination, although a mark inside the loop lets only one of them receive it.

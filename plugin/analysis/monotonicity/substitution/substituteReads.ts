@@ -1,10 +1,11 @@
 /**
  * Replaces two kinds of reads by terms without state, so that the rest of the analysis needs no case for them.
  *
- * - **A settled entry** is write-once: every write stores the same function of its key, and nothing changes it afterwards. In an
- *   effect that happens only if the entry is present, its contents are that function of the key. The presence test remains.
- * - **A loop over a set or map** runs its body for each member. If nothing passes between the iterations, an effect in it is a
- *   rule with one more key, which holds for all members at once. The loop becomes a presence test of that key.
+ * - **A settled entry** is write-once: every write stores the same function of its key, and nothing changes it
+ *   afterwards. In an effect that happens only if the entry is present, its contents are that function of the key. The
+ *   presence test remains.
+ * - **A loop over a set or map** runs its body for each member. If nothing passes between the iterations, an effect in
+ *   it is a rule with one more key, which holds for all members at once. The loop becomes a presence test of that key.
  */
 import type { Access, Condition, Effect } from "../../../model/effect.ts";
 import { loopOf } from "../../../model/comprehension.ts";
@@ -125,7 +126,8 @@ function memberLoop(
   const isOnlyLoop =
     variables.every(({ loop }) => loop === variable?.loop) &&
     effect.guard.filter((one) => one.term.kind === "read" && one.term.cell === cell).length === 1;
-  // An opaque term may depend on earlier iterations, as the condition after a `break` does. A journal records their order.
+  // An opaque term may depend on earlier iterations, as the condition after a `break` does. A journal records their
+  // order.
   const isIndependent =
     (effect.kind === "write" || effect.kind === "send") &&
     within.every((one) => one.kind !== "opaque" && loopOf(one)?.loop !== variable?.loop);
@@ -160,7 +162,8 @@ function settledBy(
       sameLocation(locationOf(role, write.cell), location),
   );
   if (!isWrittenOnce || cell.keys.length < depth + Number(cell.aspect === "has")) return [];
-  // A cell that starts without a value exists before its write, so only a test of a named property's value reveals that write.
+  // A cell that starts without a value exists before its write, so only a test of a named property's value reveals that
+  // write.
   const startsBlank = initialValuesAt(role, location).some(
     (one) =>
       isUndefined(one) || (one.kind === "opaque" && isOptional(role, { ...cell, keys: cell.keys.slice(0, depth) })),

@@ -1,6 +1,6 @@
 /**
- * A named property may exist before it is set, as in `{ done: false }`. The analysis reads both `"done" in entry` and `entry.done`
- * as tests of presence, so a component must not use both for one property.
+ * A named property may exist before it is set, as in `{ done: false }`. The analysis reads both `"done" in entry` and
+ * `entry.done` as tests of presence, so a component must not use both for one property.
  */
 import type { Role } from "../../../model/protocol.ts";
 import { cellsRead } from "../../../model/term.ts";

@@ -270,7 +270,10 @@ export function nameFormula(formula: Formula, bindings: readonly Binding[]): str
   }
 }
 
-/** Tests whether a term is state, a constant, or arithmetic on these. A missing cell is the concern of `isMonotoneGuard`. */
+/**
+ * Tests whether a term is state, a constant, or arithmetic on these. A missing cell is the concern of
+ * `isMonotoneGuard`.
+ */
 function isOrdered(term: Term): boolean {
   if (term.kind === "literal") return !Number.isNaN(term.value);
   if (term.kind !== "pure") return term.kind === "read" || term.kind === "configuration";

@@ -54,14 +54,19 @@ export function sameLocation(a: readonly string[], b: readonly string[]): boolea
   return a.length === b.length && isInside(a, b);
 }
 
-/** Tests whether `inner` equals `outer` or is nested in it. A computed key of a record may name any of its properties. */
+/**
+ * Tests whether `inner` equals `outer` or is nested in it. A computed key of a record may name any of its properties.
+ */
 export function isInside(inner: readonly string[], outer: readonly string[]): boolean {
   return (
     outer.length <= inner.length && outer.every((part, i) => part === inner[i] || part === "*" || inner[i] === "*")
   );
 }
 
-/** Lists the initial values of a location that a presence test finds. A property that starts as null or undefined is absent. */
+/**
+ * Lists the initial values of a location that a presence test finds. A property that starts as null or undefined is
+ * absent.
+ */
 export function initiallyPresent(role: Role, location: readonly string[]): readonly Term[] {
   return initialValuesAt(role, location).filter((value) => location.at(-1) === "*" || !isUndefined(value));
 }

@@ -114,14 +114,16 @@ function sizeOf(term: Term): Term | undefined {
 
 const listings = new WeakMap<Cell, Cell>();
 
-/** Returns the cell that the handler reads to learn this one. A size may be that of a list which it has copied earlier. */
+/**
+ * Returns the cell that the handler reads to learn this one. A size may be that of a list which it has copied earlier.
+ */
 export function sourceOf(cell: Cell): Cell {
   return listings.get(cell) ?? cell;
 }
 
 /**
- * Tests whether a quantifier encloses another one over the same collection. A term does not say which of the two binds a
- * variable, so its name could equal that of a term with the variables swapped.
+ * Tests whether a quantifier encloses another one over the same collection. A term does not say which of the two binds
+ * a variable, so its name could equal that of a term with the variables swapped.
  */
 export const hasAmbiguousVariables = memoise((term): boolean => {
   const listOf = (one: Term): Term | undefined =>

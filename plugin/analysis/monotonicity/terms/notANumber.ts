@@ -35,8 +35,8 @@ export function isNeverNaN(term: Term): boolean {
 }
 
 /**
- * Accepts selections, comparisons, signs, strings, and sums with a finite operand. An infinite number plus a finite one is infinite, not
- * NaN.
+ * Accepts selections, comparisons, signs, strings, and sums with a finite operand. An infinite number plus a finite one
+ * is infinite, not NaN.
  */
 function cannotProduceNaN(name: string, args: readonly Term[]): boolean {
   if (NEVER_NAN.has(name) || name.startsWith("`")) return true;
@@ -69,8 +69,8 @@ function isNeverInfinite(term: Term): boolean {
 }
 
 /**
- * Tests whether a value that passes `isNeverNaN` has a number at a path, according to the message type and regardless of casts.
- * A missing number behaves like NaN in sums and comparisons.
+ * Tests whether a value that passes `isNeverNaN` has a number at a path, according to the message type and regardless
+ * of casts. A missing number behaves like NaN in sums and comparisons.
  */
 export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] = []): boolean {
   const holds = (one: Term): boolean => holdsNumber(handler, one, path);

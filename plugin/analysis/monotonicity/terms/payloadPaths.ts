@@ -33,8 +33,8 @@ export function payloadShapeOf(columns: readonly Column[], term: Term): Shape {
 }
 
 /**
- * Tests whether every message has a primitive of some type at a term. Its enclosing objects must be present too, because `a?.b` has
- * the term of `a.b`.
+ * Tests whether every message has a primitive of some type at a term. Its enclosing objects must be present too,
+ * because `a?.b` has the term of `a.b`.
  */
 export function isAlwaysOfType(columns: readonly Column[], term: Term, type: Primitive): boolean {
   const isPresent = (part: Term): boolean => {

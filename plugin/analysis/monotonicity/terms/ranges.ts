@@ -1,4 +1,6 @@
-/** Terms that the analysis substitutes for reads of state, once it has shown that they behave like constants of a key. */
+/**
+ * Terms that the analysis substitutes for reads of state, once it has shown that they behave like constants of a key.
+ */
 import type { Term } from "../../../model/term.ts";
 import { isFixed } from "./normaliseTerms.ts";
 

@@ -14,8 +14,9 @@ export interface StaleCheck {
 }
 
 /**
- * A handler that writes the field before it waits has claimed it, and one that tests it again, as a loop does, has noticed. Neither counts, nor
- * does one that tests the cell that it has just written, or that has first waited for its turn at a lock.
+ * A handler that writes the field before it waits has claimed it, and one that tests it again, as a loop does, has
+ * noticed. Neither counts, nor does one that tests the cell that it has just written, or that has first waited for its
+ * turn at a lock.
  */
 export function findStaleCheck({ log: { events }, terms }: Activation): StaleCheck | undefined {
   if (!events.some(({ kind }) => kind === "continues")) return undefined;
@@ -49,8 +50,9 @@ export function findStaleCheck({ log: { events }, terms }: Activation): StaleChe
 }
 
 /**
- * Tests whether a field is read before an `await` and written after it, under a condition that terms cannot express. In a summary,
- * such a condition does not list its reads, as with `if (items.reduce(subtract, this.cash) < 0) return; await …; this.cash = …`.
+ * Tests whether a field is read before an `await` and written after it, under a condition that terms cannot express. In
+ * a summary, such a condition does not list its reads, as with
+ * `if (items.reduce(subtract, this.cash) < 0) return; await …; this.cash = …`.
  */
 export function mayHideStaleCheck({ log: { events } }: Activation): boolean {
   const read = new Set<string>();

@@ -63,7 +63,8 @@ export function markReachable(
       if (object.origin !== "library") exposeObject(run, object, cause);
       if (called.has(object)) continue;
       called.add(object);
-      // `new.target` stands for the class of the role, through which code could replace a method or change a static member.
+      // `new.target` stands for the class of the role, through which code could replace a method or change a static
+      // member.
       if (object === run.role?.target) {
         // An unknown class receives itself as `new.target`. The code that has made it unknown is the cause.
         const unknown = typeOf(run.role.class).objects.find(({ kind }) => kind === "foreign")?.escape;

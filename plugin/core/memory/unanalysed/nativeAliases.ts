@@ -1,6 +1,6 @@
 /**
- * The loader binds the clock and the timers where code names them; see tools/loader/bindModule.ts. No host runs while a module
- * loads, so a value that the module keeps is Node's own, which the library table does not describe.
+ * The loader binds the clock and the timers where code names them; see tools/loader/bindModule.ts. No host runs while a
+ * module loads, so a value that the module keeps is Node's own, which the library table does not describe.
  */
 import { SCHEDULERS } from "../../../../decorators/ambient.ts";
 import type { HeapObject } from "../../domain/heap.ts";
@@ -36,7 +36,9 @@ export function keptByModule(run: Activation, object: HeapObject): readonly Heap
     : [object];
 }
 
-/** Names a member that the loader binds only where code writes its whole path. Inside a host, `Date` itself is bound. */
+/**
+ * Names a member that the loader binds only where code writes its whole path. Inside a host, `Date` itself is bound.
+ */
 export function boundByPath({ phase }: Activation, { callee }: HeapObject): string | undefined {
   const name = callee?.kind === "library" ? callee.name : undefined;
   return name === "Math.random" || (name === "Date.now" && phase === "module") ? name : undefined;

@@ -1,4 +1,7 @@
-/** Finds the constants of the modules that unanalysed code only reads, such as enumerations and settings. Those stay known. */
+/**
+ * Finds the constants of the modules that unanalysed code only reads, such as enumerations and settings. Those stay
+ * known.
+ */
 import { defaultPrototype, type Heap, type HeapObject } from "../../domain/heap.ts";
 import type { Type } from "../../domain/types.ts";
 import type { Value } from "../../domain/values.ts";
@@ -23,7 +26,10 @@ const QUERIES: ReadonlyMap<unknown, readonly unknown[]> = new Map([
 /** The methods of an array that pass it on only as the third argument of their callback. */
 const VISITORS: readonly unknown[] = ["every", "filter", "find", "findIndex", "forEach", "map", "some"];
 
-/** Lists the objects inside a constant that a function may change or give away. Returns undefined if it exposes the whole variable. */
+/**
+ * Lists the objects inside a constant that a function may change or give away. Returns undefined if it exposes the
+ * whole variable.
+ */
 export function exposedParts(
   run: Activation,
   code: Code,
@@ -39,7 +45,10 @@ export function exposedParts(
   return parts.some((one) => objects.includes(one)) ? undefined : parts;
 }
 
-/** Follows the objects of a variable through a function. Any use that is not known to read or to move an object exposes it. */
+/**
+ * Follows the objects of a variable through a function. Any use that is not known to read or to move an object exposes
+ * it.
+ */
 export function findExposed(
   heap: Heap,
   start: Code,
@@ -97,7 +106,10 @@ function isOwnedBy({ region }: Code, slot: Slot): boolean {
   return slot.global === undefined && instructionsOf(region).some((one) => one.op === "declare" && one.slot === slot);
 }
 
-/** Tests whether an instruction leaves the object in a temporary unchanged, and passes on neither it nor an object inside it. */
+/**
+ * Tests whether an instruction leaves the object in a temporary unchanged, and passes on neither it nor an object
+ * inside it.
+ */
 function onlyReads(one: Instruction, temp: Temp, object: HeapObject, all: readonly Instruction[]): boolean {
   if (one.op === "if") return true;
   if (one.op === "has") return one.object === temp;
@@ -120,7 +132,9 @@ function isPlain({ kind, prototype, regexp, flags }: HeapObject): boolean {
   return isOfLibrary && isDescribed && isStateless;
 }
 
-/** Tests for a spread of a temporary, a loop over it, or a call of `Object.keys`, `Object.values` or `Object.entries`. */
+/**
+ * Tests for a spread of a temporary, a loop over it, or a call of `Object.keys`, `Object.values` or `Object.entries`.
+ */
 function takesContent(one: Instruction, temp: Temp, all: readonly Instruction[]): boolean {
   if (one.op !== "call") return one.op === "each" || (one.op === "spread" && one.source === temp);
   const callee = definitionOf(all, one.callee);

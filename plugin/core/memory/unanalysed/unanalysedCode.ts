@@ -17,7 +17,10 @@ export function noteUnanalysed({ phase, heap, instance }: Activation, code: Iter
   for (const one of code) known.add(one);
 }
 
-/** Tests whether the unanalysed code of the running constructor, or also that of the modules, names a matching member of the library. */
+/**
+ * Tests whether the unanalysed code of the running constructor, or also that of the modules, names a matching member of
+ * the library.
+ */
 export function unanalysedCodeUses(
   { heap, instance }: Activation,
   matches: (name: string) => boolean,

@@ -2,7 +2,10 @@
 import type { Lattice } from "../../../model/protocol.ts";
 import { Node, type ClassDeclaration, type Symbol as MorphSymbol, type Type } from "ts-morph";
 
-/** Returns the `R` of a `Ref<R>`. An author's alias replaces the name `Ref`, but not that of the `Messages<R>` inside it. */
+/**
+ * Returns the `R` of a `Ref<R>`. An author's alias replaces the name `Ref`, but not that of the `Messages<R>` inside
+ * it.
+ */
 function targetOf(type: Type): Type | undefined {
   const parts = type.getIntersectionTypes();
   const named = isRivenType(type.getAliasSymbol(), "Ref")

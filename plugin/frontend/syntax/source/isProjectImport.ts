@@ -1,8 +1,8 @@
 import { RIVEN } from "../riven/rivenName.ts";
 
 /**
- * Tests whether an import leads to the author's own code, which includes path aliases and workspace packages. The analysis, the
- * emitter and the watchers must agree on that.
+ * Tests whether an import leads to the author's own code, which includes path aliases and workspace packages. The
+ * analysis, the emitter and the watchers must agree on that.
  *
  * @param path The real path to which `specifier` resolves.
  */

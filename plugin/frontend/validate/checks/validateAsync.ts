@@ -87,7 +87,10 @@ function checkForeignPromises(check: Check): void {
   }
 }
 
-/** Reports the callback style of a foreign promise. A `pure` function has promised to finish before it returns, and a sink drops the callback. */
+/**
+ * Reports the callback style of a foreign promise. A `pure` function has promised to finish before it returns, and a
+ * sink drops the callback.
+ */
 function checkCompletionCallbacks(check: Check): void {
   const { find, checker, open, report } = check;
   for (const call of find("passes a completion callback", (node) => passesCompletionCallback(node, checker))) {
@@ -101,7 +104,10 @@ function checkCompletionCallbacks(check: Check): void {
   }
 }
 
-/** Tests for a function without source that receives a callback whose first parameter is an error, as is Node's convention for I/O. */
+/**
+ * Tests for a function without source that receives a callback whose first parameter is an error, as is Node's
+ * convention for I/O.
+ */
 function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean {
   if (!Node.isCallExpression(node)) return false;
   const declaration = checker.getResolvedSignature(node.compilerNode)?.declaration;
@@ -127,7 +133,10 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
   return name === undefined || restrictionOn(name) === undefined;
 }
 
-/** Only the `try` block itself is searched for a request. If that block also creates the error, the test is presumably meant for that one. */
+/**
+ * Only the `try` block itself is searched for a request. If that block also creates the error, the test is presumably
+ * meant for that one.
+ */
 function checkErrorTest(node: BinaryExpression, { report }: Check): void {
   if (node.getOperatorToken().getKind() !== ts.SyntaxKind.InstanceOfKeyword) return;
   const clause = node.getLeft().getSymbol()?.getValueDeclaration()?.getParent();
@@ -168,7 +177,8 @@ function yieldsForeignPromise(node: CallExpression | NewExpression, checker: ts.
   if (declaration === undefined || ts.isJSDocSignature(declaration)) return false;
   if (!declaration.getSourceFile().isDeclarationFile) return false;
   const declared = checker.getSignatureFromDeclaration(declaration)?.getReturnType();
-  // A client such as ioredis computes the type from a mode. A generic function may only return the promise that it is given.
+  // A client such as ioredis computes the type from a mode. A generic function may only return the promise that it is
+  // given.
   const isComputed =
     ((declared?.flags ?? 0) & (ts.TypeFlags.IndexedAccess | ts.TypeFlags.Conditional)) !== 0 &&
     declaration.typeParameters === undefined;

@@ -10,7 +10,10 @@ import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 import { checkHashNames } from "./validateMembers.ts";
 
-/** Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN120, RVN180 to RVN182, RVN184, RVN187). */
+/**
+ * Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN120, RVN180 to
+ * RVN182, RVN184, RVN187).
+ */
 export const validateInstances: Validator = (check) => {
   for (const code of check.roles) {
     const analysed = check.analysis.role(code.role.node);
@@ -109,7 +112,10 @@ function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, op
   }
 }
 
-/** Each node, partition and incarnation gets a copy of an argument, and an arrow member or a timer would still change the original. */
+/**
+ * Each node, partition and incarnation gets a copy of an argument, and an arrow member or a timer would still change
+ * the original.
+ */
 function checkInjection({ classes, role }: RoleCode, { report, open }: Check): void {
   const [constructor] = classes.flatMap((node) => node.getConstructors());
   const timers = injectedTimers(open, role.node);

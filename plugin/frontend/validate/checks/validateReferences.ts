@@ -22,7 +22,10 @@ export const validateReferences: Validator = (check) => {
   checkEach(check, "compares references", checkNode);
 };
 
-/** Reports peers and senders that are no roles of the protocol (RVN191). Every `Ref` begins as one of those, whatever type it gets later. */
+/**
+ * Reports peers and senders that are no roles of the protocol (RVN191). Every `Ref` begins as one of those, whatever
+ * type it gets later.
+ */
 export const validatePeers: Validator = ({ find, roles, report }) => {
   const known = new Set(roles.map(({ role }) => role.node.compilerNode));
   const check = (target: ClassDeclaration | undefined, place: Node): void => {

@@ -32,7 +32,10 @@ export const validateTypes: Validator = ({ open, report }) => {
   }
 };
 
-/** Explains an error at a property of the result of a synchronous request. Types cannot see its decorator, so it looks like a send. */
+/**
+ * Explains an error at a property of the result of a synchronous request. Types cannot see its decorator, so it looks
+ * like a send.
+ */
 function helpForResult(name: Node | undefined): { readonly help?: string } {
   const access = name?.getParent();
   const call = Node.isPropertyAccessExpression(access) ? access.getExpression() : undefined;

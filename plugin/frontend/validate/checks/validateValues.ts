@@ -31,7 +31,10 @@ import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { declaredFields } from "../../read/readFields.ts";
 
-/** Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175), and the arguments of sinks (RVN193). */
+/**
+ * Checks the types of payloads, replies, state and collection keys (RVN121, RVN122, RVN125, RVN126, RVN144, RVN175),
+ * and the arguments of sinks (RVN193).
+ */
 export const validateValues: Validator = (check) => {
   const tested = testedClasses(check);
   for (const code of check.roles) {
@@ -128,7 +131,10 @@ function onlyValidates(decorator: Decorator): boolean {
   return externalName((decorator.getCallExpression() ?? decorator).getExpression())?.module === "class-validator";
 }
 
-/** Warns once for each class with decorators whose instances the application receives, because a serialiser finds them by the class. */
+/**
+ * Warns once for each class with decorators whose instances the application receives, because a serialiser finds them
+ * by the class.
+ */
 function checkDecoratedReplies({ roles, ask, report, checker }: Check): void {
   const outputs = roles.flatMap(({ role, classes, entries }): readonly (MethodDeclaration | ParameterDeclaration)[] =>
     role.external
@@ -165,7 +171,9 @@ function checkFields({ role, classes }: RoleCode, check: Check): void {
   }
 }
 
-/** Reports the instances of packages that the state holds behind a type that hides them, such as an interface or `any`. */
+/**
+ * Reports the instances of packages that the state holds behind a type that hides them, such as an interface or `any`.
+ */
 function checkPackageInstances(check: Check): void {
   const { roles, analysis, diagnostics, checker, open, report } = check;
   if (diagnostics.some(({ code }) => code === "RVN122")) return;
@@ -239,7 +247,10 @@ function checkSend(call: CallExpression, { report, checker }: Check): void {
     reportNotPlain(problem, "RVN121", [`the argument of \`${callee.getName()}\``, ...problem.path], argument, report);
 }
 
-/** Checks local collections for references as keys. Other objects keep their identity for as long as such a collection lives. */
+/**
+ * Checks local collections for references as keys. Other objects keep their identity for as long as such a collection
+ * lives.
+ */
 function checkCollection(node: Node, { report, checker }: Check): void {
   if (node.getAncestors().some(Node.isPropertyDeclaration)) return;
   const name = node.getType().getSymbol()?.getName();

@@ -13,7 +13,10 @@ import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { SplitComponent, Split } from "../../split.ts";
 import { requestedAt, headline, verbOf } from "../../wording.ts";
 
-/** Refuses code that stays behind and accesses moved state. This runs before slicing, whose refusals would be less clear. */
+/**
+ * Refuses code that stays behind and accesses moved state. This runs before slicing, whose refusals would be less
+ * clear.
+ */
 export function refuseUpstreamAccess(step: DecouplingStep): readonly Diagnostic[] {
   const fragments = statefulFragments(step);
   const moved = step.handlers.flatMap(({ handler }) => accessesIn(step.role, handler));

@@ -103,7 +103,9 @@ export function refuseInexactSlice(
   });
 }
 
-/** Tests whether a handler uses a member. Opaque code may reassign configuration, and hide a method behind a property. */
+/**
+ * Tests whether a handler uses a member. Opaque code may reassign configuration, and hide a method behind a property.
+ */
 function usesFields({ uses, methods = [], opaque }: Footprint): boolean {
   return uses.length > 0 || methods.length > 0 || opaque.length > 0;
 }

@@ -47,8 +47,8 @@ export function refuseOrders(
 }
 
 /**
- * Ranks a blocker by its distance from a root cause. A bad write makes its readers look wrong, and a bad read does the same
- * to the effects that it triggers. Done markers rank late, because they only reflect the effects that they mark.
+ * Ranks a blocker by its distance from a root cause. A bad write makes its readers look wrong, and a bad read does the
+ * same to the effects that it triggers. Done markers rank late, because they only reflect the effects that they mark.
  */
 function depthOf(blocker: OrderBlocker): number {
   switch (blocker.kind) {
@@ -80,7 +80,10 @@ function isSend({ receiver }: Split, handler: string, span: Span): boolean {
   return effects.some((effect) => effect.kind === "send" && effect.span === span);
 }
 
-/** Tests whether the blocker is in a read-only handler that reports the state. No small edit makes such a query tolerate delay. */
+/**
+ * Tests whether the blocker is in a read-only handler that reports the state. No small edit makes such a query tolerate
+ * delay.
+ */
 function isQuery({ receiver }: Split, { kind, handler, span }: OrderBlocker): boolean {
   const effects = findHandler(receiver.role, handler)?.body?.effects ?? [];
   const isPerEntry = effects.some(

@@ -12,9 +12,9 @@ import { addHold, requestedAt, cannotMove, verbOf } from "../../wording.ts";
 import { mayBothRun, runsOnce } from "./splitRefusals.ts";
 
 /**
- * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream component
- * has durable state too. Two logs can become stable in an order that the node's single log could not, unless the forward
- * is logged. `composition/loggedForwards.ts` decides that once all components are known.
+ * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream
+ * component has durable state too. Two logs can become stable in an order that the node's single log could not, unless
+ * the forward is logged. `composition/loggedForwards.ts` decides that once all components are known.
  */
 export function refuseSeparatedDurability(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
@@ -48,12 +48,13 @@ export function refuseDurableInAnyOrder(step: DecouplingStep, split: Split): rea
 }
 
 /**
- * Refuses a durable write or append in a fragment if upstream state reveals the order of activations, and the logs could
- * contradict that order after a crash.
+ * Refuses a durable write or append in a fragment if upstream state reveals the order of activations, and the logs
+ * could contradict that order after a crash.
  *
  * A node has one log, and a crash preserves a prefix of it. If b observes a write of a, then b's record never survives
- * without a's, and b's messages wait for a's record. Ordered forwards are logged in order. So the upstream state may change
- * only if no later activation reveals the change before the record is stable: it sends nothing, or its outputs are held.
+ * without a's, and b's messages wait for a's record. Ordered forwards are logged in order. So the upstream state may
+ * change only if no later activation reveals the change before the record is stable: it sends nothing, or its outputs
+ * are held.
  */
 export function refuseDurableBehindState(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
@@ -93,9 +94,9 @@ export function findVolatile(role: Role): string | undefined {
 }
 
 /**
- * Refuses a durable write or append in one of several fragments of an activation. The downstream component logs each fragment
- * and releases its messages separately, so a crash could keep one and lose another. Even a volatile write counts, because
- * a later activation could reveal it before the record is stable.
+ * Refuses a durable write or append in one of several fragments of an activation. The downstream component logs each
+ * fragment and releases its messages separately, so a crash could keep one and lose another. Even a volatile write
+ * counts, because a later activation could reveal it before the record is stable.
  */
 export function refuseDividedRecord(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const found = split.slices.flatMap((slice) => {

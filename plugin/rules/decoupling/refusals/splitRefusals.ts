@@ -10,7 +10,10 @@ import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { Split, SplitSlice } from "../../split.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
 
-/** Asserts that stateful forwards flow in one direction, because a cycle would wait for itself. The planner never creates one. */
+/**
+ * Asserts that stateful forwards flow in one direction, because a cycle would wait for itself. The planner never
+ * creates one.
+ */
 export function assertOneDirection(step: DecouplingStep): void {
   if (statefulFragments(step).length > 0 && step.returned.length > 0) {
     throw new Error(`${step.component} of ${step.role.name} would both receive and send stateful forwards.`);
@@ -18,9 +21,9 @@ export function assertOneDirection(step: DecouplingStep): void {
 }
 
 /**
- * Refuses to slice a recovery handler, or a start handler whose forward another activation could precede. Both kinds run
- * before every message and timer of the node. Start handlers run in sequence, and a timer that one arms could fire before
- * the forward of another arrives.
+ * Refuses to slice a recovery handler, or a start handler whose forward another activation could precede. Both kinds
+ * run before every message and timer of the node. Start handlers run in sequence, and a timer that one arms could fire
+ * before the forward of another arrives.
  */
 export function refuseTriggers(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const { handlers } = split.receiver.role;
@@ -78,8 +81,8 @@ export function refuseSeveralFragments(step: DecouplingStep, split: Split): read
 }
 
 /**
- * Refuses two fragments of one activation if one completes an entry that the other uses. `@Forget` acts when an activation
- * ends, and the downstream component treats each fragment as an activation.
+ * Refuses two fragments of one activation if one completes an entry that the other uses. `@Forget` acts when an
+ * activation ends, and the downstream component treats each fragment as an activation.
  */
 export function refuseForgottenBetween(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   const usesOf = (slice: SplitSlice): readonly StateAccess[] => {

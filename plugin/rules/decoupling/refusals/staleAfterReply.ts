@@ -1,4 +1,6 @@
-/** Explains a stale read: a message that an activation caused reaches the downstream component before its forward does. */
+/**
+ * Explains a stale read: a message that an activation caused reaches the downstream component before its forward does.
+ */
 import type { Hop } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { list } from "../../../analysis/quote.ts";

@@ -75,7 +75,9 @@ export function explainOtherFunction({ access, key, route, other }: Blocker<"oth
   };
 }
 
-/** Explains a routing key that is a function of the entry's key alone, and still does not give each entry one partition. */
+/**
+ * Explains a routing key that is a function of the entry's key alone, and still does not give each entry one partition.
+ */
 export function explainFunctionOfKey(role: Role, { access, key, route, other }: Blocker<"other-key">): Refusal {
   const { field } = access.cell;
   const [actual, routed] = [quoteKey(key), quoteKey(route)];

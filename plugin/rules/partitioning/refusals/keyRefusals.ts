@@ -180,7 +180,9 @@ function explainUnkeyedTimer({ role }: PartitioningStep, access: StateAccess): R
   };
 }
 
-/** Returns undefined unless an access has a key of the message, in a field that is no collection with primitive keys. */
+/**
+ * Returns undefined unless an access has a key of the message, in a field that is no collection with primitive keys.
+ */
 function explainShapeless({ role }: PartitioningStep, { cell, span }: StateAccess): Refusal | undefined {
   const {
     field,

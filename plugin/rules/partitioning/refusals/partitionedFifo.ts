@@ -1,4 +1,7 @@
-/** Per-sender order survives partitioning only if a single partition sends, or receives, all ordered messages of a sender. */
+/**
+ * Per-sender order survives partitioning only if a single partition sends, or receives, all ordered messages of a
+ * sender.
+ */
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list } from "../../../analysis/quote.ts";

@@ -13,7 +13,10 @@ import { requestedAt, headline } from "../../wording.ts";
 /** The text of one partitioning diagnostic. */
 export interface Refusal {
   readonly code: Code;
-  /** Completes the headline "cannot partition `main`: ". The headline omits it if it does not fit, so the label and notes must suffice. */
+  /**
+   * Completes the headline "cannot partition `main`: ". The headline omits it if it does not fit, so the label and
+   * notes must suffice.
+   */
   readonly summary: string;
   /** The routing key that was tried, if the refusal depends on it. */
   readonly route?: Term | undefined;

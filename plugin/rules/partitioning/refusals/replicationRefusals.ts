@@ -65,7 +65,9 @@ const HINTS: ReadonlyMap<ReasonKind | undefined, string> = new Map([
   ["try", "; a `try` may stay if its block sends nothing, uses no timer, and has no operation that may throw"],
 ]);
 
-/** An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication. */
+/**
+ * An inexact handler does not prevent partitioning by key, so the refusal leads with the state that needs replication.
+ */
 function refuseUnclearReplication(step: PartitioningStep, division: Division, unclear: Inexact): Diagnostic {
   const { role } = step;
   const handler = findHandler(role, unclear.handler);

@@ -1,6 +1,6 @@
 /**
- * Finds the entries of `@Forget` fields that hold a container. The index covers only what lies below those fields. Links are
- * only added; a search skips the stale ones, and an occasional rebuild drops them.
+ * Finds the entries of `@Forget` fields that hold a container. The index covers only what lies below those fields.
+ * Links are only added; a search skips the stale ones, and an occasional rebuild drops them.
  */
 import { isBound } from "../../../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../../../decorators/lattice.ts";
@@ -155,7 +155,10 @@ export function cellsOf(holder: object): readonly Cell[] {
   return keys.map((key) => ({ holder, key }));
 }
 
-/** The elements of an array can shift. One search scans an array for its first such element, and indexes it for any others. */
+/**
+ * The elements of an array can shift. One search scans an array for its first such element, and indexes it for any
+ * others.
+ */
 function holds(cell: Cell, container: object, members: Map<object, ReadonlySet<unknown> | undefined>): boolean {
   const { holder } = cell;
   if (childAt(cell) === container) return true;

@@ -53,7 +53,10 @@ function forgetIn(container: unknown, key: unknown, isFinished: (entry: unknown)
   }
 }
 
-/** Lists the changed cells below the `@Forget` fields. A container that has just come there counts through the cell that holds it. */
+/**
+ * Lists the changed cells below the `@Forget` fields. A container that has just come there counts through the cell that
+ * holds it.
+ */
 function writtenCells({ changes, overlaid, bytes }: StateTracker, index: EntryIndex): readonly Cell[] {
   const cells: Cell[] = [];
   const note = (holder: object, key?: unknown): void => {

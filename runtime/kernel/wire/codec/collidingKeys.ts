@@ -1,6 +1,6 @@
 /**
- * V8 seeds the hash of most texts, but not that of a number, a bigint or a very long text. A client can
- * choose such keys so that building a Set or a Map takes quadratic time. This file repeats V8's hash functions to detect that.
+ * V8 seeds the hash of most texts, but not that of a number, a bigint or a very long text. A client can choose such
+ * keys so that building a Set or a Map takes quadratic time. This file repeats V8's hash functions to detect that.
  */
 
 /** The number of keys that may share a bucket. The average is at most two. */

@@ -1,7 +1,7 @@
 /**
  * Caches the byte ranges of the small records in the most recently decoded payload, and of one batch: an array of such
- * records. Handlers often forward or store these, and since they are immutable, the encoder can copy their bytes instead of
- * encoding them again.
+ * records. Handlers often forward or store these, and since they are immutable, the encoder can copy their bytes
+ * instead of encoding them again.
  *
  * The encoder also copies the whole payload when a handler sends all of it on, as the relay of a decoupled role does:
  * `this.requester.sendPrepare({ m })`. Its byte arrays cannot be frozen, so they are compared with those that arrived.
@@ -16,7 +16,10 @@ export const FEW_PROPERTIES = 24;
 const MAX_RECORDS = 8;
 /** Above this length, a native copy is faster than a loop. */
 const SHORT_COPY = 48;
-/** A longer payload is encoded again, so that one with needlessly long heads cannot exceed a size limit that its value fits. */
+/**
+ * A longer payload is encoded again, so that one with needlessly long heads cannot exceed a size limit that its value
+ * fits.
+ */
 const LONGEST = 4096;
 /** Beyond this length, comparing a byte array takes longer than encoding it. */
 const LONGEST_ARRAY = 64;

@@ -12,7 +12,10 @@ const GENERATION_THRESHOLD = 16;
 const MAX_MISMATCHES = 256;
 /** Limits code generation per process, so that a peer cannot use it to exhaust CPU time or memory. */
 const MAX_GENERATED = 4_096;
-/** Limits it for a site together with the sites inside it, so that one message type cannot use up the share of the others. */
+/**
+ * Limits it for a site together with the sites inside it, so that one message type cannot use up the share of the
+ * others.
+ */
 const MAX_GENERATED_PER_ROOT = 512;
 /** Larger records do not benefit from generated code, which writes their size as a head of one byte. */
 const MAX_PROPERTIES = 23;

@@ -166,7 +166,10 @@ function read(depth: number, site: DecodingSite | undefined): unknown {
   }
 }
 
-/** Reads an item that is known to be text. Unlike {@link read}, this is small enough for V8 to inline it in generated code. */
+/**
+ * Reads an item that is known to be text. Unlike {@link read}, this is small enough for V8 to inline it in generated
+ * code.
+ */
 function readString(): string {
   return readText(readLength(readByte()));
 }

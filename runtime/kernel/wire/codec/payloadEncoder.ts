@@ -78,7 +78,9 @@ function begin(keepsUndefined: boolean, keepsNaN = false): void {
   out.start = out.position;
 }
 
-/** Writes the items of a payload in order, for a producer that would otherwise build arrays only to have them encoded. */
+/**
+ * Writes the items of a payload in order, for a producer that would otherwise build arrays only to have them encoded.
+ */
 export const items = {
   /** Begins an array. Its elements are the next items. */
   array(length: number): void {
@@ -117,8 +119,8 @@ export const items = {
 };
 
 /**
- * Encodes the one item that `produce` writes through {@link items}. The producer must limit its own nesting. A NaN keeps its
- * bits, because code can read those of a restored number, with `writeDoubleLE` for example.
+ * Encodes the one item that `produce` writes through {@link items}. The producer must limit its own nesting. A NaN
+ * keeps its bits, because code can read those of a restored number, with `writeDoubleLE` for example.
  */
 export function encodeItems(produce: () => void): Uint8Array {
   begin(false, true);

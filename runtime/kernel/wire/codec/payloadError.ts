@@ -117,7 +117,8 @@ function describeInstance(value: object, path: string): string {
   if (value instanceof Error) return `${path} is an Error. Send its message: error.message.`;
   const constructor: unknown = (value as { readonly constructor?: unknown }).constructor;
   const name = typeof constructor === "function" && constructor.name !== "" ? constructor.name : "a class";
-  // The help names no spread, which would lose the content of getters, of `#` members, and of built-in objects such as a URL.
+  // The help names no spread, which would lose the content of getters, of `#` members, and of built-in objects such as
+  // a URL.
   return `${path} is an instance of ${name}, whose methods a message cannot carry. Convert it to a string, or to a record that names each value to send.`;
 }
 

@@ -10,7 +10,8 @@ export const MAX_NESTING = 216;
 
 /**
  * The levels by which a handler's input stays below {@link MAX_NESTING}. The compiler relies on a received value being
- * encodable inside a message, a forward or a journal record, because a rewrite may separate such an exception from the code that it skips.
+ * encodable inside a message, a forward or a journal record, because a rewrite may separate such an exception from the
+ * code that it skips.
  */
 export const HEADROOM = 16;
 

@@ -1,6 +1,6 @@
 /**
- * WTF-8, for strings with lone surrogates, which UTF-8 cannot represent: `text.slice(0, 1)` of an emoji is one. It is UTF-8 in
- * which a lone surrogate has the three bytes of its code point.
+ * WTF-8, for strings with lone surrogates, which UTF-8 cannot represent: `text.slice(0, 1)` of an emoji is one. It is
+ * UTF-8 in which a lone surrogate has the three bytes of its code point.
  */
 
 /** The CBOR tag of a byte string that holds WTF-8. */
@@ -25,7 +25,9 @@ export function encodeWtf8(text: string): Uint8Array {
   return Buffer.concat(pieces);
 }
 
-/** Decodes a string with a lone surrogate. Returns undefined for any other bytes, so that each string has one encoding. */
+/**
+ * Decodes a string with a lone surrogate. Returns undefined for any other bytes, so that each string has one encoding.
+ */
 export function decodeWtf8(bytes: Uint8Array): string | undefined {
   const pieces = Buffer.from(bytes).toString("latin1").split(ENCODED_SURROGATE);
   const text = pieces

@@ -101,9 +101,9 @@ export function actionsInOrder(
 }
 
 /**
- * Adds edges so that an activation follows those whose writes it observed on an order-insensitive instance, except where
- * that would create a cycle. A parked message has its effect only after the write that woke it. Time alone does not keep
- * that order, because an interrupted activation is postponed together with all of its successors.
+ * Adds edges so that an activation follows those whose writes it observed on an order-insensitive instance, except
+ * where that would create a cycle. A parked message has its effect only after the write that woke it. Time alone does
+ * not keep that order, because an interrupted activation is postponed together with all of its successors.
  */
 function putReadersAfterWriters(
   successors: readonly Map<number, unknown>[],
@@ -118,9 +118,9 @@ function putReadersAfterWriters(
 }
 
 /**
- * Adds edges so that an activation that a crash interrupted follows all activations on the instances that it
- * never reached, except where that would create a cycle. The outputs that a fragment was still holding are unknown, and may include a
- * forward to any other component.
+ * Adds edges so that an activation that a crash interrupted follows all activations on the instances that it never
+ * reached, except where that would create a cycle. The outputs that a fragment was still holding are unknown, and may
+ * include a forward to any other component.
  */
 function putInterruptedLast(
   successors: readonly Map<number, unknown>[],

@@ -54,9 +54,7 @@ export function selectCode(
   const all = classes.flatMap(membersOf).filter((member) => !isStatic(member));
   const mentionsOf = (member: Member): readonly Mention[] => [
     ...mentionsIn(remainingRanges(rangeOf(member), outgoing), classes),
-    ...(role.wrappers?.some((span) => within(rangeOf(member), sources.rangeAt(span))) === true
-      ? [{ name: undefined, node: member, isSuper: false }]
-      : []),
+    ...(isWrapped(member, role, sources) ? [{ name: undefined, node: member, isSuper: false }] : []),
   ];
   const named = ({ name }: Pick<Mention, "name">): readonly Member[] =>
     all.filter((member) => name === undefined || [name, undefined].includes(nameOf(member)));
@@ -263,4 +261,9 @@ function assertPlaced(outgoing: readonly MovedText[], places: readonly Range[]):
   if (lost === undefined) return;
   const { name, from, region } = lost.shape.forward;
   throw new EmissionError(`forward \`${name}\` comes from \`${from}\`, which does not run that code`, region);
+}
+
+/** Tests for a member with a foreign decorator that wraps it, and may use any other member. */
+function isWrapped(member: Member, { wrappers = [] }: Role, sources: Sources): boolean {
+  return wrappers.some((span) => within(rangeOf(member), sources.rangeAt(span)));
 }

@@ -54,7 +54,7 @@ export class ClientOutbox implements Outbox {
       return this.send(target, handler, input?.narrow(decodePayload(payload), true), true);
     const problem = mismatch ?? findVariantProblem(handler, written);
     if (problem !== undefined) return printRejection(printLogical(this.#self), target.role, handler.message, problem);
-    if (findSizeProblem(payload, true) !== undefined) return "its payload is too large";
+    if (findSizeProblem(payload, "external") !== undefined) return "its payload is too large";
     const destination = this.#router.destinationOf(target, handler, written, this.#self.node);
     return destination === undefined ? `there is no ${printLogical(target)}` : { destination, handler, payload };
   }

@@ -155,7 +155,7 @@ export class HostOutbox implements Outbox {
     }
     const unknownVariant = findVariantProblem(handler, payload);
     if (unknownVariant !== undefined) return this.#reject(target, handler.message, unknownVariant);
-    const reason = findSizeProblem(encoded, external);
+    const reason = findSizeProblem(encoded, internal ? "forward" : external ? "external" : "server");
     if (reason !== undefined) {
       if (internal) throw (this.fault ??= new RangeError(`${name} is not forwarded, because ${reason}.`));
       this.#deadLetters.push({ instance: this.#instance, to: target, handler: name, reason });

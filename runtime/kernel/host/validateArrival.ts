@@ -25,7 +25,7 @@ export function findArrivalProblem(
   // A timer may have the name of another role's message.
   if (handler === undefined) return roleSchemaOf(schema, instance.role) && "the role has no such message handler";
   // The transport admits forwards, which carry the original sender, only from the node's own components.
-  const excess = findSizeProblem(payload, true);
+  const excess = findSizeProblem(payload, handler.internal ? "forward" : "external");
   if (excess !== undefined) return excess;
   const read = handler.input?.read(from.role, payload);
   if (read === undefined || read.problem !== undefined) return read?.problem;

@@ -3,7 +3,7 @@ import { partitionOfMessage } from "../routing/partitionOf.ts";
 import { discriminantOf } from "../routing/variants.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Description } from "../wire/description.ts";
-import { MAX_PAYLOAD_BYTES } from "../wire/message.ts";
+import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { Target } from "./references.ts";
 
@@ -52,8 +52,10 @@ export function findVariantProblem({ variant }: DeployedHandler, payload: unknow
   return `payload.${variant.path.join(".")} names no variant`;
 }
 
-/** An oversized forward is a fault, so an external payload leaves room for the values that a forward adds to it. */
-export function findSizeProblem({ length }: Uint8Array, isExternal: boolean): string | undefined {
-  const limit = isExternal ? MAX_PAYLOAD_BYTES / 2 : MAX_PAYLOAD_BYTES;
+/** An external payload leaves room for the values that a server adds when it sends it on. */
+const SIZE_LIMITS = { external: MAX_PAYLOAD_BYTES / 2, server: MAX_PAYLOAD_BYTES, forward: MAX_FORWARD_BYTES };
+
+export function findSizeProblem({ length }: Uint8Array, kind: keyof typeof SIZE_LIMITS): string | undefined {
+  const limit = SIZE_LIMITS[kind];
   return length <= limit ? undefined : `it has ${String(length)} bytes, and the limit is ${String(limit)}`;
 }

@@ -53,3 +53,10 @@ export const MAX_FRAME_BYTES = 16 * 1024 * 1024;
  * next, because a forward that fits no frame would be retransmitted for ever.
  */
 export const MAX_PAYLOAD_BYTES = MAX_FRAME_BYTES - 1024;
+
+/**
+ * The limits between the processes of one node. A forward carries locals, which may be much larger than any message, as
+ * after `JSON.stringify(m)`. It must not be lost, so exceeding its limit is a fault.
+ */
+export const MAX_SIBLING_FRAME_BYTES = 256 * 1024 * 1024;
+export const MAX_FORWARD_BYTES = MAX_SIBLING_FRAME_BYTES - 1024;

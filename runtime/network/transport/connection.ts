@@ -2,7 +2,7 @@
 import { connect, createServer, type AddressInfo, type Socket } from "node:net";
 import { connect as connectTls, createServer as createTlsServer, Server as TlsServer, type TLSSocket } from "node:tls";
 import { isLoopback } from "../cluster/clusterFile.ts";
-import { MAX_FRAME_BYTES } from "../../kernel/wire/message.ts";
+import { MAX_FRAME_BYTES, MAX_SIBLING_FRAME_BYTES } from "../../kernel/wire/message.ts";
 import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
 import { identitiesOf, type Credentials } from "./security.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
@@ -87,6 +87,11 @@ export class Connection {
     this.#read(() => {
       for (const body of this.#early.splice(0)) if (this.isOpen) onFrame(body, 0, body.length);
     });
+  }
+
+  /** Accepts the larger frames that carry forwards. */
+  admitSibling(): void {
+    this.#reader.maxBytes = MAX_SIBLING_FRAME_BYTES;
   }
 
   close(reason: string): void {

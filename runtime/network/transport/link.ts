@@ -198,6 +198,7 @@ export class Link {
       if (this.#connection === connection) this.disconnect(reason);
     });
     connection.socket.on("drain", () => this.flush(undefined));
+    if (this.peer.kind === "sibling") connection.admitSibling();
     connection.attach(
       (bytes, start, end) => this.#read(bytes, start, end),
       () => {

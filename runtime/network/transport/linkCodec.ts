@@ -144,7 +144,8 @@ export class LinkDecoder {
     if (from === undefined) throw new FrameError(`the number ${String(frame.from)}, which names no node`);
     if (to === undefined || !local.has(to.number))
       throw new FrameError(`a message for instance ${String(frame.to)}, which this process does not host`);
-    if (payload.length > MAX_PAYLOAD_BYTES) throw new FrameError(`a payload of ${String(payload.length)} bytes`);
+    if (payload.length > MAX_PAYLOAD_BYTES && this.#peer.kind !== "sibling")
+      throw new FrameError(`a payload of ${String(payload.length)} bytes`);
     if (this.#peer.kind !== "sibling") this.#checkSender(from, to, handler);
     if (stamp !== undefined && !this.#mayForward(stamp.sender, to.number))
       throw new FrameError("a forward with a forged sender");

@@ -2,7 +2,7 @@
 import { component, On, peer, peers, Role, self, type Ref } from "../../../../decorators/index.ts";
 import type { HandlerRoute, InternalChannel } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { instances, system, type RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
-import { MAX_PAYLOAD_BYTES } from "../../../../runtime/kernel/wire/message.ts";
+import { MAX_FORWARD_BYTES } from "../../../../runtime/kernel/wire/message.ts";
 
 export interface Put {
   readonly id: string;
@@ -74,7 +74,7 @@ class HubMain {
   put(m: Put, from: Ref<Writer>): void {
     this.shelf.store({ id: m.id, n: m.n });
     try {
-      if (m.id === "huge") this.shelf.store({ id: "x".repeat(MAX_PAYLOAD_BYTES), n: m.n });
+      if (m.id === "huge") this.shelf.store({ id: "x".repeat(MAX_FORWARD_BYTES), n: m.n });
     } catch {
       // A handler cannot hide a fault.
     }

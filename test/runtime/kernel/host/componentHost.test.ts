@@ -10,7 +10,12 @@ import {
   type DeadLetter,
 } from "../../../../runtime/kernel/host/componentHost.ts";
 import { findArrivalProblem } from "../../../../runtime/kernel/host/validateArrival.ts";
-import { type Incoming, type Outgoing, MAX_PAYLOAD_BYTES } from "../../../../runtime/kernel/wire/message.ts";
+import {
+  type Incoming,
+  type Outgoing,
+  MAX_FORWARD_BYTES,
+  MAX_PAYLOAD_BYTES,
+} from "../../../../runtime/kernel/wire/message.ts";
 import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
@@ -150,12 +155,24 @@ describe("dead letters", () => {
     ]);
   });
 
+  const oversized = { id: "x".repeat(MAX_FORWARD_BYTES), amount: 5 };
+
+  it("exclude a forward that is larger than any message, which its receiver accepts", () => {
+    const deployment = deploy(banking, { rewritten: rewrittenBanking });
+    const main = host(deployment, "Bank/bank#main.0");
+    main.host.deliver(message("deposit", large));
+    const forwards = main.emitted.flat().filter(({ handler }) => handler === "confirm");
+    expect(forwards.map((forward) => findArrivalProblem(deployment, forward.destination, forward))).toEqual([
+      undefined,
+    ]);
+  });
+
   it("exclude oversized forwards, which fail the activation", () => {
     const main = host(deploy(banking, { rewritten: rewrittenBanking }), "Bank/bank#main.0", { tracksAll: true });
-    main.host.deliver(message("deposit", large));
+    main.host.deliver(message("deposit", oversized));
     expect([main.emitted, main.lost]).toEqual([[], []]);
     expect(main.failures.map(({ error }) => String(error))).toEqual([
-      expect.stringMatching(/^RangeError: confirm is not forwarded, because it has 167\d+ bytes/),
+      expect.stringMatching(/^RangeError: confirm is not forwarded, because it has 268\d+ bytes/),
     ]);
   });
 
@@ -165,7 +182,7 @@ describe("dead letters", () => {
       tracksAll: false,
       onCrash,
     });
-    main.host.deliver(message("deposit", large));
+    main.host.deliver(message("deposit", oversized));
     main.host.deliver(message("deposit", { id: "d", amount: 1 }));
     expect([main.emitted, main.lost, onCrash.mock.calls.length]).toEqual([[], [], 1]);
   });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { MAX_PAYLOAD_BYTES } from "../../../../runtime/kernel/wire/message.ts";
@@ -51,6 +52,17 @@ describe("a link", () => {
     expect(bank.received[0]).toMatchObject({ to: 0, handler: "deposit", from: { role: "Customer", id: "customer-1" } });
     expect(customers.received[0]).toMatchObject({ handler: "confirmed", from: { role: "Bank", id: "bank" } });
     expect([payloadsOf(bank), payloadsOf(customers)]).toEqual([[{ id: "d", amount: 1 }], [{ id: "d", balance: 1 }]]);
+  });
+
+  it("carries a forward that is larger than any message between siblings", async () => {
+    const rewritten = deploy(banking, { rewritten: rewrittenBanking });
+    const [first = "", second = ""] = select(rewritten, "Bank").map(printInstance);
+    const sender = await network.start(rewritten, first);
+    const receiver = await network.start(rewritten, second);
+    await network.join();
+    send(sender, receiver, "confirm", "x".repeat(2 * MAX_PAYLOAD_BYTES));
+    await until(() => receiver.received.length === 1);
+    expect(receiver.log).toEqual([]);
   });
 
   it("sends a turn's messages in one write, and retains them until they are handled", async () => {

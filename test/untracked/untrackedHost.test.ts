@@ -36,6 +36,7 @@ function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = 
     onViolation: ({ message }) => void problems.push(message),
     onDeadLetter: ({ reason }) => void problems.push(reason),
     onSlow: (line) => void problems.push(line),
+    onRejected: (line) => void problems.push(line),
     storage: () => ({ recover: () => [], append, snapshot: append, sync: (done) => void syncs.push(done) }),
     clock: { set: (handler, key) => void timers.push(() => host.expire(handler, key)), clear: () => undefined },
   });
@@ -104,6 +105,28 @@ it("refuses an object where the type promises a primitive, because its later cha
   deliver("put");
   expect(problems).toEqual([expect.stringContaining("cannot take an object")]);
   expect(stored("rows")).toEqual(new Map());
+});
+
+it("goes on after a client's key has yielded a function for a durable entry", () => {
+  const { deliver, problems, stored } = hostOf(`
+    @Durable() readonly rows = new Map<string, number>();
+    readonly quotas: Record<string, number> = { free: 1 };
+    @On() put(m: { tier: string }): void { this.rows.set("a", this.quotas[m.tier] ?? 0); }`);
+  deliver("put", { tier: "constructor" });
+  deliver("put", { tier: "free" });
+  expect([problems.length, stored("rows")]).toEqual([1, new Map([["a", 1]])]);
+});
+
+it("treats a logger of NestJS as a sink, whose exception ends no handler", () => {
+  const { deliver, sent, problems } = hostOf(`
+    readonly service = { logger: new (class Logger {
+      static overrideLogger() {}
+      static attachBuffer() {}
+      log(id: string) { if (id !== "") throw new Error("unprintable"); }
+    })() };
+    @On() run(_: undefined, from: Ref<Client>): void { this.service.logger.log(from.id); from.told({ n: 1 }); }`);
+  deliver("run");
+  expect([problems, sent]).toEqual([[], [{ n: 1 }]]);
 });
 
 it("holds a message that reveals an unsynced record through untracked state", () => {

@@ -38,12 +38,8 @@ export interface MembraneOptions {
   readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
   /** Receives the exception of a condition of `@Forget`. */
   readonly onConditionError?: (error: unknown) => void;
-  /**
-   * If false, the durable fields hold only primitives, and the volatile state is tracked only for the observer, the
-   * guard or `@Forget`.
-   *
-   * @defaultValue true
-   */
+  /** True if the durable fields hold only primitives. The volatile state is then tracked only if an option needs it. */
+  readonly logsOnlyPrimitives?: boolean;
   readonly tracksAll?: boolean;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
@@ -57,7 +53,7 @@ export interface MembraneOptions {
  * it could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
-  const { observer, guard, durable } = options;
+  const { observer, guard, durable, logsOnlyPrimitives = false } = options;
   const forgets = describeForget(instance.constructor as RoleClass);
   const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0, guard);
   const initial = new Map<string, unknown>(
@@ -65,8 +61,10 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   );
   const restorable = describeDurableClasses(instance.constructor as RoleClass);
   const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
-  const isTracked = options.tracksAll !== false || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
-  if (!isTracked) tracker.untracked = { isLogged: (holder) => durable?.state.logs(holder) === true };
+  const isWatched = options.tracksAll === true || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
+  const isTracked = isWatched || !logsOnlyPrimitives;
+  tracker.isTracked = isTracked;
+  if (durable !== undefined && logsOnlyPrimitives) tracker.takesOnlyPrimitives = (holder) => durable.state.logs(holder);
   if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;
   for (const { name, value } of fields) {
     const slot = installField(instance, name, value, tracker);
@@ -90,9 +88,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const hasClosures = options.continuations?.wasUsed === true || [...initial.values()].some(holdsFunction);
   if (durable !== undefined && shareContainers(initial.values())) durable.dependencies.shared = true;
   durable?.state.guardAliases(instance.constructor.name, initial, options.continuations?.wasSuspended);
-  if (hasClosures && isTracked) {
+  if (hasClosures) {
     const slots = [...tracker.slots.values()].filter(({ name }) => durable?.state.names.includes(name) !== true);
-    anchorInitial(slots, tracker);
+    anchorInitial(slots, isTracked ? tracker : undefined);
     for (const { name, value } of slots) restrictHelpers(value, guard?.field(name));
   }
   if (tracker.observer !== undefined) tracker.findHelpers();

@@ -94,14 +94,23 @@ export function restrictAnchored(view: object, place: Place): void {
 
 /**
  * Anchors the instances in the initial value of some fields, because a closure that the constructor has created may
- * have captured any of them.
+ * have captured any of them. Turns the loggers of NestJS into sinks.
+ *
+ * @param tracker Undefined for untracked state, which needs only the sinks.
  */
-export function anchorInitial(slots: readonly { readonly name: string; value: unknown }[], tracker: ViewTracker): void {
+export function anchorInitial(
+  slots: readonly { readonly name: string; value: unknown }[],
+  tracker: ViewTracker | undefined,
+): void {
   const seen = new Set<object>();
   const take = (value: unknown, holder: object, key: CellStep): unknown => {
     if (typeof value !== "object" || value === null || isBound(value) || ArrayBuffer.isView(value)) return value;
     if (isConsole(value)) return value;
     if (isNestLogger(value)) return sink(value);
+    if (tracker === undefined) {
+      seen.add(value);
+      return value;
+    }
     refuseUnanchorable(value);
     const known = anchors.get(value);
     if (known !== undefined && known.tracker !== tracker) {

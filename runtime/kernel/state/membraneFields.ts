@@ -59,7 +59,7 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
   let view: unknown;
   const lend = (container: object): unknown => {
     const lent = tracker.lend(container, slot, undefined, place);
-    const isUntracked = tracker.untracked !== undefined && !tracker.fresh.has(container);
+    const isUntracked = !tracker.isTracked && !tracker.fresh.has(container);
     const isPermanent = isUntracked || lent === quickViewOf(container) || isLattice(container);
     if (!tracker.seesEveryWrite && isPermanent) [viewed, view] = [container, lent];
     return lent;

@@ -72,11 +72,12 @@ export class StateTracker implements StateActivity {
   /** Learns of the new containers that code stores or receives, once the activation has resumed a continuation. */
   turns: { noteUse(container: object): void } | undefined = undefined;
   /**
-   * Defined if the volatile state is untracked. Handlers then receive its containers themselves, except for those whose
-   * keys the guard checks. Only a durable field or collection is logged, and it must not share an object with that
-   * state.
+   * If false, handlers receive the volatile containers themselves, except for those whose keys the guard checks. The
+   * durable fields must then share no object with them.
    */
-  untracked: { isLogged(holder: object): boolean } | undefined = undefined;
+  isTracked = true;
+  /** Defined if the durable fields hold only primitives. Tests for such a field, or its collection. */
+  takesOnlyPrimitives: ((holder: object) => boolean) | undefined = undefined;
   /** The role or component whose state this is. */
   instance: object | undefined = undefined;
   readonly overlaid: OverlaidCollection[] = [];
@@ -165,7 +166,7 @@ export class StateTracker implements StateActivity {
   /** Returns the handler's view of the value that `holder` stores under `key`. */
   lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
     if (typeof value !== "object" || value === null) return value;
-    if (this.untracked !== undefined) return this.lendUntracked(value, holder, place);
+    if (!this.isTracked) return this.lendUntracked(value, holder, place);
     if (this.seesEveryWrite) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
@@ -186,7 +187,7 @@ export class StateTracker implements StateActivity {
   private lendUntracked(value: object, holder: object, place: Place | undefined): object {
     // A lattice is a holder only while it is being wrapped.
     if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
-    if (this.untracked?.isLogged(holder) === true) {
+    if (this.takesOnlyPrimitives?.(holder) === true) {
       const isCollection = value instanceof Map || value instanceof Set;
       if (!(holder instanceof FieldSlot && isCollection)) throw new TypeError(ONLY_PRIMITIVES);
       return viewOf(value) ?? this.wrap(value, holder);
@@ -195,7 +196,6 @@ export class StateTracker implements StateActivity {
   }
 
   private adoptUntracked(value: object, holder: object): object {
-    if (this.untracked?.isLogged(holder) === true) throw new TypeError(ONLY_PRIMITIVES);
     if (!(holder instanceof FieldSlot) || this.guard?.field(holder.name) === undefined) return value;
     if (rawOf(value) === holder.value) return rawOf(value) ?? value;
     // After `this.rows = next`, the handler must not know one container both as `next` and by a view.
@@ -238,9 +238,13 @@ export class StateTracker implements StateActivity {
 
   /** Returns the raw value to store when a handler writes `value`, which may be a view. */
   adopt(value: unknown, holder: object, key: CellStep): unknown {
+    const isPrimitive = value === null || (typeof value !== "object" && typeof value !== "function");
+    if (isPrimitive) return value;
+    // A client can cause this: `QUOTAS[m.tier]` is a function for "constructor". In the log, it would be a fault.
+    if (this.takesOnlyPrimitives?.(holder) === true) throw new TypeError(ONLY_PRIMITIVES);
     if (typeof value === "function") this.noteStoredCode();
-    if (typeof value !== "object" || value === null) return value;
-    if (this.untracked !== undefined) return this.adoptUntracked(value, holder);
+    if (typeof value !== "object") return value;
+    if (!this.isTracked) return this.adoptUntracked(value, holder);
     const raw = this.reclaim(value, holder, key);
     if (raw !== undefined) return raw;
     if (isLattice(value)) {
@@ -325,7 +329,7 @@ export class StateTracker implements StateActivity {
   private commit(): void {
     this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
-    if (this.fresh.size !== 0 && this.untracked === undefined) {
+    if (this.fresh.size !== 0 && this.isTracked) {
       this.noteNestedAliases();
       settle(this.fresh, this);
     }

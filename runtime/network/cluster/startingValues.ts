@@ -29,10 +29,8 @@ function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonl
     const nameOf = (path: readonly string[]): string =>
       `the argument ${[parameter, ...path].join(".")} of ${printLogical(node)}`;
     // A collaborator, such as a logger, is passed by reference and is not analysed.
-    const isCollaborator: IsExempt = (value, path) => {
-      if (isOfClass(value)) return isSharedAt(index, path) || !isCopyable(value);
-      return typeof value === "function" || (hasMethods(value) && isSharedAt(index, path));
-    };
+    const isCollaborator: IsExempt = (value, path) =>
+      typeof value === "function" || (isOfClass(value) && (isSharedAt(index, path) || !isCopyable(value)));
     return digestsOf(argument, nameOf, isCollaborator);
   });
   return [...digests, { name: `the number of arguments of ${printLogical(node)}`, digest: String(values.length) }];
@@ -40,8 +38,4 @@ function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonl
 
 function isOfClass(value: unknown): boolean {
   return isObject(value) && (isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined));
-}
-
-function hasMethods(value: unknown): boolean {
-  return isObject(value) && Object.values(value).some((member) => typeof member === "function");
 }

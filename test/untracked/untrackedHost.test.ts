@@ -98,14 +98,17 @@ it("logs the writes to a durable collection that untracked state and a timer hol
   expect([host.isTracked, stored("seen")]).toEqual([false, new Set([1, 2])]);
 });
 
-it("refuses an object where the type promises a primitive, because its later changes would be lost", () => {
-  const { deliver, problems, stored } = hostOf(`
+it.each(["", "@Durable() list: number[] = [];"])(
+  "refuses an object where the type promises a primitive (%s)",
+  (other) => {
+    const { deliver, problems, stored } = hostOf(`${other}
     @Durable() readonly rows = new Map<string, string>();
     @On() put(): void { this.rows.set("a", JSON.parse("{}") as string); }`);
-  deliver("put");
-  expect(problems).toEqual([expect.stringContaining("cannot take an object")]);
-  expect(stored("rows")).toEqual(new Map());
-});
+    deliver("put");
+    expect(problems).toEqual([expect.stringContaining("cannot take an object")]);
+    expect(stored("rows")).toEqual(new Map());
+  },
+);
 
 it("goes on after a client's key has yielded a function for a durable entry", () => {
   const { deliver, problems, stored } = hostOf(`

@@ -10,7 +10,7 @@ import { replayFields } from "./durableReplay.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
 import { isStorableRecord, RecordWriter } from "./recordWriter.ts";
-import { type Change, type ChangeListener, FieldSlot, type StateActivity } from "../../kernel/state/changes.ts";
+import type { Change, ChangeListener, FieldSlot, StateActivity } from "../../kernel/state/changes.ts";
 import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { ANY_CLASS, KnownClasses } from "./storedClasses.ts";
@@ -79,10 +79,6 @@ export class DurableState implements DurableFields {
   /** Tests whether a durable field has held a container since the last snapshot. */
   has(container: object): boolean {
     return this.#numbers.get(container) !== undefined;
-  }
-
-  logs(holder: object): boolean {
-    return holder instanceof FieldSlot ? this.#slots.has(holder.name) : this.has(holder);
   }
 
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void {

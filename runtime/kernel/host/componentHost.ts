@@ -471,13 +471,12 @@ export class ComponentHost {
     const { role, deployed } = this.#routes;
     if (role.external || deployed.coordinates !== undefined) return unwatched(object);
     const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
-    const logsOnlyPrimitives = deployed.durable.every((field) => primitives.includes(field));
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
     const tracksAll = this.#options.tracksAll === true || own.length > 0;
     const watchers = { guard: this.#ownership, durable: this.#durability, continuations: this.#continuations };
     const onConditionError = (error: unknown): void => this.#activations.noteException(error);
-    return createMembrane(object, { ...watchers, observer, logsOnlyPrimitives, tracksAll, onConditionError });
+    return createMembrane(object, { ...watchers, observer, primitives, tracksAll, onConditionError });
   }
 
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */

@@ -38,8 +38,8 @@ export interface MembraneOptions {
   readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
   /** Receives the exception of a condition of `@Forget`. */
   readonly onConditionError?: (error: unknown) => void;
-  /** True if the durable fields hold only primitives. The volatile state is then tracked only if an option needs it. */
-  readonly logsOnlyPrimitives?: boolean;
+  /** The durable fields that hold only primitives. If there is another, or the list is absent, all state is tracked. */
+  readonly primitives?: readonly string[];
   readonly tracksAll?: boolean;
   /** Tracks the durable fields, if there are any. */
   readonly durable?: Pick<ActivationLog, "state" | "dependencies"> | undefined;
@@ -53,7 +53,7 @@ export interface MembraneOptions {
  * it could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
-  const { observer, guard, durable, logsOnlyPrimitives = false } = options;
+  const { observer, guard, durable, primitives } = options;
   const forgets = describeForget(instance.constructor as RoleClass);
   const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0, guard);
   const initial = new Map<string, unknown>(
@@ -62,9 +62,9 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const restorable = describeDurableClasses(instance.constructor as RoleClass);
   const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
   const isWatched = options.tracksAll === true || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
-  const isTracked = isWatched || !logsOnlyPrimitives;
+  const mayLogObjects = primitives === undefined || durable?.state.names.some((name) => !primitives.includes(name));
+  const isTracked = isWatched || mayLogObjects === true;
   tracker.isTracked = isTracked;
-  if (durable !== undefined && logsOnlyPrimitives) tracker.takesOnlyPrimitives = (holder) => durable.state.logs(holder);
   if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;
   for (const { name, value } of fields) {
     const slot = installField(instance, name, value, tracker);
@@ -81,6 +81,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
       throw new Error(`${instance.constructor.name}.${name} is marked durable, but is not a state field.`);
     durable?.state.adopt(installField(instance, name, undefined, tracker));
   }
+  tracker.primitiveSlots = primitives?.flatMap((name) => tracker.slots.get(name) ?? []) ?? [];
   // A helper object may refer back to its role, which needs no view.
   Object.defineProperty(instance, BOUND, { value: true });
   durable?.state.learnClasses(restorable);

@@ -100,8 +100,6 @@ export interface DurableFields extends ContainerLog {
    * Restricts instances to the listed classes and those of the fields' current values, which recovery can find again.
    */
   learnClasses(listed: readonly { readonly prototype: unknown }[]): void;
-  /** Tests for a durable field, or a container that one holds. */
-  logs(holder: object): boolean;
   /** Refuses or revokes the second names that a constructor has given to durable containers. */
   guardAliases(className: string, fields: ReadonlyMap<string, unknown>, hasContinuations?: boolean): void;
   /** Takes all further changes from `tracker`. Returns the check for writes through overlapping byte arrays. */

@@ -76,8 +76,8 @@ export class StateTracker implements StateActivity {
    * durable fields must then share no object with them.
    */
   isTracked = true;
-  /** Defined if the durable fields hold only primitives. Tests for such a field, or its collection. */
-  takesOnlyPrimitives: ((holder: object) => boolean) | undefined = undefined;
+  /** The durable fields that hold only primitives, directly or in a collection. */
+  primitiveSlots: readonly FieldSlot[] = [];
   /** The role or component whose state this is. */
   instance: object | undefined = undefined;
   readonly overlaid: OverlaidCollection[] = [];
@@ -184,10 +184,15 @@ export class StateTracker implements StateActivity {
     );
   }
 
+  private takesOnlyPrimitives(holder: object): boolean {
+    for (const slot of this.primitiveSlots) if (slot === holder || slot.value === holder) return true;
+    return false;
+  }
+
   private lendUntracked(value: object, holder: object, place: Place | undefined): object {
     // A lattice is a holder only while it is being wrapped.
     if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
-    if (this.takesOnlyPrimitives?.(holder) === true) {
+    if (this.takesOnlyPrimitives(holder)) {
       const isCollection = value instanceof Map || value instanceof Set;
       if (!(holder instanceof FieldSlot && isCollection)) throw new TypeError(ONLY_PRIMITIVES);
       return viewOf(value) ?? this.wrap(value, holder);
@@ -241,7 +246,7 @@ export class StateTracker implements StateActivity {
     const isPrimitive = value === null || (typeof value !== "object" && typeof value !== "function");
     if (isPrimitive) return value;
     // A client can cause this: `QUOTAS[m.tier]` is a function for "constructor". In the log, it would be a fault.
-    if (this.takesOnlyPrimitives?.(holder) === true) throw new TypeError(ONLY_PRIMITIVES);
+    if (this.takesOnlyPrimitives(holder)) throw new TypeError(ONLY_PRIMITIVES);
     if (typeof value === "function") this.noteStoredCode();
     if (typeof value !== "object") return value;
     if (!this.isTracked) return this.adoptUntracked(value, holder);

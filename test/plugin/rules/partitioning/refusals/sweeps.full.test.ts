@@ -68,13 +68,18 @@ it("recommends deleting in a loop in place of a filtered copy", () => {
 describe("a record that a method uses as a whole", () => {
   const STORE = `private store: Record<string, { until: number }> = {};
     @Ask() put(m: { id: string; until: number }): void { this.store[m.id] = { until: m.until }; }`;
-  const sweep = (dot: string): string => `constructor() { setInterval(() => {
-    for (const key in this.store) if (this.store[key]${dot}until === 0) delete this.store[key]; }, 9); }`;
+  const sweep = (test: string): string => `constructor() { setInterval(() => {
+    for (const key in this.store) if (${test}) delete this.store[key]; }, 9); }`;
   const prune = (time: string): string => `@Ask() prune(m: { text: string; now: number }): void { const now = ${time};
     for (const [key, { until }] of Object.entries(this.store)) if (until < now) delete this.store[key]; }`;
 
+  it("is swept in an interval, unless one entry can end the loop with an exception", () => {
+    expect(codesOf(STORE + sweep("this.store[key]!.until === 0"), BY_ID)).toEqual([]);
+    expect(codesOf(STORE + sweep("BigInt(this.store[key]!.until) === 0n"), BY_ID)).not.toEqual([]);
+    expect(codesOf(STORE + sweep("delete this.store[key] && this.store[key]!.until"), BY_ID)).not.toEqual([]);
+  });
+
   it.each([
-    ["`table[key]?.until`", sweep("!."), sweep("?.")],
     ["pass the time as a number", prune("Date.parse(m.text)"), prune("m.now")],
     [
       "a sorted list",

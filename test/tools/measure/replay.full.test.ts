@@ -44,8 +44,8 @@ it.each([
   const processes = recordBriefly(deployment);
   expect(processes.map(({ role, component }) => `${role}.${component}`)).toEqual(expect.arrayContaining(components));
   for (const process of processes) {
-    const windows: unknown = [expect.any(Number), expect.any(Number), expect.any(Number)];
-    expect([process.name, await replayOnce(deployment, process)]).toMatchObject([process.name, { windows }]);
+    const microseconds: unknown = expect.any(Number);
+    expect([process.name, await replayOnce(deployment, process)]).toMatchObject([process.name, { microseconds }]);
   }
 });
 

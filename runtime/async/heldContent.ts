@@ -3,6 +3,7 @@ import type { Change, ChangeListener } from "../kernel/state/changes.ts";
 import type { StateTracker } from "../kernel/state/membraneTracker.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
+import { define, type RawRecord } from "../kernel/state/trackedRecord.ts";
 
 export type Content = ReadonlyMap<unknown, unknown>;
 
@@ -106,5 +107,6 @@ export function put(container: object, key: unknown, value: unknown): void {
   if (isFrozenCollection(container)) return;
   if (container instanceof Map) container.set(key, value);
   else if (container instanceof Set) container.add(key);
+  else if (key === "__proto__") define(container as RawRecord, key, value);
   else Reflect.set(container, key as PropertyKey, value);
 }

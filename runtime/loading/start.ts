@@ -10,6 +10,7 @@ import { printLogical, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Outgoing } from "../kernel/wire/message.ts";
 import { ApplicationClient, type Client } from "../kernel/client/client.ts";
 import { loadParts, PART_MODULES } from "./loadParts.ts";
+import { leaveBuiltInsUnlocked } from "../kernel/host/builtIns.ts";
 
 /** The options of {@link start}. */
 export interface StartOptions extends Program {
@@ -52,6 +53,7 @@ export interface EmbeddedSystem {
  */
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   const { partitions, log = (line: string) => void process.stderr.write(`${line}\n`) } = options;
+  leaveBuiltInsUnlocked();
   const declared = declaredMembership(options);
   const membership = {
     ...declared,

@@ -10,7 +10,7 @@ import type { Flag } from "./flags.ts";
 export type { Escape, HeapObject, ObjectKind };
 
 /**
- * Tests whether a prototype of the library has a member. A host that has run in this process has removed `__proto__`.
+ * Tests whether a prototype of the library has a member. `node --disable-proto` removes `__proto__`.
  */
 export function hasMember(prototype: object, name: string): boolean {
   return name === "__proto__" || name in prototype;

@@ -60,6 +60,8 @@ const STRAY_WRITE =
   "Only an activation may change durable state. A native timer or promise runs outside one, so " +
   "load every module that the role imports with the riven command, riven/jest, riven/unplugin, or node --import riven/register.";
 
+const CHANGED_BUILT_IN = "The handler changed a built-in object, perhaps through a key such as `constructor`.";
+
 type Failure = Pick<ActivationFailure, "handler" | "error"> & { readonly isAnswered: boolean };
 
 export class Activations {
@@ -208,6 +210,8 @@ export class Activations {
       }
       if (isPromise(result)) throw new TypeError(NATIVE_PROMISE);
       if (request === undefined) return result;
+      // No rollback would withdraw the reply.
+      if (isServer && !membrane.canUndo && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
       outbox.reply(request, { value: result });
     } catch (error) {
       // Replicas and replays overflow at different depths. An input may cause that, so it never stops the instance.
@@ -229,6 +233,7 @@ export class Activations {
     const reject = (error: unknown): void => this.#reject(request.ask.message, error, request);
     result.then((value: unknown) => {
       try {
+        if (this.#parts.isServer && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
         this.#parts.outbox.reply(request, { value });
       } catch (error) {
         reject(error);
@@ -252,7 +257,7 @@ export class Activations {
   /** A client can cause this with the key "constructor", so it is a fault only where that stops no instance. */
   #refuseReplacedBuiltIn({ name }: Entry): void {
     const { membrane, continuations } = this.#parts;
-    const error = new TypeError("The handler replaced a member of a built-in object.");
+    const error = new TypeError(CHANGED_BUILT_IN);
     if (membrane.canUndo && continuations?.hasResumed !== true) throw error;
     this.#reject(name, error, undefined);
   }

@@ -3,13 +3,16 @@
  * as `__proto__` or `constructor` would let `(record[key] ??= {}).x = 1` change what all activations see. Handlers use
  * local records too, which no membrane observes, so the built-ins themselves are protected.
  *
- * Without `__proto__`, a chain of keys can reach only `Object`, `Function`, their prototypes, and the methods of those
- * four. The methods are frozen. The four are only sealed, because libraries assign `Object.hasOwn` or `error.toString`,
- * and freezing would make both fail. Their members are compared around each activation instead.
+ * In a handler, `__proto__` is an ordinary key. A chain of keys can then reach only `Object`, `Function`, their
+ * prototypes, and the methods of those four. They are compared around each activation, and a change is undone.
+ *
+ * In a process of its own, Riven locks them, which leaves little to compare. The methods are frozen. The four are only
+ * sealed, because libraries assign `Object.hasOwn` or `error.toString`, and freezing would make both fail.
  */
+import { ambient } from "../../../decorators/ambient.ts";
 import { compile } from "../wire/codec/learnedShapes.ts";
 
-const SEALED: readonly object[] = [Object, Object.prototype, Function, Function.prototype];
+const ROOTS: readonly object[] = [Object, Object.prototype, Function, Function.prototype];
 
 interface Member {
   readonly owner: object;
@@ -17,34 +20,61 @@ interface Member {
   readonly value: unknown;
 }
 
-/** The members that an assignment can replace. */
-let members: readonly Member[] = [];
+/** The properties of each built-in that keys can reach. */
+const saved = new Map<object, PropertyDescriptorMap>();
 let isIntact: (() => boolean) | undefined;
+let mayLock = true;
 
-/**
- * Protects the built-ins of this realm for good, or accepts the members that code outside handlers has since replaced.
- * Call it before protocol code runs.
- */
-export function protectBuiltIns(): void {
-  if (isIntact?.() === true) return;
-  Reflect.deleteProperty(Object.prototype, "__proto__"); // as `node --disable-proto=delete` does
-  // The set grows during the iteration.
-  const reached = new Set(SEALED);
-  for (const builtIn of reached) {
-    if (SEALED.includes(builtIn)) Object.seal(builtIn);
-    else Object.freeze(builtIn);
-    for (const { value } of membersOf(builtIn)) if (Object(value) === value) reached.add(value as object);
-  }
-  members = SEALED.flatMap(membersOf);
-  isIntact =
-    compileComparison() ?? (() => members.every(({ owner, name, value }) => Reflect.get(owner, name) === value));
+/** Declares that the process belongs to an application, which may extend or stub the built-ins at any time. */
+export function leaveBuiltInsUnlocked(): void {
+  mayLock = false;
 }
 
-/** Undoes any replacement of a member since {@link protectBuiltIns}, and returns whether there was one. */
+/** Saves the built-ins, with whatever code outside handlers has changed in them. Call it before protocol code runs. */
+export function protectBuiltIns(): void {
+  if (isIntact?.() === true) return;
+  if (isIntact === undefined) hideProtoFromHandlers();
+  saved.clear();
+  // The set grows during the iteration.
+  const reached = new Set(ROOTS);
+  for (const builtIn of reached) {
+    if (mayLock && ROOTS.includes(builtIn)) Object.seal(builtIn);
+    else if (mayLock) Object.freeze(builtIn);
+    saved.set(builtIn, Object.getOwnPropertyDescriptors(builtIn));
+    for (const { value } of membersOf(builtIn)) if (Object(value) === value) reached.add(value as object);
+  }
+  isIntact = createComparison(ROOTS.flatMap(membersOf), [...reached].filter(Object.isExtensible));
+}
+
+/** Undoes any change since {@link protectBuiltIns}, and returns whether there was one. */
 export function restoreBuiltIns(): boolean {
   if (isIntact === undefined || isIntact()) return false;
-  for (const { owner, name, value } of members) Reflect.set(owner, name, value);
+  // The additions go first, because every descriptor would inherit an added `get` or `value`.
+  for (const [builtIn, properties] of saved)
+    for (const name of keys(builtIn)) if (!hasOwn(properties, name)) Reflect.deleteProperty(builtIn, name);
+  for (const [builtIn, properties] of saved)
+    for (const [name, property] of entries(properties)) Reflect.defineProperty(builtIn, name, property);
   return true;
+}
+
+/** The handler may have replaced these too. */
+const { entries, hasOwn, keys } = Object;
+
+/** Makes `__proto__` an ordinary key while a host runs code. At all other times it works as it did. */
+function hideProtoFromHandlers(): void {
+  const native = Object.getOwnPropertyDescriptor(Object.prototype, "__proto__");
+  if (native === undefined) return;
+  Reflect.defineProperty(Object.prototype, "__proto__", {
+    get(this: object): unknown {
+      return ambient.scope === globalThis ? native.get?.call(this) : undefined;
+    },
+    set(this: object, value: unknown) {
+      // A logger may call chalk 2, which runs `builder.__proto__ = styles`. No message contains a function.
+      const linksFunctions = typeof this === "function" && typeof value === "function" && !saved.has(this);
+      if (ambient.scope === globalThis || linksFunctions) return native.set?.call(this, value);
+      Object.defineProperty(this, "__proto__", { value, writable: true, enumerable: true, configurable: true });
+    },
+  });
 }
 
 /** Lists the data properties that hold objects or can be assigned. */
@@ -55,15 +85,27 @@ function membersOf(owner: object): readonly Member[] {
   });
 }
 
+/** Counts what `for...in` finds, which includes every property that an assignment has added. */
+function countKeys(objects: readonly object[]): number {
+  let count = 0;
+  for (const object of objects) for (const _ in object) count++;
+  return count;
+}
+
 /** Unrolls the comparison, which V8 then reduces to almost nothing. A loop would slow short activations noticeably. */
-function compileComparison(): (() => boolean) | undefined {
+function createComparison(members: readonly Member[], extensible: readonly object[]): () => boolean {
   const parameters = Object.fromEntries<unknown>([
-    ...SEALED.map((owner, index) => [`owner${String(index)}`, owner] as const),
+    ...ROOTS.map((owner, index) => [`owner${String(index)}`, owner] as const),
     ...members.map(({ value }, index) => [`value${String(index)}`, value] as const),
   ]);
   const tests = members.map(
     ({ owner, name }, index) =>
-      `owner${String(SEALED.indexOf(owner))}[${JSON.stringify(name)}] === value${String(index)}`,
+      `owner${String(ROOTS.indexOf(owner))}[${JSON.stringify(name)}] === value${String(index)}`,
   );
-  return compile(parameters, `() => ${tests.join(" && ")}`) as (() => boolean) | undefined;
+  const compiled = compile(parameters, `() => ${tests.join(" && ")}`) as (() => boolean) | undefined;
+  const hasMembers = compiled ?? (() => members.every(({ owner, name, value }) => Reflect.get(owner, name) === value));
+  if (extensible.length === 0) return hasMembers;
+  const count = countKeys(extensible);
+  const hasProto = "__proto__" in Object.prototype;
+  return () => hasMembers() && countKeys(extensible) === count && "__proto__" in Object.prototype === hasProto;
 }

@@ -195,7 +195,7 @@ export function define(record: RawRecord, name: string, value: unknown): boolean
 export const methodGetters = new WeakSet<object>();
 
 export function isAccessor(object: object | null, name: string): boolean {
-  if (object === null) return false;
+  if (object === null || name === "__proto__") return false;
   const property = ownProperty(object, name);
   if (property === undefined) return isAccessor(Object.getPrototypeOf(object) as object | null, name);
   return !("value" in property) && !methodGetters.has(Reflect.get(property, "get") as object);
@@ -321,7 +321,7 @@ export class TrackedRecord implements ProxyHandler<RawRecord> {
   }
 
   private isMember(name: string): boolean {
-    return this.members !== undefined && !Object.hasOwn(this.raw, name) && name in this.members;
+    return this.members !== undefined && name !== "__proto__" && !Object.hasOwn(this.raw, name) && name in this.members;
   }
 
   /** Checks a read. An inherited member, such as `hasOwnProperty`, is not an entry. */

@@ -1,11 +1,10 @@
 import { protectBuiltIns } from "../../../../runtime/kernel/host/builtIns.ts";
 import { analysed } from "../analysed.ts";
 
-it("gives the same result in a process in which a host has removed `__proto__`", () => {
+it("gives the same result in a process in which a host has protected the built-ins", () => {
   const top = "class Policy { declare __proto__?: Policy; max(): number { return 3; } } const POLICY = new Policy();";
   const analyse = () => analysed("@On() h(): void { if (POLICY.__proto__) this.only.take({ id: 'a' }); }", top);
   const before = analyse();
   protectBuiltIns();
-  expect("__proto__" in {}).toBe(false);
   expect(analyse()).toEqual(before);
 });

@@ -11,6 +11,8 @@ export interface Ambient {
   isLoaded?: true;
   /** Absent until a loader has bound a module. */
   modules?: LoadedModules;
+  /** The classes whose `#` members a loader has lowered, with the name of the property that holds their fields. */
+  lowered?: WeakMap<object, string>;
   /** Prepares an argument of a function that would misread the runtime's views. Absent until the runtime is loaded. */
   plainView?: (value: unknown) => unknown;
   /** Replaces `structuredClone`. Absent until the runtime is loaded. */
@@ -29,6 +31,15 @@ export function boundGlobals(): Pick<typeof globalThis, "Promise"> {
 
 /** Marks promises and timer handles. State may hold them, but only the host sees their content. */
 export const OPAQUE = Symbol.for("riven.opaque");
+
+/** Begins the name of each property in which a loader exposes what the engine would hide from the membrane. */
+export const HIDDEN = "#private ";
+
+/** The hidden property that holds the entries of an instance of a subclass of Map or Set. */
+export const ENTRIES = `${HIDDEN}(entries)`;
+
+/** Marks the prototypes of such subclasses. */
+export const WRAPS_ENTRIES = Symbol.for("riven.wrapsEntries");
 
 /**
  * The globals that run code later. The loaders bind them only where code names them, so the compiler refuses their

@@ -180,3 +180,4 @@ export { memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
 export { sendPayload } from "./kernel/system/references.ts";
 export { shareContainers, walkReferences } from "./kernel/state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage/processFile.ts";
+export { stateKeys } from "./kernel/state/hiddenProperties.ts";

@@ -90,6 +90,7 @@ interface Constructed {
   /** The places where the constructor lets a module's object escape, and where it loses track of an input. */
   readonly written: AnalysedRole["opaque"];
   readonly untracked: AnalysedRole["opaque"];
+  readonly undescribed: AnalysedRole["opaque"];
   readonly createsEmpty: (type: Type) => boolean;
 }
 
@@ -166,6 +167,13 @@ export function prepare(
   const own = [...(root?.properties ?? [])].filter(([name]) => !name.includes("."));
   const assumed = assumeKeyProperties(new Map([...own, ...parts]), addDeclared);
 
+  // An earlier version may have stored an instance with `#` members, although no handler creates one now.
+  const undescribed = role.fields.flatMap(({ name, schema, isDurable }) => {
+    const declared = isDurable ? schema() : undefined;
+    if (declared === undefined || isPlainSchema(declared, known(), true)) return [];
+    return [{ why: `the durable field \`${name}\`, whose type has hidden content`, span: role.span }];
+  });
+
   const hypotheses: Hypotheses = {
     heap,
     instance,
@@ -188,6 +196,7 @@ export function prepare(
     escapedBefore,
     written,
     untracked,
+    undescribed,
     createsEmpty,
   };
   const runRound = roundsOf(constructed, hypotheses, definitions);
@@ -317,6 +326,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
       ...stored.lost(role.span),
       ...distinguishedMethods(instance),
       ...undeclaredFields(instance, fields, handlers, role.span),
+      ...constructed.undescribed,
     ]
       .slice(0, 1)
       .map(({ why, span }) => ({ why, span })),

@@ -92,7 +92,7 @@ const entries = {
     severity: "error",
     group: "language",
     obscures: "uses",
-    label: "the runtime cannot observe this member",
+    label: "the runtime cannot reach this field by its name",
     help: "use the `private` modifier instead of `#`.",
   },
   RVN110: {

@@ -4,6 +4,8 @@ import type { StateTracker } from "../kernel/state/membraneTracker.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { define, type RawRecord } from "../kernel/state/trackedRecord.ts";
+import { isMap, isSet } from "../kernel/wire/codec/plainData.ts";
+import { isDate, TIME } from "../kernel/wire/codec/dates.ts";
 
 export type Content = ReadonlyMap<unknown, unknown>;
 
@@ -53,8 +55,8 @@ export class Replaced implements Change {
     const record = container as Record<string, unknown>;
     for (const key of this.#removed) to.removal(container, key);
     for (const key of this.#written) {
-      if (container instanceof Map) to.entry(container, key);
-      else if (container instanceof Set) to.member(container, key);
+      if (isMap(container)) to.entry(container, key);
+      else if (isSet(container)) to.member(container, key);
       else to.property(record, key as string);
     }
   }
@@ -62,6 +64,7 @@ export class Replaced implements Change {
   /** Reports the writes as the container's view would have. */
   observe(tracker: StateTracker): void {
     const { container, before } = this;
+    if (isDate(container)) return tracker.noteWriteOf(container, "value", container, false);
     const isArray = Array.isArray(container);
     for (const key of new Set([...this.#removed, ...this.#written])) {
       if (isArray && key === "length") {
@@ -77,7 +80,7 @@ export class Replaced implements Change {
 }
 
 export function isCollection(container: object): container is Map<unknown, unknown> | Set<unknown> {
-  return container instanceof Map || container instanceof Set;
+  return isMap(container) || isSet(container);
 }
 
 export function contentOf(container: object): Content {
@@ -88,12 +91,13 @@ export function contentOf(container: object): Content {
 
 /** Visits the entries of a container. An array has its length among them. */
 export function forEachEntry(container: object, visit: (value: unknown, key: unknown) => unknown): void {
-  if (container instanceof Map) container.forEach(visit);
-  else if (container instanceof Set) for (const member of container) visit(true, member);
+  if (isMap(container)) container.forEach(visit);
+  else if (isSet(container)) for (const member of container) visit(true, member);
   else if (Array.isArray(container)) {
     container.forEach(visit);
     visit(container.length, "length");
-  } else if (!ArrayBuffer.isView(container)) {
+  } else if (isDate(container)) visit(container.getTime(), TIME);
+  else if (!ArrayBuffer.isView(container)) {
     for (const name of Object.getOwnPropertyNames(container)) {
       // Reading an error's stack formats it, and a getter is the author's code.
       if (name === "stack" && container instanceof Error) continue;
@@ -105,8 +109,9 @@ export function forEachEntry(container: object, visit: (value: unknown, key: unk
 
 export function put(container: object, key: unknown, value: unknown): void {
   if (isFrozenCollection(container)) return;
-  if (container instanceof Map) container.set(key, value);
-  else if (container instanceof Set) container.add(key);
+  if (isMap(container)) container.set(key, value);
+  else if (isSet(container)) container.add(key);
+  else if (isDate(container)) container.setTime(value as number);
   else if (key === "__proto__") define(container as RawRecord, key, value);
   else Reflect.set(container, key as PropertyKey, value);
 }

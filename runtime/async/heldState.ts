@@ -16,7 +16,6 @@ import { forgetNameLists } from "../kernel/state/trackedRecord.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { needsAnchor } from "../kernel/state/anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../kernel/state/walkReferences.ts";
-import { isDate } from "../kernel/wire/codec/dates.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { holdsNothing, mayHideLocals, type Captures } from "./captures.ts";
 import { contentOf, forEachEntry, isCollection, put, Replaced, type Content } from "./heldContent.ts";
@@ -367,8 +366,7 @@ export class HeldState {
   }
 
   #lendChild(child: unknown, container: object, key: unknown): unknown {
-    const isLent = isContainer(child) || (isObject(child) && isDate(child));
-    return isLent ? this.#tracker.lend(child, container, key as CellStep) : child;
+    return isContainer(child) ? this.#tracker.lend(child, container, key as CellStep) : child;
   }
 
   #lendChildren(container: object): void {

@@ -2,6 +2,7 @@
 import { isBound } from "../../decorators/binding.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
 import { isInstance, kindOf } from "../kernel/wire/codec/plainData.ts";
+import { isDate } from "../kernel/wire/codec/dates.ts";
 
 /** A weak reference to a container. An application's `lib` may lack `WeakRef`. */
 export interface Reference {
@@ -86,7 +87,7 @@ export function merge(one: Holder, other: Holder): void {
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */
 export function isContainer(value: unknown): value is object {
   if (!isObject(value) || rawOf(value) !== undefined) return false;
-  return !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value));
+  return !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value) || isDate(value));
 }
 
 export function isObject(value: unknown): value is object {

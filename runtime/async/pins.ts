@@ -1,5 +1,6 @@
 /** A *pin* records the form in which continuations know a container of the state, and which of them may hold it. */
 import { isAlive, leaderOf, Weak, type Holder, type Reference } from "./holders.ts";
+import { isDate } from "../kernel/wire/codec/dates.ts";
 
 export interface Pin {
   /** The object by which continuations know the container, which may be the container itself. */
@@ -44,7 +45,7 @@ export function retire(pin: Pin, holders: readonly Holder[]): void {
 
 /** Makes some holders watch a container when they resume. */
 export function list(container: object, pin: Pin | undefined, holders: readonly Holder[]): void {
-  if (holders.length === 0 || (!ArrayBuffer.isView(container) && Object.isFrozen(container))) return;
+  if (holders.length === 0 || (!ArrayBuffer.isView(container) && !isDate(container) && Object.isFrozen(container))) return;
   const reference = pin === undefined ? new Weak(container) : (pin.reference ??= new Weak(container));
   for (const holder of holders) leaderOf(holder).held.push(reference);
 }

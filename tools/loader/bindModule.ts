@@ -16,6 +16,7 @@ import { keepClassName, withCheapNames } from "./binding/keepNames.ts";
 import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
 import { parseModule } from "./binding/syntax.ts";
+import { exposeState } from "./binding/exposeState.ts";
 
 export interface BoundModule {
   readonly code: string;
@@ -89,8 +90,10 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   const [program] = paths;
   if (program === undefined) return undefined;
   const constants = recordConstants(program, paths, edits);
+  const state = exposeState(paths, edits);
   const passes = [
     constants.edit,
+    state.edit,
     lowerAsync(paths, edits, options?.isCovered),
     bindReferences(paths, edits, options?.isCovered),
   ];
@@ -105,7 +108,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   }
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
-  const epilogue = constants.finish();
+  const epilogue = constants.finish() + state.finish();
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
     map: mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]),

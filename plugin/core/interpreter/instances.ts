@@ -75,13 +75,12 @@ export function initialAliases({ root }: Instance): ReadonlyMap<string, string> 
   return new Map(pairs);
 }
 
-/**
- * Finds the instances with `#` members in the state. An access to one throws, because a view lacks them, as does a
- * restored copy.
- */
+/** Finds the `#` members of the role and its state. Their cells have no names that the runtime would know. */
 export function privateMembers(instance: Instance, span: Span): readonly OpaqueConstruct[] {
   const hasPrivate = ({ kind, properties }: HeapObject): boolean =>
     kind === "record" && [...properties.keys()].some((name) => name.includes(PRIVATE_MEMBER));
+  if (instance.root !== undefined && hasPrivate(instance.root))
+    return [{ why: { what: "a `#` member of the role", fix: "use the `private` modifier" }, span }];
   return [...objectsByField(instance)]
     .filter(([, objects]) => objects.some(hasPrivate))
     .map(([field]) => ({
@@ -129,10 +128,7 @@ export function undeclaredFields(
   return [...writes, ...handles]
     .filter(({ name }) => !fields.has(name))
     .map(({ name, span }) => ({
-      // The key of a `#` member also names the place of its class.
-      why: name.includes(PRIVATE_MEMBER)
-        ? { what: "a `#` member of the role", fix: "use the `private` modifier" }
-        : {
+      why: {
             what: `the property \`${name}\`, which is not a declared field`,
             fix: "declare it in the class under an identifier",
           },

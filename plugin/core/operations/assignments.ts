@@ -134,8 +134,8 @@ const URL_PARTS: ReadonlySet<string> = new Set(
 );
 
 /**
- * Changes an instance of the library, such as a date. The runtime cannot observe that, so the state and messages are
- * excluded.
+ * Changes an instance of the library, such as a date. The rules take a date in the state or in a message for a value,
+ * so those are excluded.
  */
 export function changeInstance(run: Activation, one: Case, term: Term): Value {
   const isOwn = ({ kind, origin }: HeapObject): boolean => kind === "instance" && origin === run.phase;
@@ -194,6 +194,10 @@ export function remove(run: Activation, object: Value, key: Value): Value {
       checkWritable(run, one.object);
       run.mutate(one.object, { kind: "remove", key: name });
     } else {
+      // Recovery defines every durable field, so `"vote" in this` would reveal the restart of a single component.
+      const mayBeDurable = run.instance.durable?.some((field) => field === (nameOf(name) ?? field)) === true;
+      if (mayBeDurable && one.objects.some((target) => target === run.instance.root))
+        return unanalysed(run, { what: "`delete` of a durable field", fix: "assign `undefined`" }, [one]);
       // The runtime may have turned the properties of an instance into accessors, as it does with the fields of a role.
       if (typeof prototypeOf(one) === "object")
         run.mayThrow("`delete` may throw for an instance of a class in the state");

@@ -29,7 +29,7 @@ export function injectedTimers(open: OpenProject, role: ClassDeclaration): reado
 }
 
 /** Lists the program's classes of which an argument of a role may hold an instance. */
-export function injectedClasses(open: OpenProject, role: ClassDeclaration): readonly Omit<InjectedTimer, "span">[] {
+function injectedClasses(open: OpenProject, role: ClassDeclaration): readonly Omit<InjectedTimer, "span">[] {
   const checker = open.project.getProgram().compilerObject.getTypeChecker();
   const classes = classesOf(open);
   const [constructor] = checker.getTypeOfSymbol(role.getType().compilerType.symbol).getConstructSignatures();

@@ -173,6 +173,13 @@ function search(
     // The type of a base such as `PartialType(Dto)` is that of a record, and a message carries only its properties.
     const isRecord = walk.use === "message" && baseSymbol?.hasFlags(SymbolFlags.TypeLiteral) === true;
     const isKeptError = walk.use === "volatile" && base.endsWith("Error");
+    // The loader exposes the entries of an instance that a node creates, but not those of a constructor's argument.
+    const isCollection = (base === "Map" || base === "Set") && baseSymbol !== undefined && isFromLibrary(baseSymbol);
+    if (isCollection && walk.use !== "message" && !Node.isParameterDeclaration(at)) {
+      const inherited = classes.at(-1)?.getType().getBaseTypes()[0];
+      const own = type.getProperties().filter((property) => !isFromLibrary(property));
+      return (inherited && container(inherited, base, inside, found)) ?? inContent(own);
+    }
     if (foreignBase !== undefined && !isRecord && !isKeptError)
       return {
         ...found(`an instance of ${name}, a subclass of ${base}`),

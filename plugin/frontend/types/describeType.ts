@@ -276,30 +276,47 @@ export function createTypeDescriber(
     return isDeclared(type) && !type.getProperties().some((one) => isBehaviour(one) || isArrowMember(one));
   }
 
-  /** Tests whether the source shows all the content of an instance. */
+  /** Tests whether the properties of an instance are all of its content, and the source shows them. */
   function isDeclared(type: ts.Type): boolean {
+    return foreignBasesOf(type).length === 0 && !type.getProperties().some(({ name }) => name.startsWith("#"));
+  }
+
+  function foreignBasesOf(type: ts.Type): readonly ts.Symbol[] {
     const isOwn = ({ flags, valueDeclaration: node }: ts.Symbol): boolean =>
       node === undefined
         ? (flags & ts.SymbolFlags.Class) === 0
         : ts.isClassDeclaration(node) && !node.getSourceFile().isDeclarationFile;
     // An implemented type adds no content, and may share its name with a namespace or a constant.
-    return (
-      [...ancestry(type.symbol, checker, ts.SyntaxKind.ExtendsKeyword)].every(isOwn) &&
-      !type.getProperties().some(({ name }) => name.startsWith("#"))
-    );
+    return [...ancestry(type.symbol, checker, ts.SyntaxKind.ExtendsKeyword)].filter((base) => !isOwn(base));
   }
 
   /** No copy of an instance has its arrow members, so their type is `never`. */
   function instanceOf(type: ts.Type): Schema {
     admitted.add(type);
-    if (!isDeclared(type)) return opaque(type);
+    const bases = foreignBasesOf(type).map((base) => globalName(checker.getDeclaredTypeOfSymbol(base)));
+    if (bases.some((base) => base !== "Map" && base !== "Set")) return opaque(type);
+    const isOfCollection = ({ valueDeclaration }: ts.Symbol): boolean =>
+      bases.length > 0 && valueDeclaration?.getSourceFile().isDeclarationFile === true;
     const properties = type
       .getProperties()
-      .filter((property) => !isBehaviour(property))
+      .filter((property) => !isBehaviour(property) && !isOfCollection(property))
       .map((property) =>
         isArrowMember(property) ? named(property.name, unionOf([]), false) : describeProperty(property),
       );
-    return { kind: "object", class: declaredName(type.symbol), properties };
+    if (bases.length > 0) {
+      const entries = entryTypeOf(type);
+      if (entries === undefined) return opaque(type);
+      properties.push(named("(entries)", describe(entries), false));
+    }
+    const stored: Schema = { kind: "object", class: declaredName(type.symbol), properties };
+    return isDeclared(type) ? stored : { kind: "opaque", type: checker.typeToString(type), stored };
+  }
+
+  /** Returns the `[K, V]` of a subclass of Map or Set, with the type arguments of the subclass applied. */
+  function entryTypeOf(type: ts.Type): ts.Type | undefined {
+    const method = type.getProperty("entries");
+    const iterator = method && checker.getTypeOfSymbol(method).getCallSignatures()[0]?.getReturnType();
+    return iterator && argumentsOf(iterator)[0];
   }
 
   function describeProperty(property: ts.Symbol): NamedSchema {

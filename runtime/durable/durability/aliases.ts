@@ -6,6 +6,9 @@
  * log identifies containers by number, and a volatile field is initialised again at every start.
  */
 import { isMutable, mayCapture, walkReferences } from "../../kernel/state/walkReferences.ts";
+import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
+import { isDate } from "../../kernel/wire/codec/dates.ts";
+import { MUTATORS } from "../../../decorators/constants.ts";
 
 /**
  * Refuses the aliases that are visible in the fields of a newly constructed instance. A closure cannot be inspected, so
@@ -26,6 +29,8 @@ export function guardAliases(
   const refuseIfOwned = (value: object, field: string): void => {
     const owner = owners.get(value);
     if (owner === undefined) return;
+    // `{ created: now, updated: now }` is common, and the log keeps that alias. Any other is safe while nothing writes.
+    if (isDate(value)) return state.names.includes(field) ? undefined : revoke(value, owner, false);
     const problem =
       owner === field ? "holds the same mutable object twice" : `shares a mutable object with the field ${field}`;
     throw new Error(
@@ -60,14 +65,14 @@ export function guardAliases(
  */
 function revoke(container: object, field: string, refusesReads: boolean): void {
   if (ArrayBuffer.isView(container)) return;
-  if ((container instanceof Map || container instanceof Set) && Object.isExtensible(container)) {
+  if ((isMap(container) || isSet(container) || isDate(container)) && Object.isExtensible(container)) {
     const get = (): never => {
       throw new TypeError(
         `The initial value of the durable field ${field} is used under another name, which bypasses the log. ` +
           `Use this.${field} instead of a captured reference.`,
       );
     };
-    const names = refusesReads
+    const names = isDate(container) ? (MUTATORS.get("Date") ?? []) : refusesReads
       ? Reflect.ownKeys(Object.getPrototypeOf(container) as object)
       : ["add", "set", "delete", "clear"];
     for (const name of names) {

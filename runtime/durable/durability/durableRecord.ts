@@ -1,6 +1,6 @@
 /**
  * The format of a component's log records, which are encoded as payloads. Primitives are written as they are. Every
- * mutable container (Map, Set, array, record, bytes) has a number, so that a change can name its target at any depth.
+ * mutable container (Map, Set, array, record, bytes, date) has a number, so that a change can name its target anywhere.
  * Writer and reader both number containers from 1 in the order of writing, a container before its content. Number 0 is
  * the component, whose entries are its fields. A snapshot restarts the numbering. Immutable values have no number.
  *
@@ -27,6 +27,7 @@ export const CONTAINER = {
   sparse: 9,
   /** An instance of a class: alternating names and values, then the name of the class. */
   instance: 10,
+  date: 11,
 } as const;
 
 export const OPERATION = { set: 0, remove: 1, add: 2, elements: 3, bytes: 4, fill: 5 } as const;

@@ -11,6 +11,8 @@ import {
 import { define } from "../../kernel/state/trackedRecord.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import { ANY_CLASS, type StoredClasses } from "./storedClasses.ts";
+import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
+import { isDate } from "../../kernel/wire/codec/dates.ts";
 
 /** Returns the values of the durable fields after these records. */
 export function replayFields(records: readonly Uint8Array[], classes = ANY_CLASS): Map<string, unknown> {
@@ -51,11 +53,12 @@ export class DurableReplay {
     const container = this.#known(number);
     switch (operation) {
       case OPERATION.set:
-        if (container instanceof Map) container.set(first, this.#read(second));
+        if (isMap(container)) container.set(first, this.#read(second));
+        else if (isDate(container)) container.setTime(second as number);
         else define(container as Record<string, unknown>, String(first), this.#read(second));
         return;
       case OPERATION.remove:
-        if (container instanceof Map || container instanceof Set) container.delete(first);
+        if (isMap(container) || isSet(container)) container.delete(first);
         else Reflect.deleteProperty(container, String(first));
         return;
       case OPERATION.add:
@@ -104,6 +107,8 @@ export class DurableReplay {
           kind,
           content,
         );
+      case CONTAINER.date:
+        return this.#number(new Date(content));
       case CONTAINER.buffer:
         return this.#number(Buffer.from(new Uint8Array(content).buffer));
       case CONTAINER.bytes:
@@ -118,7 +123,7 @@ export class DurableReplay {
   }
 
   #fill(container: object, kind: number, content: readonly unknown[]): object {
-    if (container instanceof Map) this.#pairs(content, (key, value) => container.set(key, value));
+    if (isMap(container)) this.#pairs(content, (key, value) => container.set(key, value));
     else if (!Array.isArray(container)) {
       this.#pairs(content, (name, value) => define(container as Record<string, unknown>, String(name), value));
     } else if (kind === CONTAINER.sparse) this.#changeElements(container, content[0] as number, content.slice(1));

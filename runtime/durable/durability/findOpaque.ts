@@ -8,7 +8,7 @@ export function findOpaque(schema: Schema, definitions: Definitions): string | u
   // The set grows during the iteration, and holds each definition of a recursive type only once.
   const reached = new Set([schema]);
   for (const current of reached) {
-    if (current.kind === "opaque") return current.type;
+    if (current.kind === "opaque" && current.stored === undefined) return current.type;
     for (const inner of innerSchemas(current, definitions)) if (inner !== undefined) reached.add(inner);
   }
   return undefined;
@@ -27,6 +27,8 @@ function innerSchemas(schema: Schema, definitions: Definitions): readonly (Schem
       return schema.members;
     case "lattice":
       return [schema.content];
+    case "opaque":
+      return [schema.stored];
     case "template":
       return schema.spans;
     case "tuple":
@@ -44,7 +46,6 @@ function innerSchemas(schema: Schema, definitions: Definitions): readonly (Schem
     case "bigintLiteral":
     case "date":
     case "typedArray":
-    case "opaque":
       return [];
   }
 }

@@ -60,7 +60,8 @@ function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, wi
         (a.name === b.name || (a.name === "Buffer" && b.name === "Uint8Array"))
       );
     case "opaque":
-      return b.kind === a.kind && a.type === b.type;
+      if (b.kind !== a.kind) return false;
+      return a.stored !== undefined && b.stored !== undefined ? widens(a.stored, b.stored) : a.type === b.type;
     case "array":
     case "set":
       return b.kind === a.kind && widens(a.element, b.element);

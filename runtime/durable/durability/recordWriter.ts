@@ -7,16 +7,17 @@ import { SmallSet } from "../../kernel/state/smallSet.ts";
 import { TrackedMap } from "../../kernel/state/trackedMap.ts";
 import { isOwnAccessor } from "../../kernel/state/walkReferences.ts";
 import { TrackedSet } from "../../kernel/state/trackedSet.ts";
-import { freezeDate, isDate } from "../../kernel/wire/codec/dates.ts";
+import { isDate } from "../../kernel/wire/codec/dates.ts";
 import { lastRead } from "../../kernel/wire/codec/lastRead.ts";
 import { encodeItems, items } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../kernel/wire/codec/payloadError.ts";
-import { classNameOf, classOf, isInstance, kindOf, type ObjectKind } from "../../kernel/wire/codec/plainData.ts";
+import { classNameOf, classOf, isInstance, isMap, isSet, kindOf, type ObjectKind } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
 import { CHANGES, CONTAINER, FIELDS, OPERATION, SNAPSHOT } from "./durableRecord.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import type { StoredClasses } from "./storedClasses.ts";
+import { refuseNativePrivates, stateKeys } from "../../kernel/state/hiddenProperties.ts";
 
 /**
  * The depth at which the content of a container moves to a `fill`. Each level uses two of the codec's nesting levels.
@@ -138,7 +139,8 @@ export class RecordWriter implements ChangeListener {
   property(record: Record<string, unknown>, name: string): void {
     const number = this.#changed(record);
     if (number === undefined || !this.#isFirst(record, name)) return;
-    if (Object.hasOwn(record, name)) this.#set(number, name, record[name]);
+    if (isDate(record)) this.#set(number, name, record.getTime());
+    else if (Object.hasOwn(record, name)) this.#set(number, name, record[name]);
     else this.#keyed(number, OPERATION.remove, name);
   }
 
@@ -168,8 +170,8 @@ export class RecordWriter implements ChangeListener {
     this.#reordered = this.#seen = undefined;
     for (const [container, { written }] of reordered) {
       for (const key of written) {
-        if (container instanceof Map) this.entry(container, key);
-        else if (container instanceof Set) this.member(container, key);
+        if (isMap(container)) this.entry(container, key);
+        else if (isSet(container)) this.member(container, key);
         else this.property(container as Record<string, unknown>, key as string);
       }
     }
@@ -243,7 +245,6 @@ export class RecordWriter implements ChangeListener {
     if (typeof value !== "object" || value === null) return items.value(value);
     const raw = rawOf(value) ?? value;
     if (isImmutable(raw)) return this.#tagged(CONTAINER.unchanging, raw);
-    if (isDate(raw)) return this.#tagged(CONTAINER.unchanging, freezeDate(raw));
     if (isLattice(raw)) return this.#value(contentOf(raw)); // the field's initial value supplies the class on recovery
     // The undo log knows a typed array by its bytes.
     const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
@@ -254,6 +255,7 @@ export class RecordWriter implements ChangeListener {
     }
     this.#numbers.set(identity, this.next++);
     this.#numbered?.push(identity);
+    if (isDate(raw)) return this.#tagged(CONTAINER.date, raw.getTime());
     const kind = storedKindOf(raw);
     const name = kind === "record" ? this.#classNameOf(raw) : undefined;
     const isDeferred = this.#depth >= DEEPEST && (kind === "record" || kind === "map" || kind === "array");
@@ -273,8 +275,10 @@ export class RecordWriter implements ChangeListener {
   /** Returns undefined for a record whose class, if it has one, recovery need not restore. */
   #classNameOf(raw: object): string | undefined {
     const prototype = classOf(raw);
-    const name = prototype && this.#classes.nameOf(prototype);
-    if (name !== undefined || prototype === undefined || kindOf(raw) === "record") return name;
+    if (prototype === undefined) return undefined;
+    refuseNativePrivates(raw);
+    const name = this.#classes.nameOf(prototype);
+    if (name !== undefined || kindOf(raw) === "record") return name;
     const unknown = classNameOf(prototype);
     throw new TypeError(
       `A durable field would hold an instance of ${unknown}, which recovery could not restore. ` +
@@ -293,7 +297,7 @@ export class RecordWriter implements ChangeListener {
       case "array":
         return this.#array(isEmpty ? [] : (raw as readonly unknown[]));
       case "record":
-        return this.#record(raw as Record<string, unknown>, isEmpty ? [] : Object.keys(raw), name);
+        return this.#record(raw as Record<string, unknown>, isEmpty ? [] : stateKeys(raw), name);
       case "bytes":
         items.value(Buffer.isBuffer(raw) ? CONTAINER.buffer : CONTAINER.bytes);
         return items.value(raw);

@@ -28,6 +28,8 @@ import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
 import { hasFixedProperty } from "../state/trackedRecord.ts";
+import { refuseNativePrivates } from "../state/hiddenProperties.ts";
+import { ENTRIES } from "../../../decorators/ambient.ts";
 
 export interface MembraneOptions {
   readonly observer?: StateObserver | undefined;
@@ -53,7 +55,7 @@ export interface MembraneOptions {
  * it could not be undone.
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
-  const { observer, guard, durable, primitives } = options;
+  const { observer, guard, durable } = options;
   const forgets = describeForget(instance.constructor as RoleClass);
   const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0, guard);
   const initial = new Map<string, unknown>(
@@ -61,9 +63,12 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   );
   const restorable = describeDurableClasses(instance.constructor as RoleClass);
   const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
+  // A field of the type `Map<string, number>` may hold a subclass, which has further state.
+  const primitives = options.primitives?.filter((name) => !(ENTRIES in Object(initial.get(name))));
   const isWatched = options.tracksAll === true || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
   const mayLogObjects = primitives === undefined || durable?.state.names.some((name) => !primitives.includes(name));
   const isTracked = isWatched || mayLogObjects === true;
+  if (durable !== undefined && mayLogObjects === true) refuseNativePrivates(instance);
   tracker.isTracked = isTracked;
   if (durable !== undefined) durable.dependencies.areUnknown = !isTracked;
   for (const { name, value } of fields) {

@@ -3,17 +3,18 @@
  * are not observed.
  *
  * Each field is copied into frozen containers on its first read, so an invariant pays only for the fields that it uses.
- * Bytes cannot be frozen and are only copied. Memberships and references are shared with the node, because they cannot
- * send outside a handler.
+ * Bytes and dates cannot be frozen and are only copied. Memberships and references are shared with the node, because
+ * they cannot send outside a handler.
  */
 import { contentOf, isLattice, latticeOver, type LatticeContent } from "../../../decorators/lattice.ts";
 import { frozenMap, frozenSet } from "../wire/codec/frozenCollections.ts";
 import { classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import type { FieldSlot } from "../state/changes.ts";
 import { isBound } from "../../../decorators/binding.ts";
-import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { isDate } from "../wire/codec/dates.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { define, type RawRecord } from "../state/trackedRecord.ts";
+import { stateKeys } from "../state/hiddenProperties.ts";
 
 /** @param slots The instance's state fields. */
 export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
@@ -68,14 +69,15 @@ function copy(value: unknown, copies = new Map<object, object>()): unknown {
     case "bytes":
       return Buffer.isBuffer(value) ? Buffer.from(value) : (value as Uint8Array).slice();
     case "other":
-      return isDate(value) ? freezeDate(value) : value; // handlers can read it only if it is immutable
+      return isDate(value) ? new Date(value) : value; // handlers can read it only if it is immutable
   }
 }
 
 function copyRecord(record: object, copies: Map<object, object>): object {
   const result = Object.create(classOf(record) ?? Object.prototype) as RawRecord;
   copies.set(record, result);
-  for (const [name, value] of Object.entries(record)) {
+  for (const name of stateKeys(record)) {
+    const value: unknown = Reflect.get(record, name);
     const call = (): never => refuse(`${name} is a function in a property. Invariants can call only methods.`);
     define(result, name, typeof value === "function" ? call : copy(value, copies));
   }

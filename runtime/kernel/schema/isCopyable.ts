@@ -3,10 +3,11 @@ import { walkReferences } from "../state/walkReferences.ts";
 import { classNameOf, classOf, isInstance, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { alternativesOf, type Definitions, type Schema } from "../../../decorators/schema.ts";
+import { hasNativePrivates } from "../state/hiddenProperties.ts";
 
 /**
  * Tests whether a copy of a constructor argument would behave like the argument. That excludes closures, which would
- * keep the original, and `#` members, accessors of its own and cycles.
+ * keep the original, and native `#` members, accessors of its own and cycles.
  */
 export function isCopyable(value: unknown, ancestors: readonly object[] = []): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function";
@@ -16,7 +17,7 @@ export function isCopyable(value: unknown, ancestors: readonly object[] = []): b
   const isPart = (part: unknown): boolean => isCopyable(part, [...ancestors, value]);
   if (kind === "map" || kind === "set") return [...(value as Map<unknown, unknown>).entries()].flat().every(isPart);
   return (
-    !hasHashMembers(classOf(value)) &&
+    !hasNativePrivates(value) &&
     Object.getOwnPropertySymbols(value).length === 0 &&
     Object.values(Object.getOwnPropertyDescriptors(value)).every((one) => "value" in one && isPart(one.value))
   );
@@ -30,12 +31,6 @@ export function findInstanceOf(names: readonly string[], root: unknown): string 
       for (let one = classOf(value); one !== undefined; one = classOf(one)) found.add(classNameOf(one));
     });
   return names.find((name) => found.has(name));
-}
-
-/** Only the source text of a class reveals such members. */
-function hasHashMembers(prototype: object | undefined): boolean {
-  if (prototype === undefined) return false;
-  return /\.#[\p{ID_Start}$_]/u.test(String(prototype.constructor)) || hasHashMembers(classOf(prototype));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** The replacements for the globals and the members of Node's modules that Riven's loaders bind. */
 import { randomBytes, randomInt } from "node:crypto";
 import { isProxy } from "node:util/types";
-import { SCHEDULERS } from "../../../decorators/ambient.ts";
+import { ENTRIES, SCHEDULERS } from "../../../decorators/ambient.ts";
 import { isView, rawOf } from "../state/membraneViews.ts";
 import { unobservedView } from "../state/plainView.ts";
 import { runningScope } from "./hostScope.ts";
@@ -62,6 +62,12 @@ const integrity = Object.fromEntries(
 function methodsOf({ prototype }: MapConstructor | SetConstructor): { readonly prototype: object } {
   const names = Object.getOwnPropertyNames(prototype).map((name) => {
     function method(this: unknown, ...args: unknown[]): unknown {
+      // An override may call `Map.prototype.set.call(this, …)` in place of `super.set(…)`.
+      const entries: unknown = Reflect.get(Object(this) as object, ENTRIES);
+      if (entries !== undefined) {
+        const result = method.apply(entries, args);
+        return result === entries ? this : result;
+      }
       const isViewed = Object.prototype.isPrototypeOf.call(prototype, this as object) && isView(this as object);
       return Reflect.apply(Reflect.get(isViewed ? (this as object) : prototype, name) as Callback, this, args);
     }

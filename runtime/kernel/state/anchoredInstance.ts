@@ -6,14 +6,16 @@
 import { isBound } from "../../../decorators/binding.ts";
 import { OPAQUE } from "../../../decorators/ambient.ts";
 import { sink } from "../../../decorators/sink.ts";
-import { classOf, isInstance, kindOf, VIEWED } from "../wire/codec/plainData.ts";
+import { classOf, isInstance, isMap, kindOf, VIEWED } from "../wire/codec/plainData.ts";
 import { declaredPrototypeOf, interceptLateProperties } from "./lateProperties.ts";
-import type { Place, ViewTracker } from "./membrane.ts";
+import type { DeletionChecks, Place, ViewTracker } from "./membrane.ts";
 import { forgetView, originals, rawOf, rememberView } from "./membraneViews.ts";
 import { printable } from "./plainView.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { TrackedRecord, type RawRecord } from "./trackedRecord.ts";
 import { dataEntries, reachesMutable } from "./walkReferences.ts";
+import { isHidden } from "./hiddenProperties.ts";
+import { defineAccessor } from "./deletableProperties.ts";
 
 interface Anchor {
   readonly raw: RawRecord;
@@ -32,7 +34,7 @@ export function needsAnchor(value: object): boolean {
 }
 
 function hasFunction(value: object): boolean {
-  return dataEntries(value).some(([, one]) => typeof one === "function");
+  return dataEntries(value).some(([name, part]) => isHidden(value, name) ? hasFunction(rawOf(part as object) ?? (part as object)) : typeof part === "function");
 }
 
 /** Rejects an instance that is too rigid to be anchored, unless it holds nothing that its functions could change. */
@@ -61,20 +63,26 @@ function canAnchor(value: object): boolean {
 }
 
 /** Anchors an instance, and returns the copy that must replace it in the state. */
-export function anchor(instance: object, tracker: ViewTracker): RawRecord {
+export function anchor(instance: object, tracker: ViewTracker, isInitial = false): RawRecord {
   const properties = Object.getOwnPropertyDescriptors(instance);
   const raw = Object.create(declaredPrototypeOf(instance), properties) as RawRecord;
   const state: Anchor = { raw, tracker, traps: new TrackedRecord(raw, tracker, undefined) };
-  const read = (name: string): unknown =>
-    state.traps === undefined ? raw[name] : state.traps.get(raw, name, instance);
+  const checks: DeletionChecks = new Map();
+  const read = (name: string): unknown => {
+    if (checks.size > 0) tracker.deletions.once.add(checks);
+    checks.get(name)?.();
+    return state.traps === undefined ? raw[name] : state.traps.get(raw, name, instance);
+  };
   const add = (name: string): void => {
+    checks.get(name)?.();
     const set = (value: unknown): void => {
       if (!(state.traps?.set(raw, name, value, instance) ?? Reflect.set(raw, name, value)))
         throw new TypeError(`Cannot assign to the read-only property ${name}.`);
     };
-    // Nothing could observe a deletion, so it throws.
-    const { enumerable = true } = properties[name] ?? {};
-    Object.defineProperty(instance, name, { get: () => read(name), set, enumerable, configurable: false });
+    const remove = (): unknown => state.traps?.deleteProperty(raw, name) ?? Reflect.deleteProperty(raw, name);
+    defineAccessor(instance, name, { get: () => read(name), set }, tracker, checks, remove);
+    // An initial instance may become durable. A later one has a function and cannot, so its check can wait for a read.
+    if (isInitial && checks.size > 0) tracker.deletions.always.add(checks);
   };
   for (const [name, property] of Object.entries(properties))
     if ("value" in property && property.configurable) add(name);
@@ -117,7 +125,7 @@ export function anchorInitial(
       known.traps = undefined;
       forgetView(known.raw);
     }
-    const raw = known?.raw ?? (isOfClass(value) && canAnchor(value) ? anchor(value, tracker) : value);
+    const raw = known?.raw ?? (isOfClass(value) && canAnchor(value) ? anchor(value, tracker, true) : value);
     // A closure reaches the instance without a path, so the observer must know the path beforehand.
     if (tracker.seesEveryWrite) tracker.noteHolder(raw, holder, key);
     seen.add(raw);
@@ -126,11 +134,11 @@ export function anchorInitial(
   for (const slot of slots) slot.value = take(slot.value, slot, undefined);
   for (const holder of seen) {
     const entries: Iterable<readonly [CellStep, unknown]> =
-      holder instanceof Map ? (holder as Map<CellStep, unknown>) : dataEntries(holder);
+      isMap(holder) ? (holder as Map<CellStep, unknown>) : dataEntries(holder);
     for (const [key, value] of entries) {
       const raw = take(value, holder, key);
       if (raw === value || Object.isFrozen(holder)) continue;
-      if (holder instanceof Map) holder.set(key, raw);
+      if (isMap(holder)) holder.set(key, raw);
       else Reflect.set(holder, String(key), raw);
     }
   }

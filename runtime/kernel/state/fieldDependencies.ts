@@ -13,7 +13,7 @@ import type { FieldSlot } from "./changes.ts";
 export class FieldDependencies {
   /** True once a container may be reachable from two fields. */
   shared = false;
-  /** True if the volatile state is untracked, so that each activation depends on every earlier record. */
+  /** True if some reads of the state are unobserved, so that each activation depends on every earlier record. */
   areUnknown = false;
   readonly #touched: FieldSlot[] = [];
   #count = 0;

@@ -65,12 +65,17 @@ export interface Place {
   entry(key: unknown, isName: boolean): Place | undefined;
 }
 
+/** By property of one instance, a function that logs its deletion if there was one; see deletableProperties.ts. */
+export type DeletionChecks = Map<string, () => void>;
+
 /** The part of `StateTracker` to which views report. */
 export interface ViewTracker {
   readonly observer: StateObserver | undefined;
   readonly seesEveryWrite: boolean;
   readonly hasFixedProperties: boolean;
   readonly changes: Change[];
+  /** The checks that follow every activation, and those that follow only the running one. */
+  readonly deletions: { readonly always: Set<DeletionChecks>; readonly once: Set<DeletionChecks> };
   record(change: Change): void;
   recordOverlay(collection: OverlaidCollection): void;
   lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown;

@@ -4,6 +4,7 @@ import { type Change, type ChangeListener, FieldSlot } from "./changes.ts";
 import type { StateTracker } from "./membraneTracker.ts";
 import { quickViewOf, rawOf } from "./membraneViews.ts";
 import { interceptLateProperties } from "./lateProperties.ts";
+import { defineAccessor, type Accessor } from "./deletableProperties.ts";
 
 class FieldChange implements Change {
   constructor(
@@ -22,8 +23,9 @@ class FieldChange implements Change {
 
 /** Turns a field of `instance` into an accessor. */
 export function installField(instance: object, name: string, value: unknown, tracker: StateTracker): FieldSlot {
-  const slot = new FieldSlot(name, value);
-  Object.defineProperty(instance, name, { ...FIELD, ...track(slot, tracker) });
+  // A field that was deleted keeps its slot, which the log knows.
+  const slot = tracker.slots.get(name) ?? new FieldSlot(name, value);
+  defineField(instance, name, tracker, track(slot, tracker));
   return slot;
 }
 
@@ -33,18 +35,19 @@ export function installField(instance: object, name: string, value: unknown, tra
  */
 export function installDormantField(instance: object, name: string, value: unknown, tracker: StateTracker): void {
   let tracked: Accessor | undefined;
-  Object.defineProperty(instance, name, {
-    ...FIELD,
+  defineField(instance, name, tracker, {
     get: () => (tracked === undefined ? value : tracked.get()),
     set: (next: unknown) => (tracked ??= track(new FieldSlot(name, value), tracker)).set(next),
   });
 }
 
-const FIELD: PropertyDescriptor = { enumerable: true, configurable: false };
-
-interface Accessor {
-  readonly get: () => unknown;
-  readonly set: (next: unknown) => void;
+function defineField(instance: object, name: string, tracker: StateTracker, accessor: Accessor): void {
+  const { fieldDeletions, deletions } = tracker;
+  defineAccessor(instance, name, accessor, tracker, fieldDeletions, () => accessor.set(undefined));
+  if (fieldDeletions.size === 0) return;
+  deletions.always.add(fieldDeletions);
+  // `"leader" in this` reveals a deletion without passing an accessor.
+  if (tracker.dependencies !== undefined) tracker.dependencies.areUnknown = true;
 }
 
 /** Adds a slot to the state, and returns the functions that access it. */

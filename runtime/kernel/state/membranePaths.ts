@@ -4,6 +4,7 @@ import { FieldSlot } from "./changes.ts";
 import type { CellPath, CellStep } from "./stateObserver.ts";
 import { TrackedMap } from "./trackedMap.ts";
 import { rawOf, viewOf } from "./membraneViews.ts";
+import { isMap } from "../wire/codec/plainData.ts";
 
 /** A current or former parent of a container. */
 export interface Holder {
@@ -70,7 +71,7 @@ function currentKey(holder: object, key: CellStep, container: object): { readonl
 }
 
 function contentOf(holder: object, key: CellStep): unknown {
-  if (holder instanceof Map) {
+  if (isMap(holder)) {
     const view = viewOf(holder);
     return view instanceof TrackedMap ? view.peek(key) : holder.get(key);
   }
@@ -84,6 +85,6 @@ export function replaceIn(holder: object, key: CellStep, container: object, next
     return;
   }
   const step = currentKey(holder, key, container);
-  if (step !== undefined && holder instanceof Map) holder.set(step.key, next);
+  if (step !== undefined && isMap(holder)) holder.set(step.key, next);
   else if (step !== undefined) Reflect.set(holder, String(step.key), next);
 }

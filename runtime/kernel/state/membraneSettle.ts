@@ -2,8 +2,9 @@
 import { lastRead } from "../wire/codec/lastRead.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { isBound } from "../../../decorators/binding.ts";
-import { VIEWED } from "../wire/codec/plainData.ts";
+import { isMap, isSet, VIEWED } from "../wire/codec/plainData.ts";
 import { keyOf } from "./membraneViews.ts";
+import { stateKeys } from "./hiddenProperties.ts";
 
 /** The subset of `StateTracker` that {@link settle} needs. */
 export interface Settler {
@@ -39,7 +40,7 @@ function settleOne(container: object, state: Settler, pending: object[]): number
   if (lastRead.indexOf(container) >= 0 || ArrayBuffer.isView(container) || Object.isFrozen(container)) return 0;
   // A cycle may have led to the instance, and anchored it, since it was stored.
   if (VIEWED in container || isBound(container)) return 0;
-  if (container instanceof Map) {
+  if (isMap(container)) {
     for (const [key, value] of container as Map<CellStep, unknown>) {
       const raw = settleValue(value, container, key, state, pending);
       if (raw !== undefined) container.set(key, raw);
@@ -47,12 +48,12 @@ function settleOne(container: object, state: Settler, pending: object[]): number
     settleKeys(container);
     return container.size;
   }
-  if (container instanceof Set) {
+  if (isSet(container)) {
     for (const member of container) if (isObject(member)) pending.push(member);
     settleKeys(container);
     return container.size;
   }
-  const keys = Object.keys(container);
+  const keys = stateKeys(container);
   for (const key of keys) {
     const raw = settleValue((container as Record<string, unknown>)[key], container, key, state, pending);
     if (raw !== undefined) Reflect.set(container, key, raw);
@@ -76,7 +77,7 @@ export function replaceKeys(
   const entries = [...collection.entries()];
   collection.clear();
   for (const [key, value] of entries) {
-    if (collection instanceof Map) collection.set(replace(key), value);
+    if (isMap(collection)) collection.set(replace(key), value);
     else collection.add(replace(key));
   }
 }

@@ -2,12 +2,12 @@
 import { isProxy } from "node:util/types";
 import { BOUND } from "../../../decorators/binding.ts";
 import { contentOf, isLattice, latticeOver, type Lattice, type LatticeContent } from "../../../decorators/lattice.ts";
-import { isInstance, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
+import { isInstance, isMap, isSet, kindOf, type ObjectKind } from "../wire/codec/plainData.ts";
 import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import { type Change, FieldSlot, type OverlaidCollection, type RawCollection, type StateActivity } from "./changes.ts";
-import type { Membrane, Place, StateGuard } from "./membrane.ts";
+import type { DeletionChecks, Membrane, Place, StateGuard } from "./membrane.ts";
 import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
@@ -29,7 +29,7 @@ import { TrackedRecord } from "./trackedRecord.ts";
 import { TrackedSet } from "./trackedSet.ts";
 import { mayCapture, shareContainers } from "./walkReferences.ts";
 import { anchor, isConsole, isOfClass, needsAnchor, refuseUnanchorable, restrictAnchored } from "./anchoredInstance.ts";
-import { freezeDate, isDate } from "../wire/codec/dates.ts";
+import { isDate, TIME } from "../wire/codec/dates.ts";
 import { OPAQUE } from "../../../decorators/ambient.ts";
 
 const FEW_CHANGES = 16;
@@ -84,6 +84,10 @@ export class StateTracker implements StateActivity {
   readonly bytes = new Map<Uint8Array, Uint8Array>();
   /** Maps each regular expression that the activation has read to a copy, because `compile` changes one in place. */
   private patterns: Map<RegExp, RegExp> | undefined = undefined;
+  /** The dates that the activation has read, with their times. Like open records, they are compared afterwards. */
+  private readonly dates = new Map<Date, number>();
+  readonly fieldDeletions: DeletionChecks = new Map();
+  readonly deletions = { always: new Set<DeletionChecks>(), once: new Set<DeletionChecks>() };
   private readonly holders = new WeakMap<object, Holder[]>();
   /** The shortest paths of the initial instances of classes that a field, or another such instance, holds. */
   private readonly helpers = new Map<object, Holder>();
@@ -148,9 +152,28 @@ export class StateTracker implements StateActivity {
     };
   }
 
-  /** Appends the changes of the open records to the undo log. */
+  /** Appends the changes that no view has seen to the undo log. */
   closeRecords(): void {
     if (this.opened.size !== 0) this.opened.close(this);
+    this.closeUnviewed();
+  }
+
+  private closeUnviewed(): void {
+    const { always, once } = this.deletions;
+    if (always.size + once.size !== 0)
+      for (const checks of [...always, ...once]) for (const check of checks.values()) check();
+    if (this.dates.size === 0) return;
+    for (const [date, time] of this.dates) {
+      if (Object.is(date.getTime(), time)) continue;
+      this.record({ undo: () => date.setTime(time), report: (to) => to.property(date as never, TIME) });
+      this.dates.set(date, date.getTime());
+      if (this.observer !== undefined) this.noteWriteOf(date, "value", date, false);
+    }
+  }
+
+  private lendDate(date: Date): object {
+    this.dates.set(date, date.getTime());
+    return this.lent.remember(date, date);
   }
 
   /** Appends a change to the undo log. */
@@ -193,7 +216,7 @@ export class StateTracker implements StateActivity {
     // A lattice is a holder only while it is being wrapped.
     if (isLattice(holder)) return viewOf(value) ?? this.wrap(value, holder);
     if (this.takesOnlyPrimitives(holder)) {
-      const isCollection = value instanceof Map || value instanceof Set;
+      const isCollection = isMap(value) || isSet(value);
       if (!(holder instanceof FieldSlot && isCollection)) throw new TypeError(ONLY_PRIMITIVES);
       return viewOf(value) ?? this.wrap(value, holder);
     }
@@ -374,6 +397,7 @@ export class StateTracker implements StateActivity {
 
   private rollback(): void {
     if (this.opened.size !== 0) this.opened.restore();
+    this.closeUnviewed();
     for (const collection of this.overlaid) collection.dropOverlay();
     const afterwards = new Map<object, () => void>();
     for (let change = this.changes.pop(); change !== undefined; change = this.changes.pop()) change.undo(afterwards);
@@ -381,11 +405,14 @@ export class StateTracker implements StateActivity {
     // Byte arrays may overlap, and the earliest copy of a byte is the right one.
     for (const [bytes, before] of [...this.bytes].reverse()) bytes.set(before);
     for (const [pattern, before] of this.patterns ?? []) restorePattern(pattern, before);
+    this.dates.clear();
     this.finish();
   }
 
   private finish(): void {
     this.closeRecords();
+    if (this.dates.size !== 0) this.dates.clear();
+    if (this.deletions.once.size !== 0) this.deletions.once.clear();
     // Popping preserves the array's capacity, whereas resetting its length releases it.
     if (this.changes.length > FEW_CHANGES) this.changes.length = 0;
     else while (this.changes.length !== 0) this.changes.pop();
@@ -409,7 +436,7 @@ export class StateTracker implements StateActivity {
     if (isLattice(value)) return this.wrapLattice(value, holder);
     if (isBound(value) || OPAQUE in value || rawOf(value) !== undefined || isUnchanging(value)) return value;
     if (isConsole(value)) return value;
-    if (isDate(value)) return freezeDate(value);
+    if (isDate(value)) return this.lendDate(value);
     const kind = isInstance(value) ? "record" : kindOf(value);
     if (kind === "record") refuseUnanchorable(value);
     if (kind === "record" && this.anchorNew(value, holder, undefined) !== undefined) return value;

@@ -12,6 +12,7 @@ import {
   Restructured,
   type RawRecord,
 } from "./trackedRecord.ts";
+import { isMap, isSet } from "../wire/codec/plainData.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
 const MAX_PROPERTIES = 16;
@@ -119,7 +120,7 @@ function replace(record: RawRecord, name: string, now: unknown, next: unknown): 
 }
 
 function isCollection(value: unknown): value is object {
-  return value instanceof Map || value instanceof Set;
+  return isMap(value) || isSet(value);
 }
 
 /** Tests whether a record still has the saved property names, in the same order. */

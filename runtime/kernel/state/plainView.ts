@@ -5,11 +5,12 @@
 import { inspect, types } from "node:util";
 import { isFrozenDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
-import { isInstance, kindOf } from "../wire/codec/plainData.ts";
+import { isInstance, isMap, isSet, kindOf } from "../wire/codec/plainData.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { rawOf, viewOf } from "./membraneViews.ts";
-import type { OverlaidCollection } from "./changes.ts";
+import type { OverlaidCollection, RawCollection } from "./changes.ts";
+import { ENTRIES } from "../../../decorators/ambient.ts";
 
 /** An object that the value reaches. */
 interface Part {
@@ -69,7 +70,7 @@ function copyAltered(root: unknown, isObserved: boolean): unknown {
   const pending: (readonly [value: object, holder?: object])[] = [[root]];
   for (const [value, holder] of pending) {
     const raw = rawOf(value) ?? value;
-    if (raw !== value || viewOf(raw) !== undefined || isFrozenCollection(raw) || isFrozenDate(raw)) altered.add(raw);
+    if (raw !== value || ENTRIES in raw || viewOf(raw) !== undefined || isFrozenCollection(raw) || isFrozenDate(raw)) altered.add(raw);
     const known = parts.get(raw);
     const part = known ?? { content: contentOf(raw, isObserved ? value : raw), holders: [] };
     if (holder !== undefined) part.holders.push(holder);
@@ -86,13 +87,22 @@ function copyAltered(root: unknown, isObserved: boolean): unknown {
   for (const [raw, copy] of copies) {
     for (const [key, entry] of parts.get(raw)?.content ?? []) {
       const property = entry as PropertyDescriptor;
-      if (copy instanceof Map) copy.set(copyOf(key), copyOf(entry));
-      else if (copy instanceof Set) copy.add(copyOf(key));
+      if (isMap(copy)) copy.set(copyOf(key), copyOf(entry));
+      else if (isSet(copy)) copy.add(copyOf(key));
       else if (!("value" in property)) Object.defineProperty(copy, key as PropertyKey, property);
       else Object.defineProperty(copy, key as PropertyKey, { ...property, value: copyOf(property.value) });
     }
   }
+  for (const copy of copies.values()) if (ENTRIES in copy) fillNatively(copy);
   return copyOf(root);
+}
+
+/** Puts the entries of an instance of a subclass where Node's functions look for them. */
+function fillNatively(copy: object): void {
+  for (const [key, value] of (Reflect.get(copy, ENTRIES) as RawCollection).entries()) {
+    if (types.isMap(copy)) Map.prototype.set.call(copy, key, value);
+    else if (types.isSet(copy)) Set.prototype.add.call(copy, key);
+  }
 }
 
 function isCopyable(value: unknown): value is object {
@@ -102,7 +112,7 @@ function isCopyable(value: unknown): value is object {
 }
 
 function isCollection(value: object): value is Map<unknown, unknown> | Set<unknown> {
-  return value instanceof Map || value instanceof Set;
+  return isMap(value) || isSet(value);
 }
 
 /** @param source The object through which the values are read: `raw`, or its view. */
@@ -125,9 +135,10 @@ export function isStack(raw: object, name: string | symbol): boolean {
 }
 
 function emptyCopy(raw: object): object {
-  if (raw instanceof Map) return new Map();
-  if (raw instanceof Set) return new Set();
+  if (isMap(raw)) return new Map();
+  if (isSet(raw)) return new Set();
   if (isFrozenDate(raw)) return new Date(raw.getTime());
-  const copy = Array.isArray(raw) ? [] : types.isNativeError(raw) ? new Error() : {};
+  const collection = raw instanceof Map ? new Map() : raw instanceof Set ? new Set() : undefined;
+  const copy = collection ?? (Array.isArray(raw) ? [] : types.isNativeError(raw) ? new Error() : {});
   return Object.setPrototypeOf(copy, Object.getPrototypeOf(raw) as object | null) as object;
 }

@@ -6,6 +6,7 @@ import type { Change, ChangeListener } from "./changes.ts";
 import type { Place, ViewTracker } from "./membrane.ts";
 import { isStack, printable } from "./plainView.ts";
 import { isOwnAccessor } from "./walkReferences.ts";
+import { isHidden } from "./hiddenProperties.ts";
 
 export type RawRecord = Record<string, unknown>;
 
@@ -188,7 +189,8 @@ export function restoreRecord(record: RawRecord, content: readonly unknown[]): v
 
 /** Defines an own property. An assignment to `__proto__` would set the prototype instead. */
 export function define(record: RawRecord, name: string, value: unknown): boolean {
-  return Reflect.defineProperty(record, name, { value, writable: true, enumerable: true, configurable: true });
+  const enumerable = !isHidden(record, name);
+  return Reflect.defineProperty(record, name, { value, writable: true, enumerable, configurable: true });
 }
 
 /** The getters that the membrane has put in place of methods. A copy of an instance may inherit them. */

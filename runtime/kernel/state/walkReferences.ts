@@ -2,8 +2,9 @@ import { isBound } from "../../../decorators/binding.ts";
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
 import { isFrozenConstant } from "../constants/freezeConstants.ts";
 import { isDate } from "../wire/codec/dates.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
+import { isMap, isSet, kindOf } from "../wire/codec/plainData.ts";
 import { rawOf } from "./membraneViews.ts";
+import { stateKeys } from "./hiddenProperties.ts";
 
 /**
  * Calls `visit` for every reference to an object or a function, and descends into each object once.
@@ -58,27 +59,27 @@ export function reachesMutable(root: object): boolean {
 }
 
 export function isMutable(value: object): boolean {
-  if (typeof value === "function" || isDate(value) || isFrozenConstant(value)) return false;
-  return value instanceof Map || value instanceof Set || ArrayBuffer.isView(value) || !Object.isFrozen(value);
+  if (typeof value === "function" || isFrozenConstant(value)) return false;
+  return isMap(value) || isSet(value) || ArrayBuffer.isView(value) || isDate(value) || !Object.isFrozen(value);
 }
 
 export function childrenOf(value: object): Iterable<unknown> {
   if (ArrayBuffer.isView(value)) return [];
   if (isLattice(value)) return [contentOf(value)];
-  if (value instanceof Map)
-    return [...(value as Map<unknown, unknown>).keys(), ...(value as Map<unknown, unknown>).values()];
-  if (value instanceof Set) return value;
+  if (isMap(value))
+    return [...value.keys(), ...value.values()];
+  if (isSet(value)) return value;
   if (Array.isArray(value)) return Object.values<unknown>(value);
   return Object.getOwnPropertyNames(value).map((name): unknown => Object.getOwnPropertyDescriptor(value, name)?.value);
 }
 
 /**
- * Lists the enumerable properties of an object without running a getter of the author's. A view reads its own
- * accessors.
+ * Lists the enumerable and hidden properties of an object without running a getter of the author's. A view reads its
+ * own accessors.
  */
 export function dataEntries(value: object): readonly (readonly [string, unknown])[] {
   if (rawOf(value) !== undefined) return Object.entries(value);
-  return Object.keys(value).flatMap((name) => {
+  return stateKeys(value).flatMap((name) => {
     const property = Object.getOwnPropertyDescriptor(value, name);
     return property !== undefined && "value" in property ? [[name, property.value] as const] : [];
   });

@@ -146,9 +146,9 @@ describe("a class behind an injected interface", () => {
     body: "return this.store.add(m.k);",
   });
 
-  it("has no `#` members", () =>
+  it("is opaque if it has `#` members", () =>
     expect(codesOf(service("#keys = new Set<string>(); add(key: string) { this.#keys.add(key); }"))).toEqual([
-      "RVN109",
+      "RVN315",
     ]));
 
   it("cannot be copied if its constructor starts a timer", () => {

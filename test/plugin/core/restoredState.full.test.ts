@@ -283,7 +283,7 @@ describe("a class that the log may not know", () => {
   });
 });
 
-describe("a `#` member, which neither a view nor a restored copy has", () => {
+describe("a `#` member in the state", () => {
   const MOVED = '{ store: { moves: ["all"], hold: true } }';
   const members = `private n = 0; private readonly all = new Map<string, { get(): number }>();
     @On() put(m: { k: string }): void { this.all.set(m.k, new Item()); }

@@ -75,6 +75,8 @@ export class Actor {
 }
 
 interface StageOptions extends Partial<ComponentHostOptions> {
+  /** A subclass that is also named `Actor`. */
+  readonly role?: typeof Actor;
   readonly routes?: RoleRoutes;
   readonly onConstruct?: (node: Actor) => void;
   readonly disk?: SimulatedStorage<undefined>;
@@ -94,8 +96,10 @@ export class Stage {
   readonly disk: SimulatedStorage<undefined>;
   readonly host: ComponentHost;
   readonly #isSlow: boolean;
+  readonly #role: typeof Actor;
 
   constructor({
+    role = Actor,
     routes,
     onConstruct,
     disk = new SimulatedStorage(undefined),
@@ -103,13 +107,14 @@ export class Stage {
     isVolatile,
     ...options
   }: StageOptions = {}) {
-    const roles = [instances(Actor, 1, onConstruct)];
+    const roles = [instances(role, 1, onConstruct)];
     const rewritten = routes && { components: { Actor: { main: Actor } }, routing: { roles: { Actor: routes } } };
     const deployment = deploy(system({ name: "stage", roles, clients: { driver: Idle, nodes: ["audience"] } }), {
       rewritten,
     });
     if (isVolatile === true) Object.assign(deployment.roles.get("Actor")?.components[0] ?? {}, { durable: [] });
     this.disk = disk;
+    this.#role = role;
     this.#isSlow = isSlow === true;
     this.host = new ComponentHost({
       parts: ALL_PARTS,
@@ -176,7 +181,7 @@ export class Stage {
 
   restart(): Stage {
     this.disk.crash(this.disk.stable);
-    return new Stage({ disk: this.disk });
+    return new Stage({ disk: this.disk, role: this.#role });
   }
 
   #step(run: () => unknown): void {

@@ -153,8 +153,8 @@ test("check --fix refuses a file that is not UTF-8", async () => {
 
 test("check --fix corrects a language error although that reveals a refusal of the plan", async () => {
   const cwd = copyOf("key-from-arguments");
-  const source = `import { On, Role } from "riven";
-    @Role() export class Store { #total = 0; @On() put(m: { key: string }): void { if (++this.#total > 1) throw new Error(m.key); } }`;
+  const source = `import { Durable, On, Role } from "riven";
+    @Role() export class Store { @Durable() #total = 0; @On() put(m: { key: string }): void { if (++this.#total > 1) throw new Error(m.key); } }`;
   for (const file of readdirSync(cwd).filter((name) => name.endsWith(".ts"))) rmSync(join(cwd, file));
   writeFileSync(join(cwd, "protocol.ts"), source);
   writeFileSync(

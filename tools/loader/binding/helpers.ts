@@ -6,6 +6,7 @@
 import { SET_NAME } from "./keepNames.ts";
 import { NATIVE_DRIVER } from "./lowerAsync.ts";
 import { LOADED_MODULES } from "./recordConstants.ts";
+import { EXPOSED_STATE } from "./exposeState.ts";
 
 /** Runs a lowered `async` function; see lowerAsync.ts. */
 const ASYNC = `
@@ -129,6 +130,6 @@ function $rivenInstall() {
   ambient.isLoaded = true;
   ambient.name = (target, value) => ${SET_NAME};
   ambient.capture = (callback, captures) => (ambient.scope.rivenCaptures?.set(callback, captures), callback);
-  ${ASYNC} ${LOOP} ${WRAP} ${LOADED_MODULES}
+  ${ASYNC} ${LOOP} ${WRAP} ${LOADED_MODULES} ${EXPOSED_STATE}
   return ambient;
 }`.replaceAll(/\n\s*/g, " ");

@@ -147,7 +147,7 @@ function hasFixedScope(path: Path, hasSimpleParameters: boolean): boolean {
 }
 
 /** TypeScript wraps a class with standard decorators in an arrow function, which it calls at once. */
-function runsOnce(path: Path): boolean {
+export function runsOnce(path: Path): boolean {
   const isCalledAtOnce = ({ node, key }: Path): boolean => node.type === "ArrowFunctionExpression" && key === "callee";
   const repeats = (one: Path): boolean =>
     isFunction(one.node) ? !isCalledAtOnce(one) : isField(one.node) || LOOPS.has(one.node.type);

@@ -7,6 +7,7 @@
 import type { Node } from "@babel/types";
 import type { Edits } from "./edits.ts";
 import { closest, endOf, isFunction, isVariable, isWritten, resolverOf, startOf, type Path } from "./syntax.ts";
+import { HIDDEN } from "../../../decorators/ambient.ts";
 
 /**
  * Implements `LoadedModules` of decorators/constants.ts. The walk stops at the instances of packages, which may reach
@@ -26,7 +27,7 @@ const valueAt = (object, name) => { const property = Object.getOwnPropertyDescri
 const contentOf = (object) => {
   const items = itemsOf(object);
   if (items) return { names: [], values: items, prototype: null };
-  const names = Object.getOwnPropertyNames(object).filter((name) => name !== "stack" || !types.isNativeError(object));
+  const names = Object.getOwnPropertyNames(object).filter((name) => !name.startsWith("${HIDDEN}") && (name !== "stack" || !types.isNativeError(object)));
   return { names, values: names.map((name) => valueAt(object, name)), prototype: Object.getPrototypeOf(object) };
 };
 const isRecordable = (value) => {

@@ -4,7 +4,7 @@
  * containers.
  */
 import { contentOf, isLattice } from "../../../decorators/lattice.ts";
-import { classOf, isDate, isInstance, kindOf } from "../../../runtime/index.ts";
+import { classOf, isDate, isInstance, kindOf, stateKeys } from "../../../runtime/index.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isSink } from "../../../decorators/sink.ts";
 
@@ -67,8 +67,9 @@ function printContainer(container: object, seen: Map<object, number>): string {
     case "record": {
       const prototype = classOf(container);
       let text = `${prototype?.constructor.name ?? ""}${container instanceof Error ? JSON.stringify(container.message) : ""}{`;
-      for (const [name, property] of Object.entries(container))
-        text += `${JSON.stringify(name)}:${print(property, seen, prototype !== undefined)},`;
+      // The loader keeps the arrow member `#tick` in a record, as `$tick`.
+      for (const name of stateKeys(container))
+        text += `${JSON.stringify(name)}:${print(Reflect.get(container, name), seen, prototype !== undefined || name.startsWith("$"))},`;
       return `${text}}`;
     }
     case "bytes":

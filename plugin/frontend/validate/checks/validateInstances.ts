@@ -1,17 +1,16 @@
 import { Node, ts, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { everyFieldDeclaration } from "../../read/readFields.ts";
-import { injectedClasses, injectedTimers } from "../../read/injectedClasses.ts";
+import { injectedTimers } from "../../read/injectedClasses.ts";
 import { listedClasses } from "../../read/listedClasses.ts";
 import { lineageOf } from "../../syntax/lineage.ts";
 import { decoratorOf, rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { spanBetween } from "../../syntax/source/spanOf.ts";
 import type { Check, Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
-import { checkHashNames } from "./validateMembers.ts";
 
 /**
- * Checks the instances and closures that a role's state really holds, whatever its types say (RVN109, RVN120, RVN180 to
+ * Checks the instances and closures that a role's state really holds, whatever its types say (RVN120, RVN180 to
  * RVN182, RVN184, RVN187).
  */
 export const validateInstances: Validator = (check) => {
@@ -19,16 +18,9 @@ export const validateInstances: Validator = (check) => {
     const analysed = check.analysis.role(code.role.node);
     if (analysed === undefined) continue;
     const held = new Set(analysed.classes.map(({ name }) => name));
-    // An argument with `#` members is not analysed, so it makes the role opaque instead of appearing in its state.
-    const isOpaque = [analysed, ...analysed.handlers.values()].some(({ opaque }) => opaque.length > 0);
-    const injected = isOpaque ? injectedClasses(check.open, code.role.node).map((one) => one.class) : [];
-    for (const name of new Set([...held, ...injected])) {
+    for (const name of held) {
       const owner = check.analysis.classNamed(name);
-      for (const node of owner === undefined ? [] : lineageOf(owner).classes) {
-        const place = held.has(name) ? "is in the state of" : "may be passed to";
-        checkHashNames(node, `\`${name}\` ${place} \`${code.role.name}\`, so it`, check);
-        if (held.has(name)) checkIgnoredDecorators(node, check);
-      }
+      for (const node of owner === undefined ? [] : lineageOf(owner).classes) checkIgnoredDecorators(node, check);
     }
     checkDurableClasses(code, check);
     checkInjection(code, check);

@@ -17,12 +17,12 @@ import { hasTrigger, type RoleCode } from "../roleCode.ts";
 import { isAssigned } from "../../syntax/references.ts";
 import { declaredFields, type FieldDeclaration } from "../../read/readFields.ts";
 
-/** Reports static state, `#` members and public fields (RVN106, RVN109, RVN111). */
+/** Reports static state, decorated `#` members and public fields (RVN106, RVN109, RVN111). */
 export const validateMembers: Validator = (check) => {
   checkStatics(check);
   for (const code of check.roles.filter(({ role }) => !role.external)) {
     for (const node of code.classes) {
-      checkHashNames(node, `the role \`${code.role.name}\``, check);
+      checkHashNames(node, check);
       for (const field of declaredFields(node).filter(isPublicAndMutable)) reportPublicField(field, node, code, check);
     }
   }
@@ -90,16 +90,16 @@ function isHashNamed(member: ClassMemberTypes): boolean {
   return Node.hasName(member) && member.getName().startsWith("#");
 }
 
-/** @param subject Begins the headline. */
-export function checkHashNames(node: ClassDeclaration, subject: string, { report, open, checker }: Check): void {
+function checkHashNames(node: ClassDeclaration, { report, open, checker }: Check): void {
   for (const member of node.getMembers()) {
     if (!Node.hasName(member) || !isHashNamed(member)) continue;
-    const message = `${subject} cannot have the \`#\` member \`${member.getName()}\``;
+    const [decorator] = Node.isPropertyDeclaration(member) ? rivenDecorators(member) : [];
+    if (decorator === undefined) continue;
+    const message = `\`@${decorator.name}\` cannot mark the \`#\` field \`${member.getName()}\``;
     const bare = member.getName().slice(1);
-    // The new name must not hide an inherited member either, such as `toString` or the `name` of a class.
+    // The new name must not hide an inherited member either, such as `toString`.
     const instance = checker.getTypeAtLocation(node.compilerNode);
-    const side = Node.isStaticable(member) && member.isStatic() ? checker.getTypeOfSymbol(instance.symbol) : instance;
-    const isTaken = checker.getPropertyOfType(side, bare) !== undefined;
+    const isTaken = checker.getPropertyOfType(instance, bare) !== undefined;
     const details = isTaken
       ? {
           help: `use the \`private\` modifier instead of \`#\`, and choose another name, because the class has a member \`${bare}\`.`,

@@ -8,6 +8,8 @@ import { isOfClass } from "../anchoredInstance.ts";
 import { FieldSlot } from "../changes.ts";
 import { isImmutable, rawOf, viewOf } from "../membraneViews.ts";
 import { TrackedMap } from "../trackedMap.ts";
+import { isMap, isSet } from "../../wire/codec/plainData.ts";
+import { stateKeys } from "../hiddenProperties.ts";
 
 /** A container, or a field, and a key in it. */
 export interface Cell {
@@ -139,8 +141,8 @@ function normal(value: unknown): object | undefined {
 
 function childAt({ holder, key }: Cell): object | undefined {
   if (holder instanceof FieldSlot) return normal(holder.value);
-  if (holder instanceof Set) return undefined;
-  if (!(holder instanceof Map))
+  if (isSet(holder)) return undefined;
+  if (!(isMap(holder)))
     return normal(Object.getOwnPropertyDescriptor(rawOf(holder) ?? holder, String(key))?.value);
   const view = viewOf(holder);
   return normal(view instanceof TrackedMap ? view.peek(key) : holder.get(key));
@@ -151,7 +153,7 @@ export function cellsOf(holder: object): readonly Cell[] {
   const view = viewOf(holder);
   const added = view instanceof TrackedMap ? view.overlay?.tail.keys() : undefined;
   const keys: readonly unknown[] =
-    holder instanceof Map ? [...(holder as Map<unknown, unknown>).keys(), ...(added ?? [])] : Object.keys(holder);
+    isMap(holder) ? [...holder.keys(), ...(added ?? [])] : stateKeys(holder);
   return keys.map((key) => ({ holder, key }));
 }
 

@@ -4,6 +4,9 @@ import { types } from "node:util";
 /** Tag 1 of RFC 8949: the seconds since the epoch. */
 export const TAG_DATE = 1;
 
+/** The key under which the undo log reports the time of a date. */
+export const TIME = "time";
+
 export const isDate: (value: unknown) => value is Date = types.isDate;
 
 function refuse(): never {

@@ -2,6 +2,7 @@
 import { isFrozenCollection } from "./frozenCollections.ts";
 import { isBound } from "../../../../decorators/binding.ts";
 import { isLattice } from "../../../../decorators/lattice.ts";
+import { ENTRIES, WRAPS_ENTRIES } from "../../../../decorators/ambient.ts";
 
 export type ObjectKind = "record" | "array" | "map" | "set" | "bytes" | "other";
 
@@ -18,15 +19,25 @@ export const HEADROOM = 16;
 /** The key under which a membrane view exposes its raw container. Views count as plain data. */
 export const VIEWED = Symbol("riven.viewed");
 
+/** Excludes the subclasses that keep their entries in a hidden property. The state treats those as any other class. */
+export function isMap(value: unknown): value is Map<unknown, unknown> {
+  return value instanceof Map && !(WRAPS_ENTRIES in value);
+}
+
+/** See {@link isMap}. */
+export function isSet(value: unknown): value is Set<unknown> {
+  return value instanceof Set && !(WRAPS_ENTRIES in value);
+}
+
 /** Classifies an object. An instance of a class without methods and accessors is a record. */
 export function kindOf(value: object): ObjectKind {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return "record";
   if (value instanceof Uint8Array) return "bytes";
   if (Array.isArray(value)) return prototype === Array.prototype || rootDistance(prototype) === 1 ? "array" : "other";
-  if (value instanceof Map)
+  if (isMap(value))
     return prototype === Map.prototype || isFrozenCollection(value) || VIEWED in value ? "map" : "other";
-  if (value instanceof Set)
+  if (isSet(value))
     return prototype === Set.prototype || isFrozenCollection(value) || VIEWED in value ? "set" : "other";
   return rootDistance(prototype) === 0 || isDataClass(prototype as object) ? "record" : "other";
 }
@@ -46,6 +57,7 @@ function isDataClass(prototype: object): boolean {
 /** Tests for an instance of a class with methods or accessors whose content is its properties. That includes errors. */
 export function isInstance(value: object): boolean {
   if (kindOf(value) !== "other" || isBound(value) || isLattice(value)) return false;
+  if (WRAPS_ENTRIES in value) return ENTRIES in value;
   const tag = Object.prototype.toString.call(value);
   return tag === "[object Object]" || tag === "[object Error]";
 }

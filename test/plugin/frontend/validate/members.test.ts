@@ -66,10 +66,9 @@ it("does not take a static method for the handler that has its name", () => {
 });
 
 it.each([
-  ['static readonly #name = "a";', 0],
-  ['#toString(): string { return "a"; }', 0],
-  ['readonly #name = "a";', 1],
-  ['static readonly #label = "a"; readonly label = "b";', 1],
+  ['@Durable() #toString = "a";', 0],
+  ['@Durable() readonly #name = "a";', 1],
+  ['@Durable() readonly #label = "a"; static readonly label = "b";', 1],
 ])("offers to rename `%s` only if the new name hides no member", (member, fixes) => {
   const { errors } = checkFixture(serverFixture(`${member} @Ask() get(m: { id: string }): void {}`, BY_ID));
   expect(errors.map((error) => [error.code, error.fixes.length])).toEqual([["RVN109", fixes]]);

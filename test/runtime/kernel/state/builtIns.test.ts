@@ -31,7 +31,9 @@ describe.each<readonly [string, (node: Probe) => object]>([
 ])("through %s", (_, rootOf) => {
   it("no write changes a built-in", () => {
     const stage = new Stage();
-    const builtIns = [...reachable()].slice(1);
+    // Only in a handler is `__proto__` an ordinary key.
+    const builtIns: (readonly [object, readonly string[]])[] = [];
+    new Stage().ask(() => builtIns.push(...[...reachable()].slice(1)));
     const describeAll = (): unknown[] =>
       builtIns.flatMap(([object]) =>
         Reflect.ownKeys(object).map((name) => Object.getOwnPropertyDescriptor(object, name)),

@@ -133,10 +133,10 @@ describe("an instance in the state", () => {
     expect([node.count, (membrane.inspect("a") as Role).link.next.balance]).toEqual([0, 0]);
   });
 
-  it("cannot be changed if it is a Date", () => {
+  it("is rolled back if it is a Date", () => {
     const node = { at: new Date(5) };
-    createMembrane(node, {});
-    expect(() => node.at.setTime(0)).toThrow("cannot be changed");
+    run(watch(node).membrane, "rollback", () => node.at.setTime(0));
+    expect(node.at).toStrictEqual(new Date(5));
   });
 });
 

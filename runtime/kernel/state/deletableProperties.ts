@@ -1,0 +1,65 @@
+/**
+ * The properties of a role and of an anchored instance are accessors, and nothing intercepts the deletion of one. Most
+ * are therefore fixed, so that `delete` throws. Those that their class deletes are checked after an activation instead.
+ */
+import { classOf } from "../wire/codec/plainData.ts";
+import type { DeletionChecks, ViewTracker } from "./membrane.ts";
+
+/** Matches `delete this.leader` and `delete this[name]`, but not `delete this.votes[id]`. */
+const DELETION = /\bdelete[\s(]+this[\s)]*(?:\??\.([\p{ID_Continue}$]+)(?![\p{ID_Continue}$.[])|\[)/gu;
+
+/** The names that each class deletes. Undefined stands for a computed one. */
+const deletedNames = new WeakMap<object, readonly (string | undefined)[]>();
+
+function namesDeletedFrom(object: object): readonly (string | undefined)[] {
+  const prototype = classOf(object);
+  if (prototype === undefined) return [];
+  const names = deletedNames.get(prototype) ?? [
+    ...Array.from(String(prototype.constructor).matchAll(DELETION), (match) => match[1]),
+    ...namesDeletedFrom(prototype),
+  ];
+  deletedNames.set(prototype, names);
+  return names;
+}
+
+export interface Accessor {
+  readonly get: () => unknown;
+  readonly set: (next: unknown) => void;
+}
+
+/**
+ * Defines the accessor of a property.
+ *
+ * @param remove Removes the value from the state.
+ * @param checks Receives the check of a property that is not fixed.
+ */
+export function defineAccessor(
+  instance: object,
+  name: string,
+  accessor: Accessor,
+  tracker: ViewTracker,
+  checks: DeletionChecks,
+  remove: () => void,
+): void {
+  const configurable = namesDeletedFrom(instance).some((deleted) => (deleted ?? name) === name);
+  const { enumerable = true } = Object.getOwnPropertyDescriptor(instance, name) ?? {};
+  let isDefined = true;
+  const define = (): void => {
+    Object.defineProperty(instance, name, { ...accessor, enumerable, configurable });
+    isDefined = true;
+  };
+  define();
+  if (!configurable) return;
+  checks.set(name, () => {
+    const property = Object.getOwnPropertyDescriptor(instance, name);
+    if (property === undefined && isDefined) {
+      isDefined = false;
+      tracker.record({ undo: define, report: () => undefined });
+      remove();
+    } else if (property !== undefined && "value" in property) {
+      // `Object.defineProperty` has replaced the accessor.
+      define();
+      accessor.set(property.value);
+    }
+  });
+}

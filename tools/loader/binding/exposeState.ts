@@ -1,0 +1,207 @@
+/**
+ * Moves the state that the engine would hide from the membrane and the log into properties that are not enumerable.
+ *
+ * - The `#` fields of a class become one record, so `this.#count` becomes `this["#private Counter"].$count`. A frozen
+ *   instance can still change them, and an access to any other object still throws.
+ * - An instance of a subclass of Map or Set that a host creates keeps its entries in a plain collection.
+ */
+import { createHash } from "node:crypto";
+import type { Class, Node } from "@babel/types";
+import { ENTRIES, HIDDEN, WRAPS_ENTRIES } from "../../../decorators/ambient.ts";
+import type { Edits } from "./edits.ts";
+import { runsOnce } from "./lowerAsync.ts";
+import { closest, endOf, inferredName, keyName, resolverOf, startOf, type Path } from "./syntax.ts";
+
+/**
+ * - `privateKey` names the record of a class, which may have the name of one of its bases.
+ * - `addPrivates` cannot extend an instance that a base class has frozen. The class then counts as not lowered.
+ * - `privateMap` replaces the WeakMap or WeakSet to which an earlier compiler has lowered a member.
+ */
+export const EXPOSED_STATE = `
+const lowered = (ambient.lowered ??= new WeakMap()), outside = new WeakMap(), bases = new Map();
+const hide = (object, key, value) => Reflect.defineProperty(object, key, { value, writable: true, configurable: true });
+const hasPrivates = (object, key) => Object.hasOwn(object, key) || outside.get(object)?.[key] !== void 0;
+ambient.privateKey = (target, name) => {
+  let key = "${HIDDEN}" + name;
+  for (let base = target; (base = Object.getPrototypeOf(base)); ) if (lowered.get(base)?.replace(/'+$/, "") === "${HIDDEN}" + name) key += "'";
+  lowered.set(target, key);
+  return key;
+};
+ambient.addPrivates = (object, key) => {
+  if (hasPrivates(object, key) || hide(object, key, {})) return object[key];
+  outside.set(object, { ...outside.get(object), [key]: {} });
+  for (let base = object.constructor; base; base = Object.getPrototypeOf(base)) if (lowered.get(base) === key) lowered.delete(base);
+  Reflect.defineProperty(Object.getPrototypeOf(object), key, { get() { return outside.get(this)?.[key]; } });
+  return object[key];
+};
+ambient.brand = (object, key, member) => (member in object && hasPrivates(object, key) ? { brand: true } : {});
+ambient.privateMap = (keyOf, name) => ({
+  has: (object) => hasPrivates(Object(object), keyOf()) && name in object[keyOf()],
+  get: (object) => object[keyOf()][name],
+  set(object, value) { ambient.addPrivates(object, keyOf())[name] = value; },
+  add(object) { this.set(object); },
+});
+ambient.collection = (Native) => {
+  if (bases.has(Native)) return bases.get(Native);
+  class Base extends Native {
+    constructor(entries) {
+      super(ambient.scope === globalThis ? entries : void 0);
+      if (ambient.scope === globalThis) return;
+      hide(this, "${ENTRIES}", new Native());
+      for (const entry of entries ?? []) Native === Map ? this.set(entry[0], entry[1]) : this.add(entry);
+    }
+  }
+  for (const name of Reflect.ownKeys(Native.prototype)) {
+    const { value, get } = Object.getOwnPropertyDescriptor(Native.prototype, name);
+    if (get) Object.defineProperty(Base.prototype, name, { configurable: true, get() { return this["${ENTRIES}"]?.[name] ?? get.call(this); } });
+    else if (typeof value === "function" && name !== "constructor") hide(Base.prototype, name, function (...args) {
+      const entries = this["${ENTRIES}"];
+      if (entries === void 0) return value.apply(this, args);
+      if (name === "forEach") return entries.forEach((entry, key) => args[0].call(args[1], entry, key, this));
+      const result = entries[name](...args);
+      return result === entries ? this : result;
+    });
+  }
+  hide(Base.prototype, Symbol.for("${String(WRAPS_ENTRIES.description)}"), true);
+  return bases.set(Native, Base).get(Native);
+};`;
+
+export interface StatePass {
+  readonly edit: (path: Path) => void;
+  /** Returns the declarations that must follow the module's text. */
+  readonly finish: () => string;
+}
+
+export function exposeState(paths: readonly Path[], edits: Edits): StatePass {
+  const maps = findPrivateMaps(paths);
+  const hasPrivates = (path: Path<Class>): boolean =>
+    privateMembersOf(path.node).length > 0 || [...maps.values()].includes(path);
+  const classes = new Set<Path>(paths.filter(isClass).filter(hasPrivates).filter(canLower));
+  /** The variable that holds the name of a class's record. */
+  const recordOf = (owner: Path): string => `$rivenPrivate${String(owner.node.start)}`;
+  const digest = classes.size === 0 ? "" : createHash("sha256").update(edits.source).digest("hex").slice(0, 8);
+  /** The key of a member on the prototype. No class of another module may override it. */
+  const memberKey = (owner: Path, name: string): string => `"${name} ${digest}${String(owner.node.start)}"`;
+  const getters = new Set<string>();
+
+  function lowerClass(path: Path<Class>): void {
+    // esbuild prefixes the name of a class that refers to itself.
+    const name = JSON.stringify((path.node.id?.name ?? inferredName(path) ?? "").replace(/^_/, ""));
+    const start = startOf(path.node.body) + 1;
+    edits.insert(start, ` static { ${recordOf(path)} = $riven().privateKey(this, ${name}); }`);
+    if (privateMembersOf(path.node).some((member) => !member.static))
+      edits.insert(start, ` #$riven = void $riven().addPrivates(this, ${recordOf(path)});`);
+  }
+
+  /** Gives a field a key on the prototype, so that `this.#callback()` keeps its receiver. */
+  function addGetter(owner: Path<Class>, name: string): void {
+    const getter = `;get ${memberKey(owner, name)}() { return this[${recordOf(owner)}]?.${slotOf(name)}; }`;
+    if (!getters.has(getter)) edits.insert(endOf(owner.node.body) - 1, getter);
+    getters.add(getter);
+  }
+
+  function lowerName(path: Path, parent: Path): void {
+    const name = keyName(path.node) ?? "";
+    const { owner, member } = findDeclaration(path, name) ?? {};
+    if (owner === undefined || member?.static !== false || !classes.has(owner)) return;
+    const use = parent.node;
+    const key = memberKey(owner, name);
+    const field = `[${recordOf(owner)}].${slotOf(name)}`;
+    const isField = member.type === "ClassPrivateProperty";
+    const rename = (text: string): void => edits.replace(startOf(path.node), endOf(path.node), text);
+    if (use.type === "ClassPrivateMethod") rename(` ${key}`);
+    else if (use.type === "ClassPrivateProperty") {
+      // The native field remains, without a value, so that the initialisers keep their order.
+      if (use.value) edits.wrap({ node: use.value, parent, key: "value" }, `void (this${field} = (`, "))");
+      else rename(`${name} = this${field} = void 0;`);
+    } else if (use.type === "BinaryExpression") {
+      if (isField) addGetter(owner, name);
+      rename('"brand"');
+      edits.wrap({ node: use.right, parent, key: "right" }, "$riven().brand((", `), ${recordOf(owner)}, ${key})`);
+    } else if (use.type === "MemberExpression" || use.type === "OptionalMemberExpression") {
+      const isCalled = parent.key === "callee" || parent.key === "tag";
+      if (isField && isCalled) addGetter(owner, name);
+      const dot = edits.find(".", endOf(use.object));
+      if (use.optional !== true) edits.replace(dot, dot + 1, "");
+      rename(isField && !isCalled ? field : `[${key}]`);
+    }
+  }
+
+  function replaceMap(path: Path): void {
+    const variable = inferredName(path) ?? "";
+    const owner = maps.get(variable);
+    if (owner === undefined || !classes.has(owner)) return;
+    // The variable for `#count` is `_count` under esbuild, and `_Counter_count` under TypeScript.
+    const name = variable.replace(`_${(owner.node as Class).id?.name ?? ""}_`, "_");
+    edits.wrap(path, `$riven().privateMap(() => ${recordOf(owner)}, "${slotOf(name)}", `, ")");
+  }
+
+  return {
+    edit(path) {
+      const { node, parent, key } = path;
+      if (isClass(path) && classes.has(path)) lowerClass(path);
+      else if (node.type === "PrivateName" && parent !== undefined) lowerName(path, parent);
+      else if (node.type === "NewExpression" && /^Weak(?:Map|Set)$/.test(keyName(node.callee) ?? "")) replaceMap(path);
+      else if (key === "superClass" && isCollectionClass(path, paths)) edits.wrap(path, "$riven().collection(", ")");
+    },
+    finish: () => [...classes].map((owner) => `var ${recordOf(owner)};`).join(""),
+  };
+}
+
+/** Names a field in its record. The prefix keeps `#toString` apart from what the record inherits. */
+function slotOf(name: string): string {
+  return `$${name.slice(1)}`;
+}
+
+function isCollectionClass(path: Path, paths: readonly Path[]): boolean {
+  const name = keyName(path.node);
+  return (name === "Map" || name === "Set") && resolverOf(paths)(name, path) === undefined;
+}
+
+function isClass(path: Path): path is Path<Class> {
+  return path.node.type === "ClassDeclaration" || path.node.type === "ClassExpression";
+}
+
+type Member = Extract<Class["body"]["body"][number], { key: Node }>;
+
+function privateMembersOf({ body }: Class): readonly Member[] {
+  return body.body.filter((member): member is Member => "key" in member && member.key.type === "PrivateName");
+}
+
+/** Each evaluation of a class has names of its own, and a decorator must receive its member as it was written. */
+function canLower(path: Path<Class>): boolean {
+  const isPlain = (member: Member): boolean => member.type !== "ClassAccessorProperty" && !member.decorators?.length;
+  return runsOnce(path) && privateMembersOf(path.node).every(isPlain);
+}
+
+function findDeclaration(path: Path, name: string): { owner: Path<Class>; member: Member } | undefined {
+  const owner = path.parent;
+  if (owner === undefined) return undefined;
+  if (path.key !== "body" || !isClass(owner)) return findDeclaration(owner, name);
+  const member = privateMembersOf(owner.node).find(({ key }) => keyName(key) === name);
+  return member === undefined ? findDeclaration(owner, name) : { owner, member };
+}
+
+/**
+ * Maps the variables to which an earlier compiler has lowered `#` members to their classes. A constructor runs
+ * `__privateAdd(this, _count, 0)` under esbuild, which lowers every class with decorators, and
+ * `_Counter_count.set(this, 0)` under TypeScript, for a target before ES2022.
+ */
+function findPrivateMaps(paths: readonly Path[]): ReadonlyMap<string | undefined, Path | undefined> {
+  const calls = paths.flatMap((path) => (path.node.type === "CallExpression" ? [{ path, call: path.node }] : []));
+  const variables = new Set<string | undefined>();
+  for (const { call } of calls) {
+    const helper = keyName(call.callee.type === "MemberExpression" ? call.callee.property : call.callee) ?? "";
+    const [, map] = call.arguments;
+    if (/^__(?:privateAdd|classPrivateField[GS]et)$/.test(helper) && map?.type === "Identifier") variables.add(map.name);
+  }
+  const maps = new Map<string | undefined, Path | undefined>();
+  for (const { path, call } of variables.size === 0 ? [] : calls) {
+    const [receiver, second] = call.arguments;
+    const ofMethod = call.callee.type === "MemberExpression" ? call.callee.object : undefined;
+    const map = keyName(call.callee) === "__privateAdd" ? second : ofMethod;
+    if (receiver?.type === "ThisExpression" && map !== undefined && variables.has(keyName(map)))
+      maps.set(keyName(map), closest(path, isClass));
+  }
+  return maps;
+}

@@ -42,7 +42,15 @@ const guide = [
   {
     text: "Reference",
     items: [
-      ...pagesOf("docs/reference", ["language-rules", "differences", "language", "plan", "system", "cli", "verification"]),
+      ...pagesOf("docs/reference", [
+        "language-rules",
+        "differences",
+        "language",
+        "plan",
+        "system",
+        "cli",
+        "verification",
+      ]),
       { text: "API", link: "/docs/reference/api/README" },
       page("docs/diagnostics/README"),
     ],

@@ -87,7 +87,9 @@ export function merge(one: Holder, other: Holder): void {
 /** Tests for an object whose content the membrane tracks, as opposed to its view. */
 export function isContainer(value: unknown): value is object {
   if (!isObject(value) || rawOf(value) !== undefined) return false;
-  return !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value) || isDate(value));
+  return (
+    !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value) || isDate(value))
+  );
 }
 
 export function isObject(value: unknown): value is object {

@@ -129,9 +129,9 @@ export function undeclaredFields(
     .filter(({ name }) => !fields.has(name))
     .map(({ name, span }) => ({
       why: {
-            what: `the property \`${name}\`, which is not a declared field`,
-            fix: "declare it in the class under an identifier",
-          },
+        what: `the property \`${name}\`, which is not a declared field`,
+        fix: "declare it in the class under an identifier",
+      },
       span,
     }));
 }

@@ -168,17 +168,15 @@ function search(
     const { classes, foreignBase } = lineageOf(ownClass);
     walk.classes?.push(ownClass);
     const baseSymbol = foreignBase?.getType().getSymbol();
-    const isComputed = baseSymbol === undefined || !isNamed(baseSymbol);
-    const base = isComputed ? "a computed class" : baseSymbol.getName();
+    const base = baseSymbol !== undefined && isNamed(baseSymbol) ? baseSymbol.getName() : "a computed class";
     // The type of a base such as `PartialType(Dto)` is that of a record, and a message carries only its properties.
     const isRecord = walk.use === "message" && baseSymbol?.hasFlags(SymbolFlags.TypeLiteral) === true;
     const isKeptError = walk.use === "volatile" && base.endsWith("Error");
     // The loader exposes the entries of an instance that a node creates, but not those of a constructor's argument.
-    const isCollection = (base === "Map" || base === "Set") && baseSymbol !== undefined && isFromLibrary(baseSymbol);
-    if (isCollection && walk.use !== "message" && !Node.isParameterDeclaration(at)) {
-      const inherited = classes.at(-1)?.getType().getBaseTypes()[0];
+    const collection = collectionBaseOf(classes);
+    if (collection !== undefined && walk.use !== "message" && !Node.isParameterDeclaration(at)) {
       const own = type.getProperties().filter((property) => !isFromLibrary(property));
-      return (inherited && container(inherited, base, inside, found)) ?? inContent(own);
+      return container(collection, base, inside, found) ?? inContent(own);
     }
     if (foreignBase !== undefined && !isRecord && !isKeptError)
       return {
@@ -193,6 +191,13 @@ function search(
       return found(`an instance of ${name}, which \`instanceof\` tests`);
   }
   return inContent(type.getProperties());
+}
+
+/** Returns the `Map<K, V>` or `Set<T>` that the last class of a lineage extends. */
+function collectionBaseOf(classes: readonly ClassDeclaration[]): Type | undefined {
+  const base = classes.at(-1)?.getType().getBaseTypes()[0];
+  const symbol = base?.getSymbol();
+  return symbol !== undefined && isFromLibrary(symbol) && ["Map", "Set"].includes(symbol.getName()) ? base : undefined;
 }
 
 /** Tests whether a type is `Error` or derives from it. */

@@ -72,9 +72,11 @@ function revoke(container: object, field: string, refusesReads: boolean): void {
           `Use this.${field} instead of a captured reference.`,
       );
     };
-    const names = isDate(container) ? (MUTATORS.get("Date") ?? []) : refusesReads
-      ? Reflect.ownKeys(Object.getPrototypeOf(container) as object)
-      : ["add", "set", "delete", "clear"];
+    const names = isDate(container)
+      ? (MUTATORS.get("Date") ?? [])
+      : refusesReads
+        ? Reflect.ownKeys(Object.getPrototypeOf(container) as object)
+        : ["add", "set", "delete", "clear"];
     for (const name of names) {
       if (name !== "constructor" && name !== Symbol.toStringTag) Object.defineProperty(container, name, { get });
     }

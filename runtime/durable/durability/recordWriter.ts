@@ -11,7 +11,15 @@ import { isDate } from "../../kernel/wire/codec/dates.ts";
 import { lastRead } from "../../kernel/wire/codec/lastRead.ts";
 import { encodeItems, items } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../../kernel/wire/codec/payloadError.ts";
-import { classNameOf, classOf, isInstance, isMap, isSet, kindOf, type ObjectKind } from "../../kernel/wire/codec/plainData.ts";
+import {
+  classNameOf,
+  classOf,
+  isInstance,
+  isMap,
+  isSet,
+  kindOf,
+  type ObjectKind,
+} from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
 import { CHANGES, CONTAINER, FIELDS, OPERATION, SNAPSHOT } from "./durableRecord.ts";

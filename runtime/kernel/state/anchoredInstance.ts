@@ -34,7 +34,9 @@ export function needsAnchor(value: object): boolean {
 }
 
 function hasFunction(value: object): boolean {
-  return dataEntries(value).some(([name, part]) => isHidden(value, name) ? hasFunction(rawOf(part as object) ?? (part as object)) : typeof part === "function");
+  return dataEntries(value).some(([name, part]) =>
+    isHidden(value, name) ? hasFunction(rawOf(part as object) ?? (part as object)) : typeof part === "function",
+  );
 }
 
 /** Rejects an instance that is too rigid to be anchored, unless it holds nothing that its functions could change. */
@@ -133,8 +135,9 @@ export function anchorInitial(
   };
   for (const slot of slots) slot.value = take(slot.value, slot, undefined);
   for (const holder of seen) {
-    const entries: Iterable<readonly [CellStep, unknown]> =
-      isMap(holder) ? (holder as Map<CellStep, unknown>) : dataEntries(holder);
+    const entries: Iterable<readonly [CellStep, unknown]> = isMap(holder)
+      ? (holder as Map<CellStep, unknown>)
+      : dataEntries(holder);
     for (const [key, value] of entries) {
       const raw = take(value, holder, key);
       if (raw === value || Object.isFrozen(holder)) continue;

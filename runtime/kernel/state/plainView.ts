@@ -70,7 +70,8 @@ function copyAltered(root: unknown, isObserved: boolean): unknown {
   const pending: (readonly [value: object, holder?: object])[] = [[root]];
   for (const [value, holder] of pending) {
     const raw = rawOf(value) ?? value;
-    if (raw !== value || ENTRIES in raw || viewOf(raw) !== undefined || isFrozenCollection(raw) || isFrozenDate(raw)) altered.add(raw);
+    if (raw !== value || ENTRIES in raw || viewOf(raw) !== undefined || isFrozenCollection(raw) || isFrozenDate(raw))
+      altered.add(raw);
     const known = parts.get(raw);
     const part = known ?? { content: contentOf(raw, isObserved ? value : raw), holders: [] };
     if (holder !== undefined) part.holders.push(holder);

@@ -66,8 +66,7 @@ export function isMutable(value: object): boolean {
 export function childrenOf(value: object): Iterable<unknown> {
   if (ArrayBuffer.isView(value)) return [];
   if (isLattice(value)) return [contentOf(value)];
-  if (isMap(value))
-    return [...value.keys(), ...value.values()];
+  if (isMap(value)) return [...value.keys(), ...value.values()];
   if (isSet(value)) return value;
   if (Array.isArray(value)) return Object.values<unknown>(value);
   return Object.getOwnPropertyNames(value).map((name): unknown => Object.getOwnPropertyDescriptor(value, name)?.value);

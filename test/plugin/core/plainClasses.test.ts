@@ -58,7 +58,12 @@ it.each([
 
 it("detects a changed type of a `#` field, or of the entries of a subclass", () => {
   const typeOf = (entry: string, classes = CLASSES): ClosedSchema => {
-    const { schema } = check(`@Durable() private readonly table = new Table<${entry}>();`, "return 0;", undefined, classes);
+    const { schema } = check(
+      `@Durable() private readonly table = new Table<${entry}>();`,
+      "return 0;",
+      undefined,
+      classes,
+    );
     return { schema: schema?.roles["Server"]?.durable["table"] ?? { kind: "unknown" }, definitions: {} };
   };
   const before = typeOf("Count");

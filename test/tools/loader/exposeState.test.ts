@@ -54,6 +54,7 @@ describe.each(Object.entries(COMPILERS))("a module %s", (_, compile) => {
 });
 
 it("keeps an optional chain, which TypeScript does not permit with a `#` member", () => {
-  const program = "class A { #a = 1; #m() {} run(o) { return [o?.#a, o?.x.#m(), this?.#a]; } } var result = new A().run();";
+  const program =
+    "class A { #a = 1; #m() {} run(o) { return [o?.#a, o?.x.#m(), this?.#a]; } } var result = new A().run();";
   expect(run(bind(program))).toBe("[null,null,1]");
 });

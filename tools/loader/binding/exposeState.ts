@@ -193,7 +193,8 @@ function findPrivateMaps(paths: readonly Path[]): ReadonlyMap<string | undefined
   for (const { call } of calls) {
     const helper = keyName(call.callee.type === "MemberExpression" ? call.callee.property : call.callee) ?? "";
     const [, map] = call.arguments;
-    if (/^__(?:privateAdd|classPrivateField[GS]et)$/.test(helper) && map?.type === "Identifier") variables.add(map.name);
+    if (/^__(?:privateAdd|classPrivateField[GS]et)$/.test(helper) && map?.type === "Identifier")
+      variables.add(map.name);
   }
   const maps = new Map<string | undefined, Path | undefined>();
   for (const { path, call } of variables.size === 0 ? [] : calls) {

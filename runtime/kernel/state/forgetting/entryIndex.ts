@@ -142,8 +142,7 @@ function normal(value: unknown): object | undefined {
 function childAt({ holder, key }: Cell): object | undefined {
   if (holder instanceof FieldSlot) return normal(holder.value);
   if (isSet(holder)) return undefined;
-  if (!(isMap(holder)))
-    return normal(Object.getOwnPropertyDescriptor(rawOf(holder) ?? holder, String(key))?.value);
+  if (!isMap(holder)) return normal(Object.getOwnPropertyDescriptor(rawOf(holder) ?? holder, String(key))?.value);
   const view = viewOf(holder);
   return normal(view instanceof TrackedMap ? view.peek(key) : holder.get(key));
 }
@@ -152,8 +151,7 @@ export function cellsOf(holder: object): readonly Cell[] {
   if (ArrayBuffer.isView(holder)) return [];
   const view = viewOf(holder);
   const added = view instanceof TrackedMap ? view.overlay?.tail.keys() : undefined;
-  const keys: readonly unknown[] =
-    isMap(holder) ? [...holder.keys(), ...(added ?? [])] : stateKeys(holder);
+  const keys: readonly unknown[] = isMap(holder) ? [...holder.keys(), ...(added ?? [])] : stateKeys(holder);
   return keys.map((key) => ({ holder, key }));
 }
 

@@ -147,7 +147,14 @@ function handlerOf({ first, afterAwait }: Call): (node: State, say: Say) => unkn
 }
 
 function durableOf({ stored, meters, tags, day, vote }: State): unknown {
-  return [[...stored], [...meters].map(([key, meter]) => [key, meter.read()]), meters.writes, [...tags], Number(day), vote];
+  return [
+    [...stored],
+    [...meters].map(([key, meter]) => [key, meter.read()]),
+    meters.writes,
+    [...tags],
+    Number(day),
+    vote,
+  ];
 }
 
 const contentOf = (node: State): unknown => [durableOf(node), [...node.entries], node.count, node.session.user];
@@ -174,7 +181,8 @@ it.each([
     }
     expect([stage.said, stage.payloadsOf("answer@reply"), stage.stops]).toEqual([said, replies, []]);
     expect(stage.read((node) => contentOf(node as Actor))).toEqual(contentOf(plain));
-    if (kind !== "untracked") expect(stage.restart().read((node) => durableOf(node as Actor))).toEqual(durableOf(plain));
+    if (kind !== "untracked")
+      expect(stage.restart().read((node) => durableOf(node as Actor))).toEqual(durableOf(plain));
   });
   await fc.assert(property, { numRuns: 200 });
 });
@@ -185,7 +193,11 @@ it.each(["stored", "new"])("logs the writes through locals that hold %s objects 
     const { day, tags } = node;
     const meter = new Meter();
     node.meters.set("a", meter);
-    return () => [day.setTime(7), tags.toggle("b"), meter.add(day)];
+    return () => {
+      day.setTime(7);
+      tags.toggle("b");
+      meter.add(day);
+    };
   };
   const stage = new Stage({ role: Actor });
   const plain = new Undecorated();
@@ -200,7 +212,8 @@ it("undoes deletions, setters of dates, and writes to `#` fields and subclasses 
   stage.act((node) => void STEPS.install(node as Actor, "a"));
   const before = stage.read((node) => contentOf(node as Actor));
   stage.act((node, say) => {
-    for (const step of ["measure", "toggle", "postpone", "abstain", "logOut"] as const) STEPS[step](node as Actor, "a", say);
+    for (const step of ["measure", "toggle", "postpone", "abstain", "logOut"] as const)
+      STEPS[step](node as Actor, "a", say);
     fault();
   });
   expect(stage.read((node) => contentOf(node as Actor))).toEqual(before);

@@ -11,7 +11,11 @@ leaveBuiltInsUnlocked();
 /** Builds a style as chalk 2 and `@colors/colors` do. */
 function boldOf(): unknown {
   const builder = (): void => undefined;
-  Reflect.set(builder, "__proto__", Object.assign(() => undefined, { bold: 1 }));
+  Reflect.set(
+    builder,
+    "__proto__",
+    Object.assign(() => undefined, { bold: 1 }),
+  );
   return Reflect.get(builder, "bold");
 }
 

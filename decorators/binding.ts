@@ -20,6 +20,8 @@ export interface NodeBinding {
   peers(role: RoleClass): unknown;
   /** Returns a sender to another component of the same node. Only generated code uses it. */
   component(name: string): unknown;
+  /** Returns a `Port` whose calls have this deadline, in milliseconds. */
+  port(name: string, deadline: number): unknown;
   /** Returns a new `Journal`. */
   journal(): unknown;
   /** Returns the role's one-shot timers as a `Timers` object. */

@@ -40,6 +40,7 @@ export {
 export { journal, timers, type Journal, type Timer, type Timers } from "./effects.ts";
 export { plan, type Plan, type ComponentStep, type Key } from "./plan.ts";
 export { inert, injective, pure } from "./pure.ts";
+export { port, type Port } from "./port.ts";
 export { sink, type Sink } from "./sink.ts";
 export { GrowSet } from "./growSet.ts";
 export { MaxReg, type Ordered } from "./maxReg.ts";

@@ -394,7 +394,7 @@ function messageTrigger(decorator: string, { parameters }: OnOptions): Extract<T
   return { kind: "message", fifo: false, ...(parameters && { parameters: [...parameters] }) };
 }
 
-function deadlineOf(decorator: string, { deadline = DEFAULT_DEADLINE }: AskOptions): number {
+export function deadlineOf(decorator: string, { deadline = DEFAULT_DEADLINE }: AskOptions): number {
   if (deadline > 0 && Number.isFinite(deadline)) return deadline;
   throw new RangeError(
     `The deadline of ${decorator} must be a positive number of milliseconds, not ${String(deadline)}.`,

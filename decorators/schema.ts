@@ -79,6 +79,8 @@ export interface HandlerSchema {
 
 export interface RoleSchema {
   readonly external: boolean;
+  /** The role is derived from a port. The properties of each payload are the method's parameters, in order. */
+  readonly isPort?: true;
   /** The constructor's parameters, without its rest parameter. */
   readonly parameters: readonly NamedSchema[];
   readonly rest?: NamedSchema;

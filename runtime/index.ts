@@ -177,7 +177,8 @@ export { messageOf } from "./kernel/routing/variants.ts";
 
 export { isDate } from "./kernel/wire/codec/dates.ts";
 export { memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
-export { sendPayload } from "./kernel/system/references.ts";
+export { NodeReference, sendPayload } from "./kernel/system/references.ts";
 export { shareContainers, walkReferences } from "./kernel/state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage/processFile.ts";
 export { stateKeys } from "./kernel/state/hiddenProperties.ts";
+export { callPort, isPort } from "./async/ports.ts";

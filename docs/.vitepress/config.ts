@@ -31,6 +31,7 @@ const guide = [
       "adopt",
       "projects",
       "call",
+      "ports",
       "deploy",
       "test",
       "optimize",

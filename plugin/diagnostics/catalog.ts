@@ -49,7 +49,7 @@ const entries = {
     severity: "error",
     group: "language",
     label: "no message or timer of the protocol settles this promise",
-    help: "keep a private store in a `@Durable()` field. Model a shared service as an external role, and list its requests in `asks`.",
+    help: "keep a private store in a `@Durable()` field. Reach a database or another service through a `port`.",
   },
   RVN102: {
     name: "nondeterministic",
@@ -64,7 +64,7 @@ const entries = {
     group: "language",
     obscures: "uses",
     label: "handlers cannot perform I/O",
-    help: "move the I/O to an external role, and send that role a message.",
+    help: "move the I/O behind a `port`.",
   },
   RVN105: {
     name: "locale-dependent",
@@ -136,7 +136,7 @@ const entries = {
     group: "language",
     obscures: "uses",
     label: "the runtime cannot track this field",
-    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`. Model a database or a socket as an external role.",
+    help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`. Put a database or a socket behind a `port`.",
   },
   RVN123: {
     name: "payload-changed",
@@ -393,6 +393,13 @@ const entries = {
     group: "language",
     label: "this call passes a function",
     help: "run the function's code yourself, and pass only values to the sink.",
+  },
+  RVN194: {
+    name: "invalid-port",
+    severity: "error",
+    group: "language",
+    label: "this cannot be a request",
+    help: "wrap the repository, not the driver: give the port a method that takes plain data, does the whole operation, and returns a promise of plain data.",
   },
   RVN201: {
     name: "two-writers",

@@ -2,7 +2,7 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { analyseProject } from "../frontend/read/analyseRoles.ts";
 import type { Component, Rewrite } from "../model/component.ts";
-import { findRole, type Protocol, type Role } from "../model/protocol.ts";
+import { classRoles, findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { emitConstants } from "./emitConstants.ts";
@@ -54,7 +54,7 @@ export function emitComponents(
   const analysis = analyseProject(open);
   const graph = new ModuleGraph(
     sources,
-    protocol.roles.map((role) => sources.classOf(role)),
+    classRoles(protocol).map((role) => sources.classOf(role)),
     analysis.loading,
   );
   const selections = rewrite.roles.flatMap((rewritten) => {

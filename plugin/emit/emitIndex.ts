@@ -2,7 +2,7 @@ import { ts } from "ts-morph";
 import { SCHEDULERS } from "../../decorators/ambient.ts";
 import { memoise } from "../model/term.ts";
 import type { Rewrite } from "../model/component.ts";
-import { findRole, type Protocol } from "../model/protocol.ts";
+import { classRoles, findRole, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
 import { printTableKey } from "./text/names.ts";
@@ -68,7 +68,7 @@ export function emitIndex(
   const header = printHeader(filesOf(protocol), [
     ["The entry point of the rewritten system: its component classes and its routing table."],
   ]);
-  const roleFiles = [...new Set(protocol.roles.map(({ file }) => file))];
+  const roleFiles = [...new Set(classRoles(protocol).map(({ file }) => file))];
   const first = (hasCycle(sources, roleFiles) ? roleFiles : []).map(
     (file) => `import ${JSON.stringify(specifierOf(file, folder, ending))};\n`,
   );
@@ -117,7 +117,8 @@ function listUses({ roles }: Protocol, { modules }: Sources): readonly string[] 
   const hasJournal = roles.some(
     ({ fields, opaque }) => opaque.length > 0 || fields.some(({ is }) => is.kind === "journal"),
   );
-  return [...([...modules].some(mayReachScheduler) ? ["promises"] : []), ...(hasJournal ? ["journals"] : [])];
+  const hasPromises = roles.some(({ isPort }) => isPort) || [...modules].some(mayReachScheduler);
+  return [...(hasPromises ? ["promises"] : []), ...(hasJournal ? ["journals"] : [])];
 }
 
 /**

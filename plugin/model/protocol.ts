@@ -175,6 +175,8 @@ export interface Member {
 export interface Role {
   readonly name: string;
   readonly external: boolean;
+  /** The role is external, and is derived from the type of a port. It has no class, and sends only replies. */
+  readonly isPort?: true;
   readonly exported: boolean;
   /** The name under which its module exports the class, such as `default`. @defaultValue its own */
   readonly exportedAs?: string;
@@ -252,6 +254,11 @@ export interface ModuleSource {
 export interface Protocol {
   readonly roles: readonly Role[];
   readonly modules: readonly ModuleSource[];
+}
+
+/** Lists the roles that have a class, which are all but the ports. */
+export function classRoles({ roles }: Protocol): readonly Role[] {
+  return roles.filter(({ isPort }) => isPort !== true);
 }
 
 export function findRole(protocol: Protocol, name: string): Role | undefined {

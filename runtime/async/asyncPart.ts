@@ -11,6 +11,7 @@ import { Continuations, type Alarm } from "./continuations.ts";
 import { HeldState } from "./heldState.ts";
 import { HostedPromise } from "./hostedPromise.ts";
 import { ASYNC_GLOBALS } from "./hostedTimers.ts";
+import { bindPort, openPorts } from "./ports.ts";
 
 /** The deadline of a request that waits for its reply. */
 interface Pending extends Alarm {
@@ -58,4 +59,4 @@ class HostScheduler extends Continuations implements Scheduler {
   }
 }
 
-export const asyncPart: AsyncPart = { globals: ASYNC_GLOBALS, Scheduler: HostScheduler };
+export const asyncPart: AsyncPart = { globals: ASYNC_GLOBALS, Scheduler: HostScheduler, bindPort, openPorts };

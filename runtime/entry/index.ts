@@ -32,6 +32,7 @@ export {
   type ExternalEvent,
   type Invariant,
   type NodeClass,
+  type Ports,
   type RewrittenSystem,
   type RoleInstances,
   type SystemDefinition,

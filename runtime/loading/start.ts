@@ -3,9 +3,9 @@ import type { RoleClass } from "../../decorators/binding.ts";
 import { declaredMembership, deployMembership, serverInstances, type Program } from "../kernel/system/membership.ts";
 import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
 import { roleOf } from "../kernel/routing/roleHandlers.ts";
-import { defaultIds } from "../kernel/system/system.ts";
+import { defaultIds, type Ports } from "../kernel/system/system.ts";
 import { MemoryTransport } from "../kernel/wire/memoryTransport.ts";
-import { deliveryOf, type Delivery, type Log } from "../kernel/wire/transport.ts";
+import { deliveryOf, reportAbsentClient, type Delivery, type Log } from "../kernel/wire/transport.ts";
 import { printLogical, type DeployedInstance } from "../kernel/wire/address.ts";
 import type { Outgoing } from "../kernel/wire/message.ts";
 import { ApplicationClient, type Client } from "../kernel/client/client.ts";
@@ -20,6 +20,8 @@ export interface StartOptions extends Program {
   readonly partitions?: number | undefined;
   /** The ids of each external role that the protocol counts or iterates over. @defaultValue Any id is admitted. */
   readonly clients?: { readonly [role: string]: readonly string[] } | undefined;
+  /** The factories of ports. Each replaces the system's factory of the same name. */
+  readonly ports?: Ports | undefined;
   /** Receives one line per problem, such as a handler that throws. @defaultValue Writes to standard error. */
   readonly log?: Log | undefined;
 }
@@ -33,7 +35,7 @@ export interface EmbeddedSystem {
    * @throws Error when the role is not external, or the id is not admitted or is in use.
    */
   connect<C extends object>(role: RoleClass<C>, options?: { readonly id?: string }): Client<C>;
-  /** Closes the clients, stops the timers, and syncs and seals the logs. */
+  /** Closes the clients, stops the timers, disposes of the ports, and syncs and seals the logs. */
   stop(): Promise<void>;
 }
 
@@ -60,7 +62,8 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
     clients: { ...declared.clients, ...options.clients },
     ...(partitions !== undefined && { partitions }),
   };
-  const deployment = deployMembership(options, membership);
+  const system = { ...options.system, ports: { ...options.system.ports, ...options.ports } };
+  const deployment = deployMembership({ ...options, system }, membership);
   const parts = await loadParts(deployment);
   // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.
   const durable = (parts.durable ?? options.data) === undefined ? undefined : await PART_MODULES.durable.load();
@@ -79,7 +82,9 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
         toServers = receive;
         return new MemoryTransport(receive, events, (message) => {
           if (deployment.roles.get(message.destination.role)?.external !== true) return false;
-          clients.get(printLogical(message.destination))?.receive(message);
+          const client = clients.get(printLogical(message.destination));
+          if (client === undefined) reportAbsentClient(message, log);
+          else client.receive(message);
           return true;
         });
       },

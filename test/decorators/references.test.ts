@@ -11,6 +11,7 @@ function bindingWith(...members: readonly { readonly id: string }[]): NodeBindin
     selfId: "me",
     peers: () => Object.assign([...members], { size: members.length }),
     component: (name) => ({ name }),
+    port: (name) => ({ name }),
     journal: () => ({ journal: true }),
     timers: () => ({ timers: true }),
   };

@@ -77,6 +77,7 @@ export function run(system: TinySystem, inputs: readonly Delivery[]): readonly s
       selfId: owner.id,
       peers: (role: RoleClass) => peersOf(role.name, owner),
       component: () => reference(owner, () => origin),
+      port: () => ({}),
       journal: () => ({ append: () => undefined }),
       timers: () => new Proxy({}, { get: () => ({ set: () => undefined, clear: () => undefined }) }),
     };

@@ -10,6 +10,7 @@ import {
   ALL_PARTS,
 } from "../../runtime/index.ts";
 import { seededInputs } from "./seededInputs.ts";
+import { simulatePort } from "../workload/simulatePort.ts";
 
 /** Everything that an instance can be given. The inputs of an instance determine its behaviour. */
 export type Input =
@@ -58,7 +59,7 @@ export class Station {
     this.#surroundings = surroundings;
     this.host = new ComponentHost({
       parts: ALL_PARTS,
-      deployment,
+      deployment: simulatePort(deployment, instance, false),
       instance,
       emit,
       observer,

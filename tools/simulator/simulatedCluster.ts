@@ -24,6 +24,7 @@ import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
 import type { DurableFields, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
+import { simulatePort } from "../workload/simulatePort.ts";
 
 /** One step for an instance: handle a message, fire a timer or start handler, or issue a client operation. */
 export type Command =
@@ -321,7 +322,7 @@ export class SimulatedCluster<Owner> {
         parts: ALL_PARTS,
         inputs: this.#inputs,
         onCrash: ({ message }) => this.crashes.push(message),
-        deployment: this.#deployment,
+        deployment: simulatePort(this.#deployment, instance),
         instance,
         observer: this.#recorder.observerFor(instance),
         storage: () => storage,

@@ -166,8 +166,7 @@ export function generateDriver(
     function (this: GeneratedClient, payload: unknown): unknown {
       remember(this.rivenState, payload);
       const text = `${this.rivenSelf.id} ${String(this.rivenState.answered++)} ${printPayload(payload)}`;
-      if (style !== "load" && choicesOf(text)(REJECT_ONE_IN) === 1) throw new Error("The generated client rejects.");
-      return generateValue(reply, sharedSource(`reply ${text}`, spec));
+      return generateAnswer(reply, text, spec, style !== "load");
     };
 
   const methods = Object.entries(roles[name]?.handlers ?? {}).map(
@@ -178,8 +177,16 @@ export function generateDriver(
   return GeneratedClient;
 }
 
+type Vocabulary = Pick<WorkloadSpec, "schema" | "strings" | "numbers">;
+
+/** Generates the reply that `text` determines. If `rejects` is set, it throws for some texts. */
+export function generateAnswer(reply: Schema, text: string, spec: Vocabulary, rejects: boolean): unknown {
+  if (rejects && choicesOf(text)(REJECT_ONE_IN) === 1) throw new Error("The generated client rejects.");
+  return generateValue(reply, sharedSource(`reply ${text}`, spec));
+}
+
 /** Returns a source whose values depend only on `text`, and so are the same in every client and process. */
-export function sharedSource(text: string, { schema, strings, numbers }: WorkloadSpec): ValueSource {
+export function sharedSource(text: string, { schema, strings, numbers }: Vocabulary): ValueSource {
   const choose = choicesOf(text);
   const options = { strings, numbers, keys: 3, variety: 2, boundary: false, ids: [], fresh: "z", operation: 0 };
   return { choose, definitions: schema.definitions, ...scalars(choose, options) };

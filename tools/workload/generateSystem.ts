@@ -40,7 +40,7 @@ export function generateSystem(
   const internal = roles.map(({ role }) => role);
   const declaredClients = declared === undefined ? [] : externalClientsOf(declared);
   const clients = described
-    .filter(([, { external }]) => external)
+    .filter(([, { external, isPort }]) => external && !isPort)
     .map(([name]) => {
       const nodes = declaredClients.find(({ driver }) => roleOf(driver).name === name)?.nodes ?? spec.nodes[name];
       const driver = generateDriver(findClass(name, modules), internal, spec, style);

@@ -4,6 +4,7 @@
  */
 import type { SendEffect } from "../../model/effect.ts";
 import {
+  classRoles,
   findHandler,
   findRole,
   opaqueDecorators,
@@ -66,7 +67,7 @@ export function inferMessageFlow(protocol: Protocol): MessageFlow {
       return targets.map((target) => ({ from, to: { role: target.role.name, handler: target.handler.name } }));
     }),
   );
-  const outside = protocol.roles
+  const outside = classRoles(protocol)
     .filter((role) => role.external)
     .flatMap((external) =>
       targets

@@ -6,6 +6,7 @@ export const SINK = "$sink";
 const PRIMITIVES: { readonly [name: string]: Primitive } = {
   "riven#peers": "peers",
   "riven#peer": "peer",
+  "riven#port": "port",
   "riven#component": "component",
   "riven#self": "self",
   "riven#journal": "journal",

@@ -259,7 +259,7 @@ export type Primitive =
   | RivenPrimitive;
 
 export type RivenPrimitive =
-  | ("peers" | "peer" | "component" | "self" | "journal" | "timers" | "pure" | "injective" | "inert" | "sink")
+  | ("peers" | "peer" | "port" | "component" | "self" | "journal" | "timers" | "pure" | "injective" | "inert" | "sink")
   | ("at" | "append" | "setTimer" | "clearTimer")
   | ("lattice" | "growMapAt" | "maxMerge" | "counterAdd" | "counterOf" | "counterValue")
   | ("tallyAdd" | "tallyHas" | "tallyCount");

@@ -157,6 +157,7 @@ export function callRiven(
   switch (primitiveName) {
     case "peers":
     case "peer":
+    case "port":
     case "component":
     case "self":
     case "journal":
@@ -206,7 +207,7 @@ export function callRiven(
 
 function bind(
   run: Activation,
-  kind: "peers" | "peer" | "component" | "self" | "journal" | "timers",
+  kind: "peers" | "peer" | "port" | "component" | "self" | "journal" | "timers",
   argument: Value,
 ): Value {
   if (run.phase !== "constructor" || run.scope !== undefined)
@@ -217,7 +218,7 @@ function bind(
   const site = run.site("handle");
   if (kind === "self" || kind === "journal" || kind === "timers") site.handle = { kind };
   else {
-    const named = kind === "component" ? argument : run.world.call(run, argument, run.undefined, []);
+    const named = kind === "component" || kind === "port" ? argument : run.world.call(run, argument, run.undefined, []);
     const [only] = named.kind === "data" && named.objects.length === 1 ? named.objects : [];
     const role =
       only?.callee?.kind === "closure"

@@ -11,7 +11,7 @@ import { analyseProject } from "../../frontend/read/analyseRoles.ts";
 import { isReference, isWrapper, referencedSymbol } from "../../frontend/syntax/references.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
-import type { Protocol } from "../../model/protocol.ts";
+import { classRoles, type Protocol } from "../../model/protocol.ts";
 import { ModuleGraph, type Item } from "../source/moduleGraph.ts";
 import { Sources } from "../source/sources.ts";
 
@@ -23,7 +23,7 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
   const openScope = (): NonNullable<typeof scope> => {
     // Unlike a component, a key also depends on the sources of installed packages.
     const sources = new Sources(open, (specifier) => specifier.split("/")[0] !== "riven");
-    const roles = protocol.roles.map((role) => sources.classOf(role));
+    const roles = classRoles(protocol).map((role) => sources.classOf(role));
     return { sources, graph: new ModuleGraph(sources, roles, analyseProject(open).loading) };
   };
   return ({ keys }) => {

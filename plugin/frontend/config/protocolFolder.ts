@@ -46,7 +46,7 @@ export function isProtocolFile(path: string): boolean {
 }
 
 /** Files that run, measure or check the protocol. Their imports take longer to read than most protocols. */
-const ABOUT_PROTOCOL = ["run.ts", "bench.ts", "invariants.ts"];
+const ABOUT_PROTOCOL = ["run.ts", "bench.ts", "invariants.ts", "ports.ts"];
 
 /** Tests whether the folder with these path segments may contain protocol sources. */
 export function isProtocolFolder(names: readonly string[]): boolean {

@@ -40,6 +40,7 @@ import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
 import { classesOf } from "./classesOf.ts";
+import { describePortMethod, portDeclarations } from "./readPorts.ts";
 
 /** A class to analyse. */
 export interface Subject {
@@ -167,17 +168,25 @@ export function analyseClasses(
   const payloadOf = (owner: ClassDeclaration, name: string): Schema | undefined =>
     describePayload(owner, name, checker, describe);
 
+  const ports = portDeclarations(open);
+  const portMethod = (role: string, message: string): ReturnType<typeof describePortMethod> | undefined => {
+    const method = ports.get(role)?.methods.get(message);
+    return method && describePortMethod(method, checker, describe);
+  };
+
   // The interpreter asks at every execution of a send.
   const replies = new Map<string, Schema | undefined>();
   const listed = new Map<string, readonly string[] | undefined>();
   const namesOf = (role: string, message: string): readonly string[] | undefined => {
     const [key, owner] = [`${role} ${message}`, roles.find(({ name }) => name === role)?.node];
-    if (!listed.has(key)) listed.set(key, owner && parameterNames(owner, message));
+    if (!listed.has(key))
+      listed.set(key, owner ? parameterNames(owner, message) : portMethod(role, message)?.parameters);
     return listed.get(key);
   };
   const replyOf = (role: string, message: string): Schema | undefined => {
     const key = `${role} ${message}`;
     if (replies.has(key)) return replies.get(key);
+    if (ports.has(role)) return replies.set(key, portMethod(role, message)?.reply).get(key);
     const owner = roles.find(({ name }) => name === role)?.node;
     const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
     return replies
@@ -294,10 +303,12 @@ export function analyseClasses(
       definitions,
       payloadOf: (role, message) => {
         const owner = roles.find(({ name }) => name === role)?.node;
-        return owner && payloadOf(owner, message);
+        return owner ? payloadOf(owner, message) : portMethod(role, message)?.payload;
       },
       parameterNames: namesOf,
       hasMember: (role, member) => {
+        // In generated code, the name may also be that of a component.
+        if (!areComponents && ports.get(role)?.methods.has(member) === false) return false;
         const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
         return owner === undefined || memberType(owner, member) !== undefined;
       },

@@ -27,6 +27,7 @@ import { handlerMethods, parameter, type HandlerMethod } from "./readHandlers.ts
 import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
+import { readPorts } from "./readPorts.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
@@ -34,8 +35,9 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
   const declarations = roleDeclarations(open.sources);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
+  const roles = declarations.map((declaration) => readRole(declaration, open, analyseProject(open, options)));
   return {
-    roles: declarations.map((declaration) => readRole(declaration, open, analyseProject(open, options))),
+    roles: [...roles, ...readPorts(open)],
     modules: [...files].map((file) => readModule(file, open.root)),
   };
 }

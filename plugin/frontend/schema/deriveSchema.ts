@@ -22,6 +22,7 @@ import { describePayload, describeReply } from "../types/payloadType.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
 import { classesOf } from "../read/classesOf.ts";
+import { describePortMethod, portDeclarations, type PortDeclaration } from "../read/readPorts.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
@@ -102,7 +103,18 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     };
   };
 
+  const describePort = (role: Role, { methods }: PortDeclaration): RoleSchema => {
+    const handlers = role.handlers.map((handler) => {
+      const { payload, reply } = describePortMethod(methods.get(handler.name) as ts.Type, checker, describe);
+      return [handler.name, { payload, reply, senders: senders(handler) }] as const;
+    });
+    return { external: true, isPort: true, parameters: [], durable: {}, handlers: Object.fromEntries(handlers) };
+  };
+
+  const ports = portDeclarations(open);
   const roles = protocol.roles.flatMap((role) => {
+    const port = ports.get(role.name);
+    if (port !== undefined) return [[role.name, describePort(role, port)] as const];
     const node = classes.get(role.name);
     return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
   });

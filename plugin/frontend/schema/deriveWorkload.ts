@@ -2,7 +2,7 @@
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
 import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
-import type { Handler, Protocol } from "../../model/protocol.ts";
+import { classRoles, type Handler, type Protocol } from "../../model/protocol.ts";
 import { termsWithin } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 
@@ -61,8 +61,8 @@ function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
 }
 
 /** Lists the absolute paths of the modules that declare the roles. */
-export function roleModules(root: string, { roles }: Protocol): readonly string[] {
-  return [...new Set(roles.map(({ file }) => join(root, file)))];
+export function roleModules(root: string, protocol: Protocol): readonly string[] {
+  return [...new Set(classRoles(protocol).map(({ file }) => join(root, file)))];
 }
 
 function literalsIn(file: string, text: string): readonly (string | number)[] {

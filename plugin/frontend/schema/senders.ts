@@ -3,7 +3,7 @@ import { Node } from "ts-morph";
 import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import { classRoles, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { foreignDecorators } from "../read/foreignDecorators.ts";
 import type { OpenProject } from "../project/project.ts";
@@ -29,12 +29,15 @@ interface Send {
  */
 export function permittedSenders(open: OpenProject, protocol: Protocol): (handler: Handler) => readonly string[] {
   const { sends, opaque } = findSends(open, protocol);
-  const externals = protocol.roles.filter(({ external }) => external).map(({ name }) => name);
+  const externals = classRoles(protocol)
+    .filter(({ external }) => external)
+    .map(({ name }) => name);
   return (handler) => {
     const [{ role, from, trigger }, name] = [handler, messageOf(handler)];
     if (from !== undefined) return [...from.roles].sort();
     const known = sends.filter((send) => send.role === role && send.handler === name).map(({ sender }) => sender);
-    const isExternal = known.length === 0 || "external" in trigger;
+    const isPort = findRole(protocol, role)?.isPort === true;
+    const isExternal = !isPort && (known.length === 0 || "external" in trigger);
     // Opaque code can send through an alias that has lost the type of the reference.
     return [...new Set([...known, ...(isExternal ? externals : []), ...opaque])].sort();
   };

@@ -8,7 +8,7 @@ import {
   type ts,
   type Type,
 } from "ts-morph";
-import { isPeers, isRef, latticeOf } from "./riven/rivenTypes.ts";
+import { isPeers, isPort, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
 import { declaredName } from "./declarationOf.ts";
 import { lineageOf } from "./lineage.ts";
@@ -92,6 +92,7 @@ function search(
   };
   if (isRef(type) && !type.isUnion()) return found("a Ref", "ref");
   if (walk.use === "volatile" && isSink(type)) return undefined;
+  if (isPort(type)) return walk.use === "volatile" ? undefined : found("a port");
   if (isPeers(type)) return found("a membership", "ref");
   const lattice = latticeOf(type);
   if (lattice !== undefined) return found(`a ${lattice}`, "lattice");

@@ -15,9 +15,19 @@ export function describePayload(
   describe: (type: ts.Type) => Schema,
 ): Schema | undefined {
   const parameters = handlerParameters(role, handler, checker);
-  const schemaOf = (parameter: ts.Symbol): Schema => describe(checker.getTypeOfSymbol(parameter));
   const names = parameterNames(role, handler);
-  if (names === undefined) return parameters[0] && schemaOf(parameters[0]);
+  if (names === undefined) return parameters[0] && describe(checker.getTypeOfSymbol(parameters[0]));
+  return describeParameters(names, parameters, checker, describe);
+}
+
+/** Describes the payload that carries separate arguments under the given names. */
+export function describeParameters(
+  names: readonly string[],
+  parameters: readonly ts.Symbol[],
+  checker: ts.TypeChecker,
+  describe: (type: ts.Type) => Schema,
+): Schema {
+  const schemaOf = (parameter: ts.Symbol): Schema => describe(checker.getTypeOfSymbol(parameter));
   // An override may ignore the last arguments.
   const properties = names.map((name, i) =>
     parameters[i] === undefined

@@ -21,6 +21,7 @@ import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
 import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
 import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateBindings, validatePeers, validateReferences } from "./checks/validateReferences.ts";
+import { validatePorts } from "./checks/validatePorts.ts";
 import { validateRoles } from "./checks/validateRoles.ts";
 import { validateThreshold } from "./checks/validateThreshold.ts";
 import { checkNamedParameters } from "./namedParameters.ts";
@@ -47,6 +48,7 @@ const validators: readonly Validator[] = [
   validateInstances,
   validateLattices,
   validateReferences,
+  validatePorts,
   validateBindings,
   validatePeers,
   validatePayloadMutation,

@@ -429,11 +429,22 @@ export class ComponentHost {
   }
 
   /** Runs a constructor with its reactions. */
-  #construct(deployed: DeployedComponent, initial: InitialTimers, own: Omit<NodeBinding, "selfId" | "peers">): object {
+  #construct(
+    deployed: DeployedComponent,
+    initial: InitialTimers,
+    own: Omit<NodeBinding, "selfId" | "peers" | "port">,
+  ): object {
     const { role } = this.#routes;
     const { id } = this.instance;
     const continuations = this.#continuations;
-    const binding: NodeBinding = { ...own, selfId: id, peers: (target) => this.#references.peers(target) };
+    const { deployment, parts } = this.#options;
+    const binding: NodeBinding = {
+      ...own,
+      selfId: id,
+      peers: (target) => this.#references.peers(target),
+      port: (name, deadline) =>
+        requirePart(parts, "async", this.instance).bindPort(deployment, this.#outbox, name, deadline),
+    };
     const run = (): object => {
       const object = constructComponent(deployed, role.configurations.get(id) ?? [], role);
       continuations?.drain();

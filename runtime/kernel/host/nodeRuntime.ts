@@ -1,4 +1,5 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
+import type { PortCalls } from "../parts/asyncPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
 import { describeError } from "../system/replies.ts";
@@ -51,6 +52,7 @@ export class NodeRuntime implements Backlog {
   readonly #byNumber: (ComponentHost | undefined)[] = [];
   readonly #mailbox: Mailbox;
   readonly #channels: ProcessChannels;
+  readonly #ports: PortCalls | undefined;
   readonly #options: NodeRuntimeOptions;
   readonly #timers: NodeJS.Timeout[] = [];
   readonly #clocks = new Map<ComponentHost, ProcessClock>();
@@ -96,6 +98,8 @@ export class NodeRuntime implements Backlog {
       wake: () => this.#mailbox.wake(),
       log: options.log,
     });
+    // A recording contains the replies of ports.
+    this.#ports = options.replayed === undefined ? this.#openPorts() : undefined;
     this.transport = options.transport((delivery) => this.#mailbox.push(delivery), this.#channels);
     this.hosts = options.instances.map((instance) => this.#createHost(instance));
     for (const host of this.hosts) {
@@ -155,13 +159,13 @@ export class NodeRuntime implements Backlog {
     timeout.abort();
   }
 
-  /** Stops the timers, the transport and the storage, and discards queued messages. */
+  /** Stops the timers, the transport, the ports and the storage, and discards queued messages. */
   async stop(): Promise<void> {
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
     this.#channels.stop();
     this.#mailbox.close();
-    await Promise.all([this.transport.close(), ...this.#logs.map((log) => log.close())]);
+    await Promise.all([this.transport.close(), this.#ports?.close(), ...this.#logs.map((log) => log.close())]);
   }
 
   /** Schedules a turn, which ends by flushing the transport. */
@@ -223,7 +227,8 @@ export class NodeRuntime implements Backlog {
         return incarnation();
       },
       emit: (messages, activation) => {
-        this.transport.send(this.#spans.tag(host, activation, messages));
+        const tagged = this.#spans.tag(host, activation, messages);
+        this.transport.send(this.#ports?.take(instance, tagged) ?? tagged);
         this.#mailbox.wake();
       },
       onFailure: (failure) => {
@@ -246,6 +251,16 @@ export class NodeRuntime implements Backlog {
     });
     this.#clocks.set(host, clock);
     return host;
+  }
+
+  #openPorts(): PortCalls | undefined {
+    const { parts, deployment, instances } = this.#options;
+    return parts.async?.openPorts({
+      deployment,
+      instances,
+      send: (reply) => this.transport.send([reply]),
+      log: (line) => this.#logProblem(line),
+    });
   }
 
   #openLog(instance: DeployedInstance): OpenLog {

@@ -3,15 +3,33 @@ import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
 import type { StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { DeployedAsk } from "../system/deployment.ts";
-import type { LogicalAddress } from "../wire/address.ts";
-import type { Incoming } from "../wire/message.ts";
+import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import type { Outbox } from "../system/references.ts";
+import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { ContainerLog } from "./durablePart.ts";
 
 export interface AsyncPart {
   /** The replacements for all globals that loaders bind, including `Promise` and the timers. */
   readonly globals: object;
   readonly Scheduler: new (options: SchedulerOptions) => Scheduler;
+  bindPort(deployment: Deployment, outbox: Outbox, name: string, deadline: number): object;
+  openPorts(options: PortCallsOptions): PortCalls | undefined;
+}
+
+export interface PortCallsOptions {
+  readonly deployment: Deployment;
+  readonly instances: readonly DeployedInstance[];
+  readonly send: (reply: Outgoing) => void;
+  readonly log: (line: string) => void;
+}
+
+/** Answers the requests that the instances of one process incarnation make to ports. */
+export interface PortCalls {
+  /** Starts the calls among some messages, and returns the other messages. */
+  take(asker: DeployedInstance, messages: readonly Outgoing[]): readonly Outgoing[];
+  /** Disposes of the implementations, and drops later results. */
+  close(): Promise<void>;
 }
 
 /** A promise of protocol code. */

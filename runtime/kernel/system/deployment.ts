@@ -32,6 +32,7 @@ import {
   passiveClients,
   type RewrittenSystem,
   type SystemDefinition,
+  withPortNodes,
 } from "./system.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
@@ -178,11 +179,12 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
   const { clients = 1, schema = declared.schema ?? options.rewritten?.schema ?? declared.rewritten?.schema } = options;
   const system = declared.clients === undefined ? { ...declared, clients: passiveClients(schema) } : declared;
   for (const { role } of system.roles) requireAnalysed(role, options.rewritten);
-  const table = completeTable(system, options);
+  const complete = withPortNodes(system, schema);
+  const table = completeTable(complete, options);
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
   checkBuiltSchema(schema, options.rewritten?.schema);
-  for (const members of membership(system, clients)) {
+  for (const members of membership(complete, clients)) {
     checkMembers(members, schema, options.rewritten);
     const role = deployRole(members, table, options.rewritten, schema, numbering);
     roles.set(role.name, { ...role, isOpen: options.open?.includes(role.name) === true });

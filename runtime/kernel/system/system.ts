@@ -6,6 +6,7 @@ import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts
 import type { ExternalEvent, Snapshot } from "../../../decorators/snapshot.ts";
 import { ISSUE_OPERATION, issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { RoutingTable } from "../routing/routingTable.ts";
+import type { LogicalAddress } from "../wire/address.ts";
 
 /** A constructible class: a role that is not external, or one of its components. */
 export type NodeClass = new (...args: never[]) => object;
@@ -60,6 +61,12 @@ export interface ExternalClients {
   readonly nodes?: number | readonly string[];
 }
 
+/**
+ * The factory of each port, by name. It receives the asking node, and returns the port's implementation or a promise of
+ * it. The objects that it creates for one node must be interchangeable handles to one service.
+ */
+export type Ports = { readonly [name: string]: (node: LogicalAddress) => object };
+
 export interface SystemDefinition {
   readonly name: string;
   readonly roles: readonly RoleInstances[];
@@ -67,6 +74,8 @@ export interface SystemDefinition {
    * One load driver for each external role. `riven run` and `riven bench` need them; applications and clusters do not.
    */
   readonly clients?: ExternalClients | readonly ExternalClients[] | undefined;
+  /** Implements the ports in every process that hosts a role. Clients and the simulator never call these factories. */
+  readonly ports?: Ports;
   /**
    * Conditions that every simulated run must satisfy, over the clients' history (`holds`) or over all nodes at every
    * moment (`always`). The `@Invariant()` methods of roles are checked without being listed. Add those of another class
@@ -79,6 +88,8 @@ export interface SystemDefinition {
     readonly operations?: number;
     /** Enables message loss, crashes and restarts. */
     readonly faults?: boolean;
+    /** Creates one fake for each node, synchronously. By default, answers are generated from the port's types. */
+    readonly ports?: Ports;
   };
   /**
    * Stops an instance of a rewritten role when a handler touches state that the instance does not own.
@@ -215,11 +226,22 @@ export function passiveDriver(
   return PassiveDriver;
 }
 
-/** Creates a passive driver for each external role of a schema. */
+/** Creates a passive driver for each external role of a schema, except its ports. */
 export function passiveClients(schema: ProtocolSchema | undefined): readonly ExternalClients[] {
-  return Object.entries(schema?.roles ?? {}).flatMap(([name, { external, handlers }]) =>
-    external ? [{ driver: passiveDriver(name, Object.keys(handlers)) }] : [],
+  return Object.entries(schema?.roles ?? {}).flatMap(([name, { external, isPort, handlers }]) =>
+    external && !isPort ? [{ driver: passiveDriver(name, Object.keys(handlers)) }] : [],
   );
+}
+
+/** The id of a port's only node. */
+export const PORT_NODE = "port";
+
+/** Adds a node for each port of a schema, which gives its requests an address. */
+export function withPortNodes(definition: SystemDefinition, schema: ProtocolSchema | undefined): SystemDefinition {
+  const ports = Object.entries(schema?.roles ?? {}).flatMap(([name, { isPort, handlers }]) =>
+    isPort ? [{ driver: passiveDriver(name, Object.keys(handlers)), nodes: [PORT_NODE] }] : [],
+  );
+  return { ...definition, clients: [...externalClientsOf(definition), ...ports] };
 }
 
 /** Returns the ids of an external role's nodes in a run with the given number of clients. */

@@ -1,7 +1,8 @@
 /** The interface that the in-memory and TCP transports implement. */
 import type { Acknowledgement } from "./stamp.ts";
 import type { Incoming, Outgoing } from "./message.ts";
-import type { DeployedInstance, LogicalAddress } from "./address.ts";
+import { printLogical, type DeployedInstance, type LogicalAddress } from "./address.ts";
+import { resumptionOf } from "./reservedHandlers.ts";
 
 /** A message that has arrived for one of the instances of this process. */
 export interface Delivery extends Incoming {
@@ -13,6 +14,15 @@ export interface Delivery extends Incoming {
 export function deliveryOf(message: Outgoing): Delivery {
   const { destination, handler, from, payload, stamp, round, fragment, trace, ask } = message;
   return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask };
+}
+
+/** Logs a request to a client that is not connected. Other messages to a client that has left are routine. */
+export function reportAbsentClient({ destination, handler, ask }: Outgoing, log: Log): void {
+  if (ask === undefined || resumptionOf(handler) !== undefined) return;
+  log(
+    `The request ${handler} is dropped, because ${printLogical(destination)} is not connected. ` +
+      `Its worker must connect with the option id: ${JSON.stringify(destination.id)}.`,
+  );
 }
 
 export interface TransportCounters {

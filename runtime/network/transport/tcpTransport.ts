@@ -19,6 +19,7 @@ import { findClient, numberingOf, type Peer } from "./linkCodec.ts";
 import { identityOf, permitsClient } from "./security.ts";
 import {
   deliveryOf,
+  reportAbsentClient,
   type Backlog,
   type ChannelEvents,
   type Delivery,
@@ -245,7 +246,10 @@ export class TcpTransport implements Transport {
       const link = this.#linkTo(destination);
       if (link !== undefined) link.send(message);
       else if (this.#owner.numbering.local.has(destination.number)) this.#deliver(deliveryOf(message));
-      else this.counters.dropped++; // a client that is not connected
+      else {
+        this.counters.dropped++;
+        reportAbsentClient(message, this.#log);
+      }
     }
   }
 

@@ -1,4 +1,4 @@
-import { type Deployment, issuingInstances, printInstance } from "../../../runtime/index.ts";
+import { type Deployment, isPort, issuingInstances, printInstance } from "../../../runtime/index.ts";
 import type { ProcessPlan } from "./ipc.ts";
 
 /**
@@ -22,7 +22,9 @@ export function planProcesses(
       instances: [instance.number],
       port: basePort === undefined ? 0 : basePort + index,
     }));
-  const clients = deployment.instances.filter(({ role }) => isClient(role)).map(({ number }) => number);
+  const clients = deployment.instances
+    .filter(({ role }) => isClient(role) && !isPort(deployment, role))
+    .map(({ number }) => number);
   if (relayPort !== undefined) {
     const relay: ProcessPlan = {
       name: "relay",

@@ -31,6 +31,7 @@ import { SimulatedStorage } from "../host/simulatedStorage.ts";
 import { canonicalText } from "./canonicalText.ts";
 import { identifyMove, type Input } from "./input.ts";
 import type { Departure } from "./wire.ts";
+import { simulatePort } from "../../workload/simulatePort.ts";
 
 /** Bounds the moves that an instance makes on its own. */
 export interface LocalLimits {
@@ -232,7 +233,7 @@ export class LocalHost {
     const clock = new SimulatedClock(() => undefined);
     const host = new ComponentHost({
       parts: ALL_PARTS,
-      deployment: this.#deployment,
+      deployment: simulatePort(this.#deployment, this.instance),
       instance: this.instance,
       storage: () => this.#storage,
       clock,

@@ -28,7 +28,7 @@ export function rivenCall(node: Node | undefined): string | undefined {
 
 /** Tests for a call that binds a field to a facility of the runtime, so that the field holds no state. */
 export function isBinding(node: Node | undefined): boolean {
-  return ["peers", "peer", "self", "component", "journal", "timers"].includes(rivenCall(node) ?? "");
+  return ["peers", "peer", "port", "self", "component", "journal", "timers"].includes(rivenCall(node) ?? "");
 }
 
 /** Follows a chain of imports and re-exports until one of them names `riven`. */

@@ -33,6 +33,18 @@ export function isPeers(type: Type): boolean {
   return isRivenType(type.getSymbol(), "Peers");
 }
 
+/** Tests whether a type is a `Port`, by the property that only that type has. */
+export function isPort(type: Type): boolean {
+  return type.isIntersection() && type.getProperties().some((member) => member.getName().startsWith("__@IS_PORT@"));
+}
+
+/** Tests whether an expression is a port, even if an annotation hides that: `orders: Orders = port("orders")`. */
+export function holdsPort(expression: Node): boolean {
+  const field = expression.getSymbol()?.getValueDeclaration();
+  const initial = Node.isPropertyDeclaration(field) && field.isReadonly() ? field.getInitializer() : undefined;
+  return [expression, initial].some((node) => node !== undefined && isPort(node.getType().getNonNullableType()));
+}
+
 /** Lists `A` and `B` for `Ref<A | B>` and for `Ref<A> | Ref<B>`. */
 export function targetTypes(type: Type): readonly Type[] {
   const refs = type.isUnion() && targetOf(type) === undefined ? type.getUnionTypes() : [type];

@@ -7,7 +7,7 @@ import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { RIVEN, rivenName } from "../../syntax/riven/rivenName.ts";
-import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
+import { holdsPort, isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { quoteNode } from "../../syntax/source/quoteNode.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
@@ -68,7 +68,8 @@ function checkAwaitedSend(node: CallExpression, { report }: Check): void {
 }
 
 function isSend(callee: Expression): boolean {
-  return Node.isPropertyAccessExpression(callee) && isRef(callee.getExpression().getType());
+  if (!Node.isPropertyAccessExpression(callee)) return false;
+  return isRef(callee.getExpression().getType()) || holdsPort(callee.getExpression());
 }
 
 function checkForeignPromises(check: Check): void {
@@ -168,6 +169,7 @@ function isOwnError(type: Expression): boolean {
 function isRequest(call: CallExpression): boolean {
   const callee = call.getExpression();
   if (!Node.isPropertyAccessExpression(callee)) return false;
+  if (holdsPort(callee.getExpression())) return true;
   return refTargets(callee.getExpression().getType())?.some((role) => isAsk(role, callee.getName())) === true;
 }
 

@@ -7,6 +7,7 @@ export const SAMPLES = [
   "notary",
   "twopc",
   "twopc-locks",
+  "twopc-postgres",
   "kvs",
   "rset/mutually-independent",
   "rset/monotonic",

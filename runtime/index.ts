@@ -26,6 +26,7 @@ export {
   type Program,
   serverInstances,
 } from "./kernel/system/membership.ts";
+export { requireCurrent } from "./kernel/system/requireCurrent.ts";
 export { findAgeProblem, nextGeneration } from "./network/cluster/history.ts";
 export { mergePayloads } from "./coordination/barriers/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./durable/durability/dataDirectory.ts";

@@ -10,6 +10,7 @@ import { emitIndex } from "./emitIndex.ts";
 import { emitRouting } from "./routing/emitRouting.ts";
 import { keyCodeOf } from "./routing/keyCode.ts";
 import { emitSchema } from "./emitSchema.ts";
+import { printSources } from "./printSources.ts";
 import { outputClasses } from "./outputClasses.ts";
 import type { ViaPackage } from "./packageImports.ts";
 import { assertClassIsHidden, assertKnownBases, assertSameFields } from "./component/ownClass.ts";
@@ -105,6 +106,12 @@ export function emitComponents(
       membersOf,
     ),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, { folder, ending, sources, tables }),
+    emitIndex(protocol, rewrite, classes, {
+      folder,
+      ending,
+      sources,
+      tables,
+      digests: printSources(open, protocol, folder),
+    }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -14,6 +14,7 @@ import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
  * Emits `index.ts`, which exports the component classes together with the generated tables.
  *
  * @param options.tables The names of the tables, each of which a file of that name exports.
+ * @param options.digests The lines that identify the sources.
  */
 export function emitIndex(
   protocol: Protocol,
@@ -24,11 +25,13 @@ export function emitIndex(
     ending,
     tables,
     sources,
+    digests,
   }: {
     readonly folder: string;
     readonly ending: ImportEnding;
     readonly tables: readonly string[];
     readonly sources: Sources;
+    readonly digests: readonly string[];
   },
 ): EmittedFile {
   const imports: ImportedName[] = [
@@ -81,6 +84,7 @@ export function emitIndex(
     `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
     ...(uses.length === 0 ? [] : [`  uses: [${uses.map((use) => JSON.stringify(use)).join(", ")}],`]),
     ...tables.map((name) => `  ${name},`),
+    ...digests,
     "};",
   ].join("\n");
   return {

@@ -4,6 +4,7 @@ import { declaredMembership, deployMembership, serverInstances, type Program } f
 import { NodeRuntime } from "../kernel/host/nodeRuntime.ts";
 import { roleOf } from "../kernel/routing/roleHandlers.ts";
 import { defaultIds, type Ports } from "../kernel/system/system.ts";
+import { requireCurrent } from "../kernel/system/requireCurrent.ts";
 import { MemoryTransport } from "../kernel/wire/memoryTransport.ts";
 import { deliveryOf, reportAbsentClient, type Delivery, type Log } from "../kernel/wire/transport.ts";
 import { printLogical, type DeployedInstance } from "../kernel/wire/address.ts";
@@ -43,7 +44,8 @@ export interface EmbeddedSystem {
  * Runs a whole system inside the calling process, for development, tests and small services. Messages are encoded,
  * validated and routed as in a cluster, but there are no sockets and no admission control.
  *
- * @throws Error when the data directory is in use or does not fit the system, or a role cannot be constructed.
+ * @throws Error when the data directory is in use or does not fit the system, the rewrite is out of date, or a role
+ *   cannot be constructed.
  * @example
  * import system from "./counter/run.js";
  * import rewritten from "./counter/rewritten/index.js";
@@ -56,6 +58,7 @@ export interface EmbeddedSystem {
 export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   const { partitions, log = (line: string) => void process.stderr.write(`${line}\n`) } = options;
   leaveBuiltInsUnlocked();
+  requireCurrent(options.rewritten ?? options.system.rewritten);
   const declared = declaredMembership(options);
   const membership = {
     ...declared,

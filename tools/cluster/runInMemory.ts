@@ -10,6 +10,7 @@ import {
   MemoryTransport,
   NodeRuntime,
   type SystemDefinition,
+  requireCurrent,
   takeDataDirectory,
   ALL_PARTS,
 } from "../../runtime/index.ts";
@@ -68,7 +69,9 @@ export function logToStandardError(line: string): void {
 /** Implements `runInMemory` of `riven/runtime`, which documents it. */
 export async function runInMemory(system: SystemDefinition, options: RunOptions = {}): Promise<RunResult> {
   const clients = options.clients ?? RUN_DEFAULTS.clients;
-  const deployment = deploy(system, { rewritten: system.rewritten, ...options, clients });
+  const layout = { rewritten: system.rewritten, ...options, clients };
+  requireCurrent(layout.rewritten);
+  const deployment = deploy(system, layout);
   const load = { clients: issuingInstances(deployment).length, inflight: options.inflight ?? RUN_DEFAULTS.inflight };
   const data = await takeDataDirectory(deployment, options.data);
   const interruption = new AbortController();

@@ -54,7 +54,7 @@ export function requireSeparateModules(constants: readonly ModuleConstant[]): vo
 function withoutLoader({ name, file }: ModuleConstant): Error {
   return new Error(
     `The rewrite must freeze ${name}, but ${file} was loaded without Riven's loader. Start the program with ` +
-      "node --import riven/register, or load it through the riven command or riven/jest. A bundler needs " +
+      "node --import riven/register, or load it through the riven command or riven/transformer. A bundler needs " +
       "riven/unplugin, and an installed package must list riven among its peerDependencies.",
   );
 }

@@ -58,7 +58,7 @@ export interface ActivationParts {
 
 const STRAY_WRITE =
   "Only an activation may change durable state. A native timer or promise runs outside one, so " +
-  "load every module that the role imports with the riven command, riven/jest, riven/unplugin, or node --import riven/register.";
+  "load every module that the role imports with the riven command, riven/transformer, riven/unplugin, or node --import riven/register.";
 
 const CHANGED_BUILT_IN = "The handler changed a built-in object, perhaps through a key such as `constructor`.";
 

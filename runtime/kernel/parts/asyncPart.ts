@@ -105,4 +105,4 @@ export interface TimerClock {
 export const NATIVE_PROMISE =
   "The handler uses a native promise, which would resume it outside an activation. If the promise comes from a library, " +
   "model that service as an external role. If it comes from your own code, load that code through Riven: with the riven " +
-  "command, riven/jest, riven/unplugin, or node --import riven/register.";
+  "command, riven/transformer, riven/unplugin, or node --import riven/register.";

@@ -22,7 +22,7 @@ export function drawTestsOf(routes: RoleRoutes | undefined, instance: DeployedIn
     if (ambient.isLoaded !== true) {
       throw new Error(
         `${instance.role} is partitioned by random ids, but its module was loaded without Riven's loader. Start the program ` +
-          "with node --import riven/register, or load it through the riven command, riven/jest or riven/unplugin.",
+          "with node --import riven/register, or load it through the riven command, riven/transformer or riven/unplugin.",
       );
     }
     const { encoding, key } = draws;

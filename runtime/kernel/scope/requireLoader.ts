@@ -45,7 +45,7 @@ export function requireLoader(
   if (construct === undefined) return continues !== false || usage.continues;
   throw new Error(
     `${role} uses ${construct}, but its module was loaded without Riven's loader. Start the program with ` +
-      "node --import riven/register, or load it through the riven command, riven/jest or riven/unplugin.",
+      "node --import riven/register, or load it through the riven command, riven/transformer or riven/unplugin.",
   );
 }
 

@@ -21,7 +21,7 @@ export interface Program {
   /**
    * The default export of `rewritten/index.ts`.
    *
-   * @defaultValue The rewrite that `riven/unplugin` or `riven/jest` attached to the system, if any.
+   * @defaultValue The rewrite that `riven/unplugin` or `riven/transformer` attached to the system, if any.
    */
   readonly rewritten?: RewrittenSystem | undefined;
 }

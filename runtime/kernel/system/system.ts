@@ -97,11 +97,11 @@ export interface SystemDefinition {
    * @defaultValue true
    */
   readonly checkOwnership?: boolean;
-  /** The rewrite that `runInMemory` runs unless its options override it. `riven/unplugin` and `riven/jest` set it. */
+  /** The rewrite that runs unless an option overrides it. `riven/unplugin` and `riven/transformer` set it. */
   readonly rewritten?: RewrittenSystem;
   /**
-   * The types at the protocol's boundaries, with which input is validated. The command line, bundlers and `riven/jest`
-   * derive them from the source. Other programs get them from `rewritten/index.ts`.
+   * The types at the protocol's boundaries, with which input is validated. The command line, bundlers and
+   * `riven/transformer` derive them from the source. Other programs get them from `rewritten/index.ts`.
    */
   readonly schema?: ProtocolSchema | undefined;
   /** The inputs from which `generateSystem` created the clients. Only that function sets it. */
@@ -139,6 +139,18 @@ export interface RewrittenSystem {
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */
   readonly schema?: ProtocolSchema;
+  /** The rewrite starts only if these are unchanged. A bundler that has checked them removes the property. */
+  readonly sources?: BuiltSources | undefined;
+}
+
+/** The files from which a rewrite was built. */
+interface BuiltSources {
+  /** Locates the generated module, in either module format. */
+  readonly stack: string | undefined;
+  /** By path from the project's root. */
+  readonly digests: { readonly [file: string]: string };
+  /** True if the compiler has checked the files, so that the program can be deployed without them. */
+  readonly mayBeAbsent?: boolean;
 }
 
 /**

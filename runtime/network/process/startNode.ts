@@ -11,6 +11,7 @@ import {
 import { contractOf, type Contract } from "../cluster/contract.ts";
 import { loadParts } from "../../loading/loadParts.ts";
 import { deployMembership, type Program } from "../../kernel/system/membership.ts";
+import { requireCurrent } from "../../kernel/system/requireCurrent.ts";
 import { memberOf } from "../../kernel/routing/fieldPaths.ts";
 import { digest } from "../../kernel/routing/tableVersion.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
@@ -79,6 +80,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   const { file, security } = access;
   const described = requireProcess(file, options.process);
   const { name } = described;
+  if (file.rewritten) requireCurrent(options.rewritten ?? options.system.rewritten);
   const deployment = deployMembership(options, file);
   const placements = placeProcesses(deployment, file);
   const { instances } = placements.find((one) => one.name === name) as Placement;

@@ -5,7 +5,8 @@ import { Client, Leader } from "../../../samples/voting/protocol.ts";
 import rewritten from "../../../samples/voting/rewritten/index.ts";
 import system from "../../../samples/voting/run.ts";
 
-const voting = await start({ system, rewritten });
+// The test of the package bundles this program, and runs it away from its sources.
+const voting = await start({ system, rewritten: { ...rewritten, sources: undefined } });
 const ballot = { id: "b", payload: new Uint8Array(1) };
 await voting.connect(Client).call(Leader, "leader", "propose", ballot, { answers: ["decided"], by: "id" });
 await voting.stop();

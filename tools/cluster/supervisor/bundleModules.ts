@@ -10,6 +10,7 @@ import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
 import { withCheapNames } from "../../loader/binding/keepNames.ts";
 import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
+import { markCurrent } from "../../loader/markCurrent.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */
@@ -50,7 +51,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       bundle: true,
       format: "esm",
       platform: "node",
-      conditions: [], // Node's conditions, without the bundler-only `module`
+      conditions: ["module-sync"], // Node's conditions, without the bundler-only `module`
       target: standaloneRoot === undefined ? `node${process.versions.node}` : "node20.19",
       keepNames: true, // roles are identified by class name
       sourcemap: standaloneRoot === undefined,
@@ -125,7 +126,8 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, 
         if (overlay?.[path] === undefined) inputs.add(path);
         if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
         const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
-        const text = (await rewrite?.(path, written)) ?? written;
+        // A command has compared the rewrite with its protocol before it runs or ships it.
+        const text = markCurrent((await rewrite?.(path, written)) ?? written);
         const filename = standaloneRoot === undefined ? path : relative(standaloneRoot, path);
         const url = standaloneRoot === undefined ? pathToFileURL(path).href : `bundle:${filename}`;
         const place = { url, dirname: dirname(filename), filename };

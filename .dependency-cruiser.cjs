@@ -189,8 +189,11 @@ module.exports = {
     ),
     forbid(
       "syntax-trees-stay-at-the-ends",
-      "ts-morph may not follow the native TypeScript compiler, so only three folders depend on it.",
-      { path: "^(plugin|tools|samples|bench)/", pathNot: "^plugin/(frontend|emit|editor)/" },
+      "ts-morph may not follow the native TypeScript compiler, so only three folders and the adapter for tsc depend on it.",
+      {
+        path: "^(plugin|tools|samples|bench)/",
+        pathNot: ["^plugin/(frontend|emit|editor)/", "^tools/bundler/patchProgram"],
+      },
       { path: typescript },
     ),
     forbid("product-without-tests", "Only tests import tests.", { pathNot: "^test/" }, { path: "^test/" }),
@@ -219,7 +222,9 @@ module.exports = {
   options: {
     // `riven/runtime` imports the load generator of tools/cluster on demand. test/runtime/loading checks what it loads.
     doNotFollow: { path: ["node_modules", "^runtime/entry/"] },
-    exclude: { path: "^(test/fixtures|test/mutation/stryker|bench/latency/[^/]+|plugin/editor/vscode)/" },
+    exclude: {
+      path: "^(test/fixtures|test/mutation/stryker|test/package/toolchains|bench/latency/[^/]+|plugin/editor/vscode)/",
+    },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },
     enhancedResolveOptions: {

@@ -6,7 +6,7 @@ const dist = resolve(process.argv[2] ?? join(root, "dist"));
 
 process.exitCode = run([
   [TSC, "-p", "tsconfig.build.json", "--outDir", dist],
-  ["scripts/declareForCommonJs.mjs", dist],
+  ["scripts/buildCommonJs.mjs", dist],
   ["plugin/bundle/build.mjs", dist],
   ["tools/viz/page/build.mjs", join(dist, "tools/viz/page")],
   ["plugin/editor/bundle.mjs", dist],

@@ -54,7 +54,11 @@ jobs:
         shard: [1/3, 2/3, 3/3]
     steps:
       - uses: actions/checkout@v4
-      # test:full follows the tutorial on Node 24.
+      # test:full also uses the package on Node 22 and 24.
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: echo "RIVEN_NODE_22=$(command -v node)" >> "$GITHUB_ENV"
       - uses: actions/setup-node@v4
         with:
           node-version: 24

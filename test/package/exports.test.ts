@@ -7,7 +7,7 @@ const MAX_NAMES = 150;
 
 const root = join(__dirname, "..", "..");
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
-  readonly exports: { readonly [subpath: string]: string | { readonly import?: string; readonly default: string } };
+  readonly exports: { readonly [subpath: string]: string | { readonly import: string } };
 };
 
 /** Lists the values and types that a built module exports, from its source alone. */
@@ -23,9 +23,7 @@ function exportsOf(builtPath: string): readonly string[] {
 
 const namesByEntryPoint = Object.fromEntries(
   Object.entries(manifest.exports).flatMap(([subpath, target]) =>
-    typeof target === "string"
-      ? []
-      : [[subpath.replace(".", "riven"), exportsOf(target.import ?? target.default)] as const],
+    typeof target === "string" ? [] : [[subpath.replace(".", "riven"), exportsOf(target.import)] as const],
   ),
 );
 

@@ -5,7 +5,6 @@
 import { execFileSync, execSync, spawnSync } from "node:child_process";
 import {
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -20,20 +19,14 @@ import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
-import { copyBuild } from "../support/copyBuild.ts";
 import { describeLong, itLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
+import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
-import { node24 } from "./node24.ts";
+import { NODE_VERSIONS, nodeOf } from "./nodeOf.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
 import { outputPattern, parseTutorial } from "./tutorial.ts";
 
-const root = join(__dirname, "..", "..");
-const packageJson = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
-  readonly files: readonly string[];
-  readonly bin: { readonly riven: string };
-  readonly dependencies: { readonly [name: string]: string };
-};
 const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
 
 let scratch: string;
@@ -50,49 +43,21 @@ function node(...args: readonly string[]): string {
   }
 }
 
-/** Copies the package into a folder, and packs it there. Returns the path of the tarball. */
-function pack(staging: string): string {
-  copyBuild(join(staging, "dist"));
-  for (const file of ["package.json", ...packageJson.files].filter(
-    (name) => name !== "dist" && existsSync(join(root, name)),
-  )) {
-    cpSync(join(root, file), join(staging, file), { recursive: true });
-  }
-  // On Windows npm is a batch file, which needs a shell.
-  const packed = execFileSync("npm pack --json --ignore-scripts --loglevel=error", {
-    cwd: staging,
-    encoding: "utf8",
-    shell: true,
-  });
-  const [{ filename = "" } = {}] = JSON.parse(packed) as readonly { readonly filename?: string }[];
-  return join(staging, filename);
-}
-
-/** Makes a package of this repository available to the project, in place of an installation. */
-function linkPackage(name: string): void {
-  const link = join(project, "node_modules", name);
-  mkdirSync(dirname(link), { recursive: true });
-  symlinkSync(join(root, "node_modules", name), link);
-}
-
 beforeAll(() => {
   scratch = realpathSync(mkdtempSync(join(tmpdir(), "riven-package-")));
-  const staging = join(scratch, "staging");
-  project = join(scratch, "project");
-  const modules = join(project, "node_modules");
-  mkdirSync(staging);
-  mkdirSync(modules, { recursive: true });
-  tarball = pack(staging);
-  execFileSync("tar", ["-xzf", tarball, "-C", modules]);
-  cpSync(join(modules, "package"), join(modules, "riven"), { recursive: true });
-  rmSync(join(modules, "package"), { recursive: true });
-  for (const name of [...Object.keys(packageJson.dependencies), "@types/node"]) linkPackage(name);
-  writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
+  ({ project, tarball } = installPackage(scratch));
 });
 
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-const entryPoints = ["riven", "riven/runtime", "riven/testing", "riven/compiler", "riven/unplugin", "riven/jest"];
+const entryPoints = [
+  "riven",
+  "riven/runtime",
+  "riven/testing",
+  "riven/compiler",
+  "riven/unplugin",
+  "riven/transformer",
+];
 
 test.each([
   ["module", "await import"],
@@ -110,7 +75,7 @@ test.each(["node16", "nodenext"])("resolves its types from ES modules and from C
     import { system } from "riven/runtime";
     import * as testing from "riven/testing";
     import { compile } from "riven/compiler";
-    import transformer from "riven/jest";
+    import transformer from "riven/transformer";
 
     @Role({ external: true })
     abstract class Client {
@@ -176,7 +141,7 @@ function offlineInstall(...others: readonly string[]): string {
 test("produces the output that the tutorial shows, on Node 24 and starting in an empty folder", () => {
   const cwd = join(scratch, "tutorial");
   mkdirSync(cwd);
-  const env = { ...OFFLINE, PATH: [dirname(node24()), process.env["PATH"]].join(delimiter) };
+  const env = { ...OFFLINE, PATH: [dirname(nodeOf("24")), process.env["PATH"]].join(delimiter) };
   expect(execSync('npx --call "node --version"', { cwd, env, encoding: "utf8" })).toMatch(/^v24\./);
   const steps = parseTutorial(readFileSync(join(project, "node_modules/riven/docs/tutorial/index.md"), "utf8"));
   expect(steps.length).toBeGreaterThan(10);
@@ -213,8 +178,8 @@ describe.each(["module", "commonjs"] as const)("riven/register, in a package of 
   it.each([
     ["after tsx", ["--import", "tsx", ...REGISTER, "service.ts"]],
     ["after tsc", [...REGISTER, "dist/service.js"]],
-  ])("binds a program %s, on this Node and on Node 24", (_, args) => {
-    for (const executable of new Set([process.execPath, node24()])) expect(run(executable, ...args)).toBe("3\n");
+  ])("binds a program %s, on every supported Node", (_, args) => {
+    for (const executable of NODE_VERSIONS.map(nodeOf)) expect(run(executable, ...args)).toBe("3\n");
   });
 
   it("binds the modules whose types Node 24 removes itself", () => {
@@ -224,7 +189,7 @@ describe.each(["module", "commonjs"] as const)("riven/register, in a package of 
       "roles.js": compiled("roles.js").replace("one.cjs", "one.cts").replace("two.mjs", "two.mts"),
       "service.js": compiled("service.js"),
     });
-    expect(run(node24(), ...REGISTER, "service.js")).toBe("3\n");
+    expect(run(nodeOf("24"), ...REGISTER, "service.js")).toBe("3\n");
   });
 });
 
@@ -283,7 +248,7 @@ describeLong("the installed package", () => {
     expect(ok("verify", "echo", "--seeds", "10")).toMatchObject({ ok: true, result: { verdict: "refines" } });
     expect(node(bin, "viz", "echo", "--format", "mermaid")).toMatch(/^flowchart LR/);
     expect(() => node(bin, "viz", "echo")).toThrow("npm install --save-dev @hpcc-js/wasm-graphviz@1");
-    linkPackage("@hpcc-js/wasm-graphviz");
+    linkPackage(project, "@hpcc-js/wasm-graphviz");
     expect(ok("viz", "echo", "--out", "echo.html")).toMatchObject({ ok: true, result: { written: "echo.html" } });
     const load = ["--transport", "tcp", "--seconds", "0.5", "--warm-up", "0.1"];
     expect(ok("run", "echo", ...load)).toMatchObject({ ok: true, result: { rewritten: true, protocolProcesses: 2 } });

@@ -5,9 +5,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import MagicString from "magic-string";
-import { findModule, isGenerated, isNamed, OUTPUT_FOLDER, outputIndex, PLAN_FILE } from "../../plugin/internal.ts";
+import { findModule, isNamed, OUTPUT_FOLDER, outputIndex, PLAN_FILE } from "../../plugin/internal.ts";
 
-/** Options of `riven/unplugin` and `riven/jest`. */
+/** Options of `riven/unplugin` and `riven/transformer`. */
 export interface RivenOptions {
   /**
    * Set to `false` to run systems as written, without building `rewritten/`.
@@ -17,10 +17,15 @@ export interface RivenOptions {
   readonly rewrite?: boolean;
 }
 
+export interface AdaptOptions extends RivenOptions {
+  /** True if Node will resolve the imports among compiled files. Bundlers and Jest resolve them among the sources. */
+  readonly importsJavaScript?: boolean;
+}
+
 export interface AdaptedModule {
   readonly code: string;
   /** A source map, as JSON. */
-  readonly map: string;
+  readonly map?: string | undefined;
 }
 
 /** Tests whether a module is the `run.ts` of a protocol with a plan. */
@@ -33,25 +38,26 @@ export function describesSystem(file: string): boolean {
  *
  * @throws Error unless exactly one line begins with `export default`.
  */
-export function adaptSystem(text: string, file: string, { rewrite = true }: RivenOptions): AdaptedModule {
+export function adaptSystem(text: string, file: string, options: AdaptOptions): AdaptedModule {
   const code = disableRunWhenExecuted(new MagicString(text));
-  if (rewrite) {
+  if (options.rewrite !== false) {
     const [found, another] = text.matchAll(/^export default /gm);
     if (found === undefined || another !== undefined) {
       throw new Error(`${file} needs one line that begins with "export default", followed by the system.`);
     }
     code.update(found.index, found.index + found[0].length, "const systemAsWritten = ");
     code.append(
-      `\n${printImport("rewrittenSystem", `./${OUTPUT_FOLDER}/${basename(outputIndex(dirname(file)))}`)}\n` +
-        "export default { ...systemAsWritten, rewritten: rewrittenSystem };\n",
+      `\n${printImport("rewrittenSystem", `./${OUTPUT_FOLDER}/${basename(outputIndex(dirname(file)))}`, options)}\n` +
+        "export default { ...systemAsWritten, rewritten: rewrittenSystem } as typeof systemAsWritten;\n",
     );
   }
   return withMap(code, file);
 }
 
-/** Every bundler resolves a path that ends with `.ts`, but a loader that checks types may not allow one (TS5097). */
-export function printImport(clause: string, path: string): string {
-  return `// @ts-ignore\nimport ${clause} from ${JSON.stringify(path)};`;
+export function printImport(clause: string, path: string, { importsJavaScript = false }: AdaptOptions): string {
+  if (importsJavaScript) return `import ${clause} from ${JSON.stringify(path.replace(/tsx?$/, "js"))};`;
+  // Every bundler resolves a path that ends with `.ts`, but a loader that checks types may not allow one (TS5097).
+  return `\n// @ts-ignore\nimport ${clause} from ${JSON.stringify(path)};`;
 }
 
 /**
@@ -67,8 +73,8 @@ export function withMap(code: MagicString, file: string): AdaptedModule {
   return { code: code.toString(), map: map.toString() };
 }
 
-/** Pairs a generated file with its source map. Returns undefined if the file is not generated or has no map. */
-export function adaptGenerated(text: string, file: string): AdaptedModule | undefined {
-  if (!isGenerated(text) || !existsSync(`${file}.map`)) return undefined;
+/** Pairs a generated file with its source map, if it has one. */
+export function adaptGenerated(text: string, file: string): AdaptedModule {
+  if (!existsSync(`${file}.map`)) return { code: text };
   return { code: text.replace(/^\/\/# sourceMappingURL=.*$/m, ""), map: readFileSync(`${file}.map`, "utf8") };
 }

@@ -5,13 +5,15 @@
  * evaluated before it. Also, a rewrite is valid only for the protocol's full set of roles, which only a system can be
  * checked against.
  */
-import { dirname } from "node:path";
+import { readFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import MagicString from "magic-string";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { findProtocol } from "../../plugin/editor/index.ts";
 import {
   findImport,
   findModule,
+  isGenerated,
   type NamedImport,
   outputIndex,
   PLAN_FILE,
@@ -19,21 +21,23 @@ import {
   relativePath,
   schemaOfFolder,
 } from "../../plugin/internal.ts";
+import { allowAbsentSources, markCurrent } from "../loader/markCurrent.ts";
 import {
+  adaptGenerated,
   adaptSystem,
   describesSystem,
   printImport,
   withMap,
   disableRunWhenExecuted,
   type AdaptedModule,
-  type RivenOptions,
+  type AdaptOptions,
 } from "./adaptModule.ts";
 import type { BuiltProtocol } from "./builtProtocols.ts";
 
 /** Matches the modules that may need adapting. */
 export const TYPESCRIPT = /\.([cm]?ts|tsx)$/;
 
-/** The transformation of a module that defines systems. */
+/** The transformation of a module that defines systems, or is generated. */
 export interface Adaptation {
   /** Absolute paths of the protocols that must be built first. */
   readonly folders: readonly string[];
@@ -42,14 +46,16 @@ export interface Adaptation {
   readonly adapt: (built: readonly BuiltProtocol[]) => AdaptedModule;
 }
 
-/** Returns the transformation of a module, or undefined if it defines no system for a protocol. */
-export function adaptationOf(text: string, file: string, { rewrite = true }: RivenOptions): Adaptation | undefined {
+/** Returns the transformation of a module, or undefined if it needs none. */
+export function adaptationOf(text: string, file: string, options: AdaptOptions): Adaptation | undefined {
+  const { rewrite = true } = options;
+  if (isGenerated(text)) return adaptationOfGenerated(text, file, options);
   if (rewrite && describesSystem(file)) {
     return {
       folders: [dirname(file)],
       asWritten: [],
       // After a failed build, importing the missing output would add a misleading error.
-      adapt: ([built]) => adaptSystem(text, file, { rewrite: built?.isWritten ?? false }),
+      adapt: ([built]) => adaptSystem(text, file, { ...options, rewrite: built?.isWritten ?? false }),
     };
   }
   const imported = TYPESCRIPT.test(file) ? findImport(text, file, "system", "riven/runtime") : undefined;
@@ -70,8 +76,25 @@ export function adaptationOf(text: string, file: string, { rewrite = true }: Riv
       imported,
       built,
       asWritten.flatMap((folder) => schemaOfFolder(folder) ?? []),
+      options,
     );
   return { folders, asWritten, adapt };
+}
+
+/** An application may import `rewritten/index.ts` before any system, so that module starts a build too. */
+function adaptationOfGenerated(
+  text: string,
+  file: string,
+  { rewrite = true, importsJavaScript = false }: AdaptOptions,
+): Adaptation {
+  const mark = importsJavaScript ? allowAbsentSources : markCurrent;
+  const folder = resolve(file, "../..");
+  const builds = rewrite && resolve(file) === resolve(outputIndex(folder)) && !/[\\/]node_modules[\\/]/.test(file);
+  return {
+    folders: builds ? [folder] : [],
+    asWritten: [],
+    adapt: ([built]) => adaptGenerated(built?.isWritten === true ? mark(readFileSync(file, "utf8")) : text, file),
+  };
 }
 
 function hasPlan(folder: string): boolean {
@@ -84,11 +107,12 @@ function addRewrites(
   imported: NamedImport,
   built: readonly BuiltProtocol[],
   schemas: readonly ProtocolSchema[],
+  options: AdaptOptions,
 ): AdaptedModule {
   const imports: string[] = [];
   const importAll = (module: string): string => {
     const name = `rivenModule${String(imports.length)}`;
-    imports.push(printImport(`* as ${name}`, `./${relativePath(dirname(file), module)}`));
+    imports.push(printImport(`* as ${name}`, `./${relativePath(dirname(file), module)}`, options));
     return name;
   };
   // Skip protocols with a role declared in this module, because importing their components would form a cycle.
@@ -100,7 +124,7 @@ function addRewrites(
   const code = disableRunWhenExecuted(new MagicString(text));
   if (protocols.length + schemas.length === 0) return withMap(code, file);
   code.update(imported.start, imported.end, "system as rivenSystem");
-  code.appendLeft(imported.endOfStatement, `\n${imports.join("\n")}\n`);
+  code.appendLeft(imported.endOfStatement, `;${imports.join("")}`);
   code.append(systemWithRewrite(imported.local, protocols, schemas));
   return withMap(code, file);
 }
@@ -124,7 +148,7 @@ function ${name}(definition: ReturnType<typeof rivenSystem>): ReturnType<typeof 
     );
   }
   const schemas: readonly NonNullable<typeof asWritten.schema>[] = JSON.parse(${JSON.stringify(JSON.stringify(schemas))});
-  const schema = schemas.find(({ roles }) => asWritten.roles.every(({ role }) => Object.hasOwn(roles, role.name)));
+  const schema = schemas.find(({ roles }) => asWritten.roles.every(({ role }) => Object.keys(roles).includes(role.name)));
   return { schema, ...asWritten };
 }
 `;

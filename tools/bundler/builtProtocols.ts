@@ -23,6 +23,8 @@ export interface BuiltProtocol {
   readonly roles: readonly { readonly name: string; readonly file: string }[];
   /** Absolute paths of the input files. */
   readonly inputs: readonly string[];
+  /** Absolute paths of the generated modules, if they are written. */
+  readonly outputs: readonly string[];
 }
 
 /** Builds protocols incrementally for a bundler or test runner, and writes any output that is out of date. */
@@ -48,6 +50,7 @@ export class BuiltProtocols {
     const roles = protocol.roles.flatMap(({ name, file, external }) =>
       external ? [] : [{ name, file: join(root, file) }],
     );
-    return { folder, root, diagnostics, isWritten, roles, inputs: [...inputs.keys()] };
+    const outputs = files.flatMap(({ path }) => (isWritten && !path.endsWith(".map") ? [join(root, path)] : []));
+    return { folder, root, diagnostics, isWritten, roles, outputs, inputs: [...inputs.keys()] };
   }
 }

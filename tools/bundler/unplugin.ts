@@ -16,18 +16,15 @@ import {
 } from "unplugin";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import { messageOf } from "../../plugin/editor/index.ts";
-import { adaptationOf, TYPESCRIPT } from "./adaptationOf.ts";
-import { adaptGenerated, type RivenOptions } from "./adaptModule.ts";
-import { BuiltProtocols } from "./builtProtocols.ts";
+import { TYPESCRIPT } from "./adaptationOf.ts";
+import type { RivenOptions } from "./adaptModule.ts";
 import { lowerDecorators } from "./lowerDecorators.ts";
+import { prepareSource } from "./transform.ts";
 import { transpile } from "./transpile.ts";
-import { isGenerated, nearestConfig } from "../../plugin/internal.ts";
+import { nearestConfig } from "../../plugin/internal.ts";
 import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 
 export type { RivenOptions } from "./adaptModule.ts";
-
-/** Shared by all builds in this process, such as a client build and a server build. */
-const protocols = new BuiltProtocols();
 
 /**
  * A plugin for Vite, Rollup, esbuild, webpack and the other bundlers that unplugin supports. It attaches the verified
@@ -84,14 +81,9 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
       filter: { id: TYPESCRIPT },
       handler(file) {
         if (!existsSync(file)) return undefined; // a virtual module of another plugin
-        const text = readFileSync(file, "utf8");
-        const adaptation = adaptationOf(text, file, options);
-        if (adaptation === undefined) {
-          // A compiler that has read the output before this build has written it would supply an earlier version.
-          const { code = text, map } = adaptGenerated(text, file) ?? {};
-          return isGenerated(text) ? loaded(file, code, map) : undefined;
-        }
-        const built = adaptation.folders.map((folder) => protocols.build(folder));
+        const prepared = prepareSource(readFileSync(file, "utf8"), file, options);
+        if (prepared === undefined) return undefined;
+        const { code, map, built } = prepared;
         for (const { folder, root, diagnostics, inputs } of built) {
           for (const input of inputs) this.addWatchFile(input);
           if (reported.has(folder)) continue;
@@ -104,7 +96,6 @@ function attachRewrites(options: RivenOptions, framework: UnpluginContextMeta["f
           // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
           for (const error of errors) this.error(messageAt(error, root, omitsLocation));
         }
-        const { code, map } = adaptation.adapt(built);
         return loaded(file, code, map);
       },
     },

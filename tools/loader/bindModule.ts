@@ -25,8 +25,11 @@ export interface BoundModule {
 }
 
 export interface BindOptions {
-  /** The caller supplies esbuild, because most programs that import the runtime never load it. */
-  readonly buildSync: typeof esbuild.buildSync;
+  /**
+   * Absent if the text is JavaScript, whatever the file's extension. The caller supplies esbuild, because most programs
+   * that import the runtime never load it.
+   */
+  readonly buildSync?: typeof esbuild.buildSync;
   /** The configuration with which a TypeScript module is compiled. */
   readonly tsconfig?: string | undefined;
   /** Adds no branch or function that coverage would count. Stack traces then omit the callers that wait. */
@@ -79,7 +82,6 @@ export function isProjectModule(file: string): boolean {
  * Binds a module. Types are removed, but the module format and standard decorators are kept.
  *
  * @param text JavaScript or TypeScript, which may end with a source map's comment.
- * @param options Undefined if the text is JavaScript, whatever the file's extension.
  * @returns undefined for a module that needs no change, and for one with errors, which its own compiler reports better.
  */
 export function bindModule(text: string, file: string, options?: BindOptions): BoundModule | undefined {
@@ -117,6 +119,7 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
 
 /** Returns JavaScript with an inline source map, which is empty for a module with errors. */
 function removeTypes(text: string, file: string, { buildSync, tsconfig }: BindOptions): string {
+  if (buildSync === undefined) return text;
   try {
     const { outputFiles } = buildSync({
       stdin: {

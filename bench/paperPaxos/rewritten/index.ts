@@ -22,6 +22,13 @@ const rewritten: RewrittenSystem = {
   roles: [Proposer, Acceptor, Replica],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/paperPaxos/riven.plan.ts": "75ce3443b0481b58",
+      "bench/paperPaxos/protocol.ts": "21c04b8c20f36679",
+    },
+  },
 };
 
 export { schema };

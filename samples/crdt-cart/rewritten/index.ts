@@ -21,6 +21,13 @@ const rewritten: RewrittenSystem = {
   roles: [Replica, Till],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/crdt-cart/riven.plan.ts": "f3ffa299ac617678",
+      "samples/crdt-cart/protocol.ts": "49b458c3605200db",
+    },
+  },
 };
 
 export { schema };

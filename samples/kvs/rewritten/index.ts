@@ -22,6 +22,14 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Storage],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/kvs/riven.plan.ts": "bb6cd207ce38c71c",
+      "samples/kvs/protocol.ts": "5eec9ece56355b37",
+      "samples/kvs/signatures.ts": "abe5a472ee6d40eb",
+    },
+  },
 };
 
 export { schema };

@@ -22,6 +22,13 @@ const rewritten: RewrittenSystem = {
   roles: [LockServer, Store, Directory],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/lock-server/riven.plan.ts": "ef3ba6ef23a8e553",
+      "samples/lock-server/protocol.ts": "498d917fc86a8d39",
+    },
+  },
 };
 
 export { schema };

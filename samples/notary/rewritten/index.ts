@@ -17,6 +17,14 @@ const rewritten: RewrittenSystem = {
   roles: [Notary],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/notary/riven.plan.ts": "579ece94634190ca",
+      "samples/notary/protocol.ts": "33d40af6f5f535f4",
+      "samples/notary/signatures.ts": "e60867e4c031a146",
+    },
+  },
 };
 
 export { schema };

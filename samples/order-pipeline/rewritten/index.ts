@@ -24,6 +24,13 @@ const rewritten: RewrittenSystem = {
   roles: [Orders, Inventory, Payments, Shipping],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/order-pipeline/riven.plan.ts": "abe46e18fba08a21",
+      "samples/order-pipeline/protocol.ts": "595d8bf516febe97",
+    },
+  },
 };
 
 export { schema };

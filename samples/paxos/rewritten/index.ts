@@ -26,6 +26,14 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/paxos/riven.plan.ts": "16b6fb93cd599a57",
+      "samples/paxos/protocol.ts": "f3409ef4fe89bf9a",
+      "samples/paxos/jitter.ts": "ffae542058a53a0d",
+    },
+  },
 };
 
 export { schema };

@@ -18,6 +18,15 @@ const rewritten: RewrittenSystem = {
   roles: [Replica],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/pbft/riven.plan.ts": "16f494c8d16e4cca",
+      "samples/pbft/protocol.ts": "7dd50ffe7c514a4d",
+      "samples/pbft/messages.ts": "1ef260ec4f381748",
+      "samples/pbft/signatures.ts": "268155571d333581",
+    },
+  },
 };
 
 export { schema };

@@ -21,6 +21,15 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/raft/riven.plan.ts": "cb5c4f766ef7f1b4",
+      "samples/raft/protocol.ts": "1f6a1fd6da9e6aad",
+      "samples/raft/log.ts": "954f30391a0168e9",
+      "samples/raft/stateMachine.ts": "6f9f1e69f61f61ae",
+    },
+  },
 };
 
 export { schema };

@@ -20,6 +20,14 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "riven.plan.ts": "39a8514130005084",
+      "protocol.ts": "5f442c9681ade766",
+      "store.ts": "adc1062d2e565dfc",
+    },
+  },
 };
 
 export { schema };

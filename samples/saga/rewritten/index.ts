@@ -22,6 +22,13 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/saga/riven.plan.ts": "5bcb9d188c2a2c33",
+      "samples/saga/protocol.ts": "0f1f0a3f4214810a",
+    },
+  },
 };
 
 export { schema };

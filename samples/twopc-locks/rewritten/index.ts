@@ -20,6 +20,13 @@ const rewritten: RewrittenSystem = {
   roles: [Coordinator, Participant],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/twopc-locks/riven.plan.ts": "50a8b28a18c3a1cb",
+      "samples/twopc-locks/protocol.ts": "98563aeacc5d41cf",
+    },
+  },
 };
 
 export { schema };

@@ -29,6 +29,13 @@ const rewritten: RewrittenSystem = {
   uses: ["journals"],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/twopc/riven.plan.ts": "411c509219b4fef5",
+      "samples/twopc/protocol.ts": "1458d5c9b05a97c0",
+    },
+  },
 };
 
 export { schema };

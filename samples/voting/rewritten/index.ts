@@ -21,6 +21,13 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Participant],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/voting/riven.plan.ts": "81abea0b7a54b72c",
+      "samples/voting/protocol.ts": "01b5869a615447c5",
+    },
+  },
 };
 
 export { schema };

@@ -22,6 +22,13 @@ const rewritten: RewrittenSystem = {
   routing,
   schema,
   constants,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/call/limiter/riven.plan.ts": "1a693e8a0c7dbaca",
+      "bench/call/limiter/protocol.ts": "88e732e0d5659146",
+    },
+  },
 };
 
 export { schema };

@@ -18,6 +18,14 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/co-hashing/riven.plan.ts": "20309efd48fcff3a",
+      "bench/rset/co-hashing/protocol.ts": "d74ef8817380b62a",
+      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+    },
+  },
 };
 
 export { schema };

@@ -18,6 +18,16 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/dependencies/riven.plan.ts": "2c00d4eaca65d689",
+      "bench/rset/dependencies/protocol.ts": "feffd2516260537f",
+      "bench/rset/hash.ts": "4feb70dfff51f8c0",
+      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+      "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",
+    },
+  },
 };
 
 export { schema };

@@ -18,6 +18,14 @@ const rewritten: RewrittenSystem = {
   roles: [Leader],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/functional/riven.plan.ts": "7bce1f2fc2d72547",
+      "bench/rset/functional/protocol.ts": "c8e8bc087d01a4c3",
+      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+    },
+  },
 };
 
 export { schema };

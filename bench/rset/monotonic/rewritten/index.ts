@@ -19,6 +19,14 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/monotonic/riven.plan.ts": "0ce6ec06084c286b",
+      "bench/rset/monotonic/protocol.ts": "d9a993b7f9787873",
+      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+    },
+  },
 };
 
 export { schema };

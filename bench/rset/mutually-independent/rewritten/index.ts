@@ -19,6 +19,14 @@ const rewritten: RewrittenSystem = {
   roles: [Leader, Replica],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "bench/rset/mutually-independent/riven.plan.ts": "cec67a0fadca70c7",
+      "bench/rset/mutually-independent/protocol.ts": "d74ef8817380b62a",
+      "bench/rset/cipher.ts": "7a506c68c7bfa267",
+    },
+  },
 };
 
 export { schema };

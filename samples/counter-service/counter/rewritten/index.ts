@@ -17,6 +17,13 @@ const rewritten: RewrittenSystem = {
   roles: [Counters],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/counter-service/counter/riven.plan.ts": "f208d28a1228f43e",
+      "samples/counter-service/counter/protocol.ts": "17ad1f2d8b8c6f64",
+    },
+  },
 };
 
 export { schema };

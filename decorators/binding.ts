@@ -5,6 +5,7 @@
  * wraps that construction in {@link withBinding}, and those functions read the current binding. The binding is stored
  * on `globalThis` under a registered symbol, so that two copies of this package in one process share it.
  */
+import { ambient } from "./ambient.ts";
 
 /** A class that is a role or extends one. It may be abstract, as external roles are. */
 export type RoleClass<R = object> = abstract new (...args: never[]) => R;
@@ -51,17 +52,22 @@ export function withBinding<T>(binding: NodeBinding, construct: () => T): T {
   }
 }
 
+/** Tests whether a node is being constructed, or runs a handler. Elsewhere, fields get stand-ins; see standIns.ts. */
+export function isInsideNode(): boolean {
+  return holder[CURRENT] !== undefined || ambient.scope !== globalThis;
+}
+
 /**
  * Returns the binding under which the calling field initialiser runs.
  *
- * @throws Error when the class is constructed outside a Riven runtime, for example with `new Leader()`.
+ * @throws Error when no node is being constructed, as in a handler.
  */
 export function currentBinding(caller: string): NodeBinding {
   const binding = holder[CURRENT];
   if (binding === undefined) {
     throw new Error(
-      `${caller}() was called outside a Riven node. Roles are constructed by the runtime (or by withBinding in a test), ` +
-        `and ${caller}() belongs in a field initialiser of a role: private readonly others = peers(() => Other);`,
+      `${caller}() was called outside the construction of a node. ` +
+        "It belongs in a field initialiser of a role: private readonly others = peers(() => Other);",
     );
   }
   return binding;

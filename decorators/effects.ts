@@ -1,5 +1,8 @@
 /** Journals and timers: the effects of a handler other than writes and sends. */
-import { currentBinding } from "./binding.ts";
+import { currentBinding, isInsideNode } from "./binding.ts";
+import { standIn, withAnyMember } from "./standIns.ts";
+
+const ignore = (): void => undefined;
 
 /** An append-only log of durable records, created by {@link journal}. Handlers cannot read it. */
 export interface Journal<T> {
@@ -27,7 +30,7 @@ export type Timers<Name extends string> = { readonly [N in Name]: Timer };
 /**
  * Creates a journal, which is named after its field. Call it in a field initialiser.
  *
- * @throws Error when it is called outside the construction of a node.
+ * @throws Error when a handler calls it.
  * @example
  * ```ts
  * private readonly log = journal<{ id: string; commit: boolean }>();
@@ -38,6 +41,7 @@ export type Timers<Name extends string> = { readonly [N in Name]: Timer };
  * ```
  */
 export function journal<T>(): Journal<T> {
+  if (!isInsideNode()) return standIn({ append: ignore }) as Journal<T>;
   return currentBinding("journal").journal() as Journal<T>;
 }
 
@@ -45,7 +49,7 @@ export function journal<T>(): Journal<T> {
  * Creates a role's one-shot timers. Call it in a field initialiser, and give each timer an {@link After} handler.
  * Pending timers do not survive a crash.
  *
- * @throws Error when it is called outside the construction of a node.
+ * @throws Error when a handler calls it.
  * @example
  * ```ts
  * private readonly timers = timers<"timeout" | "retry">();
@@ -56,5 +60,6 @@ export function journal<T>(): Journal<T> {
  * ```
  */
 export function timers<Name extends string>(): Timers<Name> {
+  if (!isInsideNode()) return standIn(withAnyMember({}, () => ({ set: ignore, clear: ignore }))) as Timers<Name>;
   return currentBinding("timers").timers() as Timers<Name>;
 }

@@ -1,7 +1,8 @@
 /** References to nodes and components. Calling a method on a reference sends a message. */
 import { boundGlobals } from "./ambient.ts";
-import { BOUND, currentBinding, type RoleClass } from "./binding.ts";
+import { BOUND, currentBinding, isInsideNode, type RoleClass } from "./binding.ts";
 import { describeRole } from "./markers.ts";
+import { LOCAL_ID, membershipOf, standIn, unreachable } from "./standIns.ts";
 
 /**
  * The handlers of role `R` as methods that send a message. A send is asynchronous. It has no result, except that
@@ -76,7 +77,7 @@ export interface Self {
  * Returns the configured members of a role, which may be the caller's own. Call it in a field initialiser.
  *
  * @param role Returns the role's class. The function allows roles to refer to each other.
- * @throws Error when it is called outside the construction of a node.
+ * @throws Error when a handler calls it.
  * @example
  * ```ts
  * private readonly acceptors = peers(() => Acceptor);
@@ -87,13 +88,14 @@ export interface Self {
  * ```
  */
 export function peers<R extends object>(role: () => RoleClass<R>): Peers<R> {
+  if (!isInsideNode()) return standIn(membershipOf([], (id) => unreachable(role(), id))) as Peers<R>;
   return currentBinding("peers").peers(role()) as Peers<R>;
 }
 
 /**
  * Returns the only member of a role. Call it in a field initialiser.
  *
- * @throws Error when the role does not have exactly one node, or when it is called outside the construction of a node.
+ * @throws Error when the role does not have exactly one node, or when a handler calls it.
  * @example
  * ```ts
  * private readonly leader = peer(() => Leader);
@@ -105,6 +107,7 @@ export function peers<R extends object>(role: () => RoleClass<R>): Peers<R> {
  */
 export function peer<R extends object>(role: () => RoleClass<R>): Ref<R> {
   const target = role();
+  if (!isInsideNode()) return unreachable(target, LOCAL_ID) as Ref<R>;
   const members = currentBinding("peer").peers(target) as Peers<R>;
   const [only] = members;
   if (only === undefined || members.size !== 1) {
@@ -124,7 +127,7 @@ export function peer<R extends object>(role: () => RoleClass<R>): Ref<R> {
  * Returns the identity of the current node, which all of its components and partitions share. Call it in a field
  * initialiser.
  *
- * @throws Error when it is called outside the construction of a node.
+ * @throws Error when a handler calls it.
  * @example
  * ```ts
  * private readonly self = self();
@@ -135,6 +138,7 @@ export function peer<R extends object>(role: () => RoleClass<R>): Ref<R> {
  * ```
  */
 export function self(): Self {
+  if (!isInsideNode()) return standIn({ id: LOCAL_ID }) as Self;
   return Object.freeze({ id: currentBinding("self").selfId, [BOUND]: true });
 }
 

@@ -1,3 +1,4 @@
+import { ambient } from "../../decorators/ambient.ts";
 import { isBound, withBinding, type NodeBinding } from "../../decorators/binding.ts";
 import { component, journal, peer, peers, plan, pure, Role, self, timers } from "../../decorators/index.ts";
 
@@ -17,14 +18,35 @@ function bindingWith(...members: readonly { readonly id: string }[]): NodeBindin
   };
 }
 
+function inHandler(run: () => unknown): void {
+  ambient.scope = {};
+  try {
+    run();
+  } finally {
+    ambient.scope = globalThis;
+  }
+}
+
 describe("references", () => {
   it.each([
     ["peers", () => peers(() => Leader)],
     ["peer", () => peer(() => Leader)],
     ["self", () => self()],
     ["component", () => component("broadcaster")],
-  ])("throw outside a node: %s", (name, call) => {
-    expect(call).toThrow(new RegExp(`^${name}\\(\\) was called outside a Riven node`));
+    ["journal", () => journal()],
+    ["timers", () => timers()],
+  ])("throw in a handler: %s", (name, call) => {
+    expect(() => inHandler(call)).toThrow(`${name}() was called outside the construction of a node`);
+  });
+
+  it("cannot be carried into a node", () => {
+    const all = peers(() => Leader);
+    const only = peer(() => Leader);
+    const me = self();
+    const log = journal();
+    const alarms = timers<"t">();
+    for (const use of [() => [...all], () => only.id, () => me.id, () => log.append(1), () => alarms.t.set(1)])
+      expect(() => inHandler(use)).toThrow("was created outside it");
   });
 
   it("come from the node under construction", () => {
@@ -35,7 +57,7 @@ describe("references", () => {
       return [...within, self().id, peer(() => Leader).id];
     });
     expect(ids).toEqual(["you", "b", "me", "a"]);
-    expect(() => self()).toThrow();
+    expect(self().id).toBe("local");
   });
 
   it("release the binding when the constructor throws", () => {
@@ -44,7 +66,7 @@ describe("references", () => {
         throw new Error("no");
       }),
     ).toThrow("no");
-    expect(() => self()).toThrow(/outside a Riven node/);
+    expect(self().id).toBe("local");
   });
 
   it.each([0, 2])("peer() refuses a membership of %d", (members) => {
@@ -56,7 +78,6 @@ describe("references", () => {
 
   it("provide journals and timers", () => {
     expect(withBinding(bindingWith(), () => [journal(), timers()])).toEqual([{ journal: true }, { timers: true }]);
-    expect(() => journal()).toThrow(/journal\(\) was called outside a Riven node/);
   });
 
   it("are marked as configuration", () => {

@@ -198,6 +198,11 @@ type Place = readonly [calls: CallTable["calls"], key: string];
 const DEADLINE_MILLISECONDS = 10_000;
 /** The clock knows the deadline of a call by this name and the call's id. */
 const DEADLINE = "deadline";
+/**
+ * A client records the stack of this many calls, which covers a test. Doing so for every call would slow a service
+ * down, so a later rejection names only the functions that await it.
+ */
+const TRACED_CALLS = 1000;
 
 export class ApplicationClient<C> implements Client<C> {
   readonly id: string;
@@ -230,8 +235,9 @@ export class ApplicationClient<C> implements Client<C> {
     this.#carrier = createCarrier({
       deployment: deployProxies({
         deployment,
-        // Listeners must run outside the activation, because they may send.
-        onMessage: (_, kind, payload, from) => queueMicrotask(() => this.#receive({ kind, payload, from })),
+        // Listeners must run outside the activation, because they may send. Fake timers would hold `queueMicrotask`.
+        onMessage: (_, kind, payload, from) =>
+          void Promise.resolve().then(() => this.#receive({ kind, payload, from })),
       }),
       onAdmitted: (message) => {
         if (message instanceof PendingCall) this.#admit(message);
@@ -324,6 +330,8 @@ export class ApplicationClient<C> implements Client<C> {
       const { deadline = ask?.deadline ?? DEADLINE_MILLISECONDS } = options;
       const callId = this.#prefix + (this.#called++).toString(36);
       const call = new PendingCall(callId, this.#self.node, routed, completion, deadline, resolve, reject);
+      // oxlint-disable-next-line typescript/unbound-method -- only marks the frames to omit
+      if (this.#called <= TRACED_CALLS) Error.captureStackTrace((call.site = {}), this.#request);
       this.#pending.set(callId, call);
       this.#deadlines.set(DEADLINE, callId, deadline);
       if (signal !== undefined) this.#abortOn(signal, call);

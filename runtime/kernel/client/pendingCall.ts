@@ -26,6 +26,8 @@ export class PendingCall implements Outgoing {
   awaitsCredit = false;
   /** True once any copy of the message has received credit. */
   hasLeft = false;
+  /** Holds the stack of the caller, if the client has recorded it. */
+  site: { readonly stack?: string } | undefined;
   readonly #span: Span;
   /** Most calls have no signal, no repetition and no awaited answer, and so nothing to release. */
   #releases: (() => void)[] | undefined;
@@ -57,9 +59,22 @@ export class PendingCall implements Outgoing {
     if (this.#releases !== undefined) for (const release of this.#releases) release();
     if ("error" in outcome) {
       this.#span.setStatus({ code: SpanStatusCode.ERROR });
-      this.reject(outcome.error);
+      this.#rejectAtCaller(outcome.error);
     } else this.resolve(outcome.value);
     this.#span.end();
+  }
+
+  /** Replaces the frames of an error, which are those of the transport, by the caller's. */
+  #rejectAtCaller(error: unknown): void {
+    const rethrow = (): never => {
+      if (!(error instanceof Error)) throw error;
+      const recorded = this.site?.stack;
+      if (recorded === undefined) Error.captureStackTrace(error);
+      else error.stack = recorded.replace(/.*/, () => String(error));
+      throw error;
+    };
+    // Within a reaction, V8 follows `resolve` to the call's promise, and adds a frame for each function that awaits it.
+    Promise.resolve().then(rethrow).then(this.resolve, this.reject);
   }
 }
 

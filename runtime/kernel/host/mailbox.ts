@@ -1,5 +1,9 @@
+import { setImmediate } from "node:timers";
 import type { Delivery } from "../wire/transport.ts";
 import { cpuBudget, type CpuBudget } from "./cpuBudget.ts";
+
+/** Runs a function in the next turn of the event loop, even after a test has installed fake timers. */
+export const nextTurn: (run: () => void) => void = setImmediate;
 
 /** The CPU time after which a turn may end. It is long enough to amortize the turn's socket writes. */
 const TURN_MILLISECONDS = 5;
@@ -62,7 +66,7 @@ export class Mailbox {
   wake(): void {
     if (this.#scheduled || this.#running || !this.#open) return;
     this.#scheduled = true;
-    setImmediate(this.#turn);
+    nextTurn(this.#turn);
   }
 
   readonly #turn = (): void => {

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { ProcessClock } from "../../../../runtime/kernel/host/processClock.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
@@ -70,6 +71,8 @@ describe("a process with durable instances", () => {
   });
 });
 
+const turn = (): Promise<void> => new Promise((resolve) => nextTurn(resolve));
+
 it("begins no round while a partition is disconnected, and then begins those of the deferred messages", async () => {
   jest.useFakeTimers();
   const deployment = deploy(register, { rewritten: rewrittenRegister({ timer: true }) });
@@ -93,10 +96,12 @@ it("begins no round while a partition is disconnected, and then begins those of 
   });
   runtime.start();
   jest.advanceTimersByTime(1050);
+  await turn();
   expect(sent).toEqual([]);
   isDown = false;
   runtime.wake();
-  jest.advanceTimersByTime(10);
+  await turn(); // queues the deferred messages
+  await turn();
   expect(sent.map(({ round }) => round)).toEqual([1, 1, 1]);
   jest.advanceTimersByTime(150);
   expect(sent.at(-1)?.round).toBe(2);

@@ -3,8 +3,10 @@ import { readFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { digest, temporaryDirectory } from "../../runtime/index.ts";
-import { bundleModules } from "../cluster/supervisor/bundleModules.ts";
+import { BUNDLE_URL, bundleModules } from "../cluster/supervisor/bundleModules.ts";
 import { childMainPath } from "../cluster/supervisor/childMainPath.ts";
+import { isProjectModule, withInlineMap } from "../loader/bindModule.ts";
+import { selectSources } from "../loader/sourceMaps.ts";
 
 export interface BundleSources {
   /** The absolute path of the module whose default export is the system. */
@@ -41,7 +43,8 @@ export async function createBundle({
     import system from ${quote(modulePath)};
     ${rewrittenPath === undefined ? "const rewritten = undefined;" : `import rewritten from ${quote(rewrittenPath)};`}
     const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
-    process.exit(await runBundle({ system: { ...system, schema }, rewritten, build: "${PLACEHOLDER}" }, process.argv.slice(2)));`;
+    const program = { system: { ...system, schema }, rewritten, build: "${PLACEHOLDER}" };
+    process.exit(await runBundle(program, process.argv.slice(2), ${BUNDLE_URL}));`;
   const directory = temporaryDirectory("riven-bundle-");
   try {
     const outfile = join(directory.path, "bundle.mjs");
@@ -54,7 +57,10 @@ export async function createBundle({
     });
     const text = readFileSync(outfile, "utf8");
     const build = digest(text);
-    return { text: `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`, build, locating: listLocating(inputs) };
+    const code = `#!/usr/bin/env node\n${text.replace(PLACEHOLDER, build)}`;
+    const own = selectSources(outfile, dirname(modulePath), isProjectModule);
+    const map = JSON.stringify({ ...own, mappings: `;${own.mappings}` }); // The semicolon skips the added first line.
+    return { text: `${withInlineMap({ code, map })}\n`, build, locating: listLocating(inputs) };
   } finally {
     directory.release();
   }

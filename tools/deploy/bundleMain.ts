@@ -1,6 +1,7 @@
 /** The command line of a bundle. Its commands take the same arguments as those of `riven`. */
 import { parseArgs } from "node:util";
 import { CLUSTER_FILE, type Program, readClusterFile } from "../../runtime/index.ts";
+import { mapStackTraces } from "./mapStackTraces.ts";
 import { describeVersion, init, replace, serve, serveRelay, status, type Result } from "./processCommands.ts";
 
 const USAGE = `Usage:
@@ -37,7 +38,8 @@ const OPTIONS = {
 type BuiltProgram = Program & { readonly build: string };
 
 /** Runs one command, and returns the exit code after its output has been written. */
-export async function runBundle(program: BuiltProgram, args: readonly string[]): Promise<number> {
+export async function runBundle(program: BuiltProgram, args: readonly string[], url: string): Promise<number> {
+  mapStackTraces(url);
   const write = (stream: NodeJS.WriteStream, text: string): Promise<unknown> =>
     new Promise((resolve) => stream.write(text === "" ? "" : `${text}\n`, resolve));
   try {

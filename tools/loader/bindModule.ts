@@ -17,6 +17,7 @@ import { lowerAsync } from "./binding/lowerAsync.ts";
 import { recordConstants } from "./binding/recordConstants.ts";
 import { parseModule } from "./binding/syntax.ts";
 import { exposeState } from "./binding/exposeState.ts";
+import { traceToProtocol } from "./sourceMaps.ts";
 
 export interface BoundModule {
   readonly code: string;
@@ -111,9 +112,11 @@ export function bindModule(text: string, file: string, options?: BindOptions): B
   if (edits.count === separators && !constants.hasObjects) return undefined;
   for (const path of paths) keepClassName(path, edits);
   const epilogue = constants.finish() + state.finish();
+  const map = mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]);
   return {
     code: `${edits.apply()}\n${HELPERS} ${epilogue}\n`,
-    map: mapOf(edits, file, MAP_COMMENT.exec(source)?.[1]),
+    // A bundler passes the text without its map, and joins the maps itself.
+    map: MAP_COMMENT.test(text) ? traceToProtocol(map, file) : map,
   };
 }
 

@@ -19,6 +19,7 @@ import { walkReferences } from "../state/walkReferences.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { entriesOf, isContainer } from "../system/ownership.ts";
 import type { DeployedInstance } from "../wire/address.ts";
+import { isPausedInDebugger } from "./debugger.ts";
 import { OwnershipError, printKey } from "./ownershipError.ts";
 
 /** What the activations of one handler may do beyond the component's ordinary rules. */
@@ -231,13 +232,14 @@ export class OwnershipCheck implements StateGuard {
   }
 
   /**
-   * Records a violation and ends the handler, unless the table exempts the handler's use of the field.
+   * Records a violation and ends the handler, unless the table exempts the handler's use of the field. A debugger is
+   * exempt too, so that it can show `this.entries.size`.
    *
    * @param did The predicate of a sentence about the handler.
    */
   refuse(field: string, keys: readonly unknown[], did: string): void {
     const { handler, unchecked } = this.scope;
-    if (unchecked.includes(field)) return;
+    if (unchecked.includes(field) || isPausedInDebugger()) return;
     throw (this.violation ??= new OwnershipError({ instance: this.instance, handler, field, keys }, did));
   }
 

@@ -7,10 +7,11 @@ const { pathToFileURL } = require("node:url");
 const root = join(__dirname, "../../..");
 const file = join(root, "tools/loader/bindModule.ts");
 const parts = readdirSync(join(root, "tools/loader/binding")).map((name) => join(root, "tools/loader/binding", name));
-const source = [file, ...parts, join(root, "decorators/ambient.ts")].map((one) => readFileSync(one, "utf8")).join("");
+const others = ["decorators/ambient.ts", "tools/loader/sourceMaps.ts"].map((name) => join(root, name));
+const source = [file, ...parts, ...others].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */
-const BOUND = /^samples[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/]invariants-|\.bound(\.\w+)*\.ts$/;
+const BOUND = /^samples[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/](invariants|debugging)-|\.bound(\.\w+)*\.ts$/;
 
 let loader;
 

@@ -26,8 +26,8 @@ export interface BundleOptions {
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
   /**
-   * Bundles every package, including Riven, for use on another machine. The result has no source map, and names
-   * modules only relative to this directory.
+   * Bundles every package, including Riven, for use on another machine. The result does not refer to its source map,
+   * and names modules only relative to this directory.
    */
   readonly standaloneRoot?: string;
   /** The packages that a standalone bundle omits. It loads them from a `node_modules` folder beside or above itself. */
@@ -54,7 +54,7 @@ export async function bundleModules(options: BundleOptions): Promise<readonly st
       conditions: ["module-sync"], // Node's conditions, without the bundler-only `module`
       target: standaloneRoot === undefined ? `node${process.versions.node}` : "node20.19",
       keepNames: true, // roles are identified by class name
-      sourcemap: standaloneRoot === undefined,
+      sourcemap: standaloneRoot === undefined ? "linked" : "external",
       sourcesContent: false,
       logLevel: "silent",
       write: false,
@@ -92,8 +92,12 @@ function linkPackages(inputs: readonly string[], folder: string): void {
   }
 }
 
+/** The variable in which a bundle has its own URL. */
+export const BUNDLE_URL = "rivenBundleUrl";
+
 const REQUIRE =
-  'import { createRequire as rivenCreateRequire } from "node:module"; const require = rivenCreateRequire(import.meta.url);';
+  'import { createRequire as rivenCreateRequire } from "node:module"; ' +
+  `const ${BUNDLE_URL} = import.meta.url, require = rivenCreateRequire(${BUNDLE_URL});`;
 
 /** Replaces `import.meta`, so that a bundled module still sees its original location. */
 const IMPORT_META = "importMeta";

@@ -34,6 +34,7 @@ const guide = [
       "ports",
       "deploy",
       "test",
+      "debug",
       "optimize",
       "measure",
       "editors",

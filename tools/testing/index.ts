@@ -1,8 +1,9 @@
 /**
- * `riven/testing`: verifies a rewrite, model checks a system, and checks histories for linearizability.
+ * `riven/testing`: tests one role, verifies a rewrite, model checks a system, and checks histories for linearizability.
  *
  * @module riven/testing
  */
+export { testRole, type SentMessage, type TestedRole } from "./testRole.ts";
 export {
   explainCounterexample,
   generateWorkload,

@@ -1,6 +1,7 @@
 /** Ports: external roles whose requests are answered inside the asking process. */
-import { currentBinding } from "./binding.ts";
+import { currentBinding, isInsideNode } from "./binding.ts";
 import { deadlineOf, type AskOptions } from "./markers.ts";
+import { standIn, unconnectedPort } from "./standIns.ts";
 
 /** Exists only in types, where it tells a port from the object behind it. */
 declare const IS_PORT: unique symbol;
@@ -26,5 +27,6 @@ export type Port<T> = T & { readonly [IS_PORT]?: true };
  * ```
  */
 export function port<T extends object>(name: string, options: Pick<AskOptions, "deadline"> = {}): Port<T> {
+  if (!isInsideNode()) return standIn(unconnectedPort(name)) as Port<T>;
   return currentBinding("port").port(name, deadlineOf(`the port ${name}`, options)) as Port<T>;
 }

@@ -52,14 +52,21 @@ export function membershipOf(ids: readonly string[], at: (id: string) => object,
 
 /** Creates a reference that drops messages, and rejects requests. */
 export function unreachable(role: RoleClass, id: string): object {
-  const send: Send = (handler, _, { deadline }) => {
-    if (deadline === undefined) return undefined;
-    const help = "To answer it, construct the role with testRole of riven/testing.";
-    const reply = Promise.reject(new Error(`${role.name}.${handler} was called outside a Riven node. ${help}`));
-    reply.catch(() => undefined); // A handler may ignore the reply.
-    return reply;
-  };
+  const send: Send = (handler, _, { deadline }) =>
+    deadline === undefined ? undefined : unanswered(`${role.name}.${handler}`);
   return standIn(referenceTo(role, id, send));
+}
+
+/** Creates a port that rejects every call. */
+export function unconnectedPort(name: string): object {
+  return withAnyMember({}, (method) => () => unanswered(`${name}.${method}`));
+}
+
+function unanswered(request: string): Promise<never> {
+  const help = "With testRole of riven/testing, a test can answer requests and supply ports.";
+  const reply = Promise.reject(new Error(`${request} was called outside a Riven node. ${help}`));
+  reply.catch(() => undefined); // A handler may ignore the reply.
+  return reply;
 }
 
 /**

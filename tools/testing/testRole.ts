@@ -2,7 +2,13 @@
 import { withBinding, type NodeBinding, type RoleClass } from "../../decorators/binding.ts";
 import { describeHandlers } from "../../decorators/markers.ts";
 import type { Ref } from "../../decorators/references.ts";
-import { membershipOf, referenceTo, withAnyMember, type MessageTrigger } from "../../decorators/standIns.ts";
+import {
+  membershipOf,
+  referenceTo,
+  unconnectedPort,
+  withAnyMember,
+  type MessageTrigger,
+} from "../../decorators/standIns.ts";
 import {
   decodePayload,
   defaultIds,
@@ -52,6 +58,8 @@ interface Topology {
   readonly id?: string;
   /** The ids of each role's nodes. @defaultValue One node, such as `server-1` for the role `Server`. */
   readonly peers?: { readonly [role: string]: readonly string[] };
+  /** Creates the object behind each port, which the role calls directly. @defaultValue Calls are rejected. */
+  readonly ports?: { readonly [name: string]: () => object };
 }
 
 /**
@@ -106,7 +114,7 @@ class TestNode<R extends object> implements TestedRole<R> {
     await this.#clock.tickAsync(milliseconds);
   }
 
-  #bind(ownRole: string, { id, peers = {} }: Topology): NodeBinding {
+  #bind(ownRole: string, { id, peers = {}, ports = {} }: Topology): NodeBinding {
     const idsOf = (role: string): readonly string[] =>
       peers[role] ?? (role === ownRole && id !== undefined ? [id] : defaultIds(role, 1));
     const selfId = id ?? idsOf(ownRole)[0] ?? fail(`peers lists no id of ${ownRole}.`);
@@ -118,6 +126,7 @@ class TestNode<R extends object> implements TestedRole<R> {
         return membershipOf(idsOf(name), (member) => this.ref(role, member), name === ownRole ? selfId : undefined);
       },
       component: () => fail("testRole takes a role as it is written, not a generated component."),
+      port: (name) => ports[name]?.() ?? unconnectedPort(name),
       journal: () => ({ append: (record: unknown) => void this.journal.push(copy(record)) }),
       timers: () => timers,
     };

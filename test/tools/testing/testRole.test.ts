@@ -1,4 +1,4 @@
-import { After, Ask, Every, journal, On, OnStart, peers, Role, self, timers, type Ref } from "riven";
+import { After, Ask, Every, journal, On, OnStart, peers, port, Role, self, timers, type Ref } from "riven";
 import { OutcomeUnknown } from "riven/runtime";
 import { testRole } from "riven/testing";
 
@@ -92,6 +92,16 @@ it.each(["its own clock", "fake timers"])("fires timers in order, with %s", asyn
   expect(node.role.events).toEqual(["start", "kept", "tick", "moved"]);
   await node.advance(1);
   expect(node.role.events.at(-1)).toBe("tick");
+});
+
+it("supplies ports, whose calls are otherwise rejected", async () => {
+  @Role()
+  class Shop {
+    readonly orders = port<{ count(): Promise<number> }>("orders");
+  }
+  const orders = (): object => ({ count: () => Promise.resolve(3) });
+  expect(await testRole(Shop, [], { ports: { orders } }).role.orders.count()).toBe(3);
+  await expect(new Shop().orders.count()).rejects.toThrow("orders.count was called outside a Riven node");
 });
 
 it("advances Date under fake timers", async () => {

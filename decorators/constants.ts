@@ -37,6 +37,8 @@ export interface LoadedModules {
   readonly scopes: WeakMap<object, readonly ModuleScope[]>;
   /** For each frozen object, a function that throws the error for a write to it. */
   readonly refusals: WeakMap<object, () => never>;
+  /** For a top-level class, the prototypes of the error classes that had loaded by the end of its module, by name. */
+  readonly errors: WeakMap<object, ReadonlyMap<string, object>>;
   contentOf(object: object): Content;
 }
 

@@ -114,8 +114,7 @@ export function Role(options: RoleOptions = {}): ClassMarker {
 /**
  * Marks a public method as a message handler. Its parameters are the payload and, optionally, the sender.
  *
- * The payload is plain data and arrives frozen. Each activation is atomic: if the handler throws, its writes are rolled
- * back and its messages are not sent.
+ * The payload is plain data, and arrives as a copy. Each activation is atomic, and a throw undoes nothing.
  *
  * @throws TypeError when `parameters` repeats a name, or has one that no property of a payload can have.
  * @example

@@ -114,7 +114,23 @@ export interface RoleSchema {
 export interface ProtocolSchema {
   readonly roles: { readonly [role: string]: RoleSchema };
   readonly definitions: Definitions;
+  /** Unlike the types, these depend on the plan. */
+  readonly payloads?: PayloadFacts | undefined;
+  /** The names of the exported subclasses of `Error`. An error in a reply keeps such a class. */
+  readonly errors?: readonly string[];
 }
+
+/**
+ * A way in which a payload differs from a copy that `structuredClone` makes.
+ *
+ * - `frozen`: no code changes it, so the runtime freezes it, and can then send and store it faster.
+ * - `closed`: a proof relies on clients sending no undeclared properties.
+ * - `ordered`: a proof relies on the absence of NaN.
+ */
+export type PayloadFact = "frozen" | "closed" | "ordered";
+
+/** By `Role.handler`. */
+export type PayloadFacts = { readonly [handler: string]: readonly PayloadFact[] };
 
 /** The facts from the source that are needed to generate a workload for a protocol without a `run.ts`. */
 export interface WorkloadSpec {
@@ -278,6 +294,6 @@ export function isInitialTimer(handler: string): boolean {
 }
 
 /**
- * The properties of an error that a rejection carries, besides `name` and `message`. HTTP frameworks read the last two.
+ * A rejection carries these even if they are inherited, like `name` and `message`. HTTP frameworks read the last two.
  */
 export const ERROR_CODES: readonly string[] = ["code", "status", "statusCode"];

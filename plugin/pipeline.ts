@@ -45,6 +45,7 @@ import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
+import { relianceOf } from "./rules/reliance.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
 
 /** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
@@ -294,7 +295,7 @@ export function withOutput(open: OpenProject, result: CompileResult, options: Co
   if (inPlan.length > 0) return { ...result, diagnostics: [...diagnostics, ...inPlan] };
   // The emitter consults the analysis, which must not be coarser than the one that has proved the plan.
   if (!hasSummaries(result)) analyseProject(open, { precision: "precise" });
-  const schema = deriveSchema(open, protocol);
+  const schema = deriveSchema(open, protocol, relianceOf(rewrite));
   // Without a plan the output only carries the schema. It imports no role, so roles need not be exported.
   const emitted = emit(open, protocol, plans.length === 0 ? { ...rewrite, roles: [] } : rewrite, schema, options);
   const complete = { ...result, schema, diagnostics: [...diagnostics, ...emitted.diagnostics], files: emitted.files };

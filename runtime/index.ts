@@ -82,7 +82,6 @@ export { createValidator, findMismatch } from "./kernel/schema/findMismatch.ts";
 export { roleSchemaOf } from "./kernel/schema/inputRules.ts";
 export { isWidening } from "./durable/durability/isWidening.ts";
 export { printMismatch } from "./kernel/schema/printMismatch.ts";
-export { withoutUndeclared } from "./kernel/schema/withoutUndeclared.ts";
 export { FieldSlot } from "./kernel/state/changes.ts";
 export type { CellAspect, CellPath, CellStep, StateObserver } from "./kernel/state/stateObserver.ts";
 export { holdLock, lockDirectory } from "./durable/storage/directoryLock.ts";

@@ -7,7 +7,7 @@ import type { Span } from "../model/span.ts";
 import { declaredType } from "./domain/declaredTypes.ts";
 import { Heap, reachable, type HeapObject } from "./domain/heap.ts";
 import { Terms } from "./domain/terms.ts";
-import type { Type } from "./domain/types.ts";
+import { primitive, STRING, type Type } from "./domain/types.ts";
 import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
@@ -49,12 +49,10 @@ export function analyse(program: Program, declarations: Declarations, span: Span
   const known = moduleChanges(world);
   distrustModuleState(world, declarations.topLevel);
   if (moduleChanges(world) !== known) return together(chosen[0]?.execution);
-  const frozenWrites = new Map(alone.flatMap((one) => one.frozenWrites).map((write) => [keyOf(write.span), write]));
   const dropped = new Map(alone.flatMap((one) => one.droppedCallbacks).map((span) => [keyOf(span), span]));
   return {
     roles: separate.map(({ role }) => role),
     alone,
-    frozenWrites: [...frozenWrites.values()],
     droppedCallbacks: [...dropped.values()],
     unanalysedCalls: alone.flatMap(({ unanalysedCalls }) => unanalysedCalls),
     constants: alone.flatMap(({ constants }) => constants),
@@ -155,7 +153,6 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
 
 function misusesIn({ violations }: LoadedWorld): Misuses {
   return {
-    frozenWrites: [...violations.frozenWrites.values()],
     droppedCallbacks: [...violations.droppedCallbacks],
     unanalysedCalls: [...violations.unanalysedCalls],
   };
@@ -208,6 +205,27 @@ function typeOf(heap: Heap, { definitions }: Declarations, schema: Schema, name:
   });
 }
 
+/**
+ * Describes the received errors whose classes have members, which `catch (error) { error.retryAt() }` may run. Every
+ * `catch` allows for an error with arbitrary data anyway.
+ */
+function rejectionsOf({ heap, prototypeOf }: World, classes: readonly string[]): Type {
+  const hasMembers = ({ properties, prototype, escape }: HeapObject): boolean =>
+    properties.size > 1 ||
+    escape !== undefined ||
+    (typeof prototype === "object" && prototype.objects.some(hasMembers));
+  const objects = classes.flatMap((name) => {
+    const prototype = prototypeOf(name);
+    if (prototype?.objects.some(hasMembers) !== true) return [];
+    return heap.object(`rejection ${name}`, "record", "handler", (error) => {
+      error.prototype = prototype;
+      error.flags.add("open");
+      error.properties.set("message", primitive(STRING)).set("name", primitive(STRING));
+    });
+  });
+  return { bits: 0, objects };
+}
+
 type LoadedWorld = World & { readonly loading: Loading };
 
 /** Returns a world in which the modules have been evaluated. */
@@ -232,16 +250,15 @@ function createWorld(
       const declaration = { heap, key: `reply ${role} ${message}`, origin: "message", open: true, span: site } as const;
       return reply && declaredType(reply, { ...declaration, definitions: declarations.definitions() });
     },
+    rejections: () => rejectionsOf(world, declarations.errors),
     hasMember: declarations.hasMember,
     roles: declarations.roles.map(({ slot }) => slot),
     decorators: [],
     clock: 0,
     violations: {
       modified: new Map(),
-      frozenWrites: new Map(),
       droppedCallbacks: new Set(),
       unanalysedCalls: new Set(),
-      stored: new Map(),
     },
     readVariables: new Set(),
     executed: new Set(),

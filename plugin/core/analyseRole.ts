@@ -7,7 +7,7 @@ import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
 import { escape } from "./memory/publish.ts";
-import { isEmptyCollection, isOfModule, reachable, type HeapObject } from "./domain/heap.ts";
+import { isEmptyCollection, isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
 import { converge, hasOpaqueHandler, strayContinuation, type Hypotheses, type Round } from "./fixpoint.ts";
@@ -293,6 +293,9 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     ...(instance.precision === "summary" && { isSummary: true }),
     fields,
     handlers,
+    // Bytes are never frozen.
+    changedPayloads: payloadsWith(instance, (part) => isWritten(part) && part.kind !== "bytes"),
+    closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("closed")),
     timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
     ...(role.omitted && { omitted: role.omitted }),
     decorators: world.decorators,
@@ -331,6 +334,11 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
       .slice(0, 1)
       .map(({ why, span }) => ({ why, span })),
   };
+}
+
+/** Lists the handlers whose payloads have a part that passes a test. */
+function payloadsWith({ payloads }: Instance, test: (part: HeapObject) => boolean): readonly string[] {
+  return [...(payloads ?? [])].flatMap(([name, { objects }]) => ([...reachable(objects)].some(test) ? [name] : []));
 }
 
 function describeField(
@@ -408,6 +416,7 @@ function receive(
           terms.payload([]),
           declaredType(input, { heap, definitions, key: `${key} payload`, origin: "message", open, span: run.span }),
         );
+  (run.instance.payloads ??= new Map()).set(run.name, payload);
   if (parameters !== undefined) return parameters.map((name) => load(run, payload, run.constant(name)));
   // A periodic timer and a start have no sender, which only the wrapper of a decorator can see.
   const bits = input === undefined && senders.length === 0 && run.instance.root !== undefined ? UNDEFINED : 0;

@@ -11,14 +11,16 @@ import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
 import type { Loading } from "./initialisation/loading.ts";
 import type { Analysed } from "./interpreter/results.ts";
 import type { Code, Slot } from "./ir/ir.ts";
-import type { FrozenWrite, World } from "./memory/activation.ts";
+import type { World } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { HeldClass } from "./interpreter/instances.ts";
 
-export type { Analysed, Forget, FrozenConstant, FrozenWrite, Loading, Precision, TopLevel };
+export type { Analysed, Forget, FrozenConstant, Loading, Precision, TopLevel };
 
 /** The declarations of a protocol. */
 export interface Declarations {
+  /** The names of the classes that an error keeps in a reply. */
+  readonly errors: readonly string[];
   readonly roles: readonly RoleDeclaration[];
   readonly definitions: () => Definitions;
   /** Returns the declared payload of a message, or undefined if its handler has no parameter. */
@@ -54,7 +56,6 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
 
 /** The operations that may behave differently in a node than in plain JavaScript. */
 export interface Misuses {
-  readonly frozenWrites: readonly FrozenWrite[];
   /** The calls that pass a function to a sink. */
   readonly droppedCallbacks: readonly Span[];
   /** The calls whose results may come from code without source. */
@@ -147,6 +148,10 @@ export interface AnalysedRole {
   readonly properties: readonly string[];
   readonly identities: Identities;
   readonly handlers: ReadonlyMap<string, Analysed>;
+  /** The handlers whose payloads some code may change, at once or after they have been stored. */
+  readonly changedPayloads: readonly string[];
+  /** The result holds only if clients add no undeclared properties to the payloads of these handlers. */
+  readonly closedPayloads: readonly string[];
   /** The handlers that stand for the timers of the constructor. */
   readonly timers: readonly Omit<TimerHandler, "timers">[];
   /** Those of the whole program. */

@@ -138,13 +138,6 @@ const entries = {
     label: "the runtime cannot track this field",
     help: "store the data itself, in a collection or in an instance of your own class. Store a value of a package, such as a decimal, as a string, and compute with it in a `pure` function. Wrap a logger or a metric in `sink`, and give its field the type `Sink<T>`. Put a database or a socket behind a `port`.",
   },
-  RVN123: {
-    name: "payload-changed",
-    severity: "error",
-    group: "language",
-    label: "this modifies a frozen object",
-    help: "build a new value, as in `{ ...m, count: m.count + 1 }`, `[...m.list, x]` or `[...m.list].sort()`.",
-  },
   RVN125: {
     name: "ref-as-data",
     severity: "error",
@@ -194,13 +187,6 @@ const entries = {
     group: "language",
     label: "this class needs a unique name",
     help: "give the class a name that no other role has.",
-  },
-  RVN136: {
-    name: "state-is-payload",
-    severity: "warning",
-    group: "language",
-    label: "this may modify a frozen object",
-    help: "store a copy, such as `[...m.items]`, or replace the value instead of modifying it.",
   },
   RVN138: {
     name: "foreign-base",

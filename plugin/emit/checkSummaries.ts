@@ -54,14 +54,15 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
   return subjects.flatMap(({ node, generated: { output, role, rewritten, component } }) => {
     const work = workOf(role, rewritten, component);
     const found = analysis.role(node)?.handlers ?? new Map<string, never>();
+    const changed = analysis.role(node)?.changedPayloads ?? [];
     const at = spanOf(node.getNameNode() ?? node, open.root);
     const owned = new Set(work.flatMap(({ fields, forgetting, sinks }) => [...fields, ...forgetting, ...sinks]));
     const extra = [...found.keys()].filter((name) => !work.some((one) => one.name === name));
     return [
       ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),
-      ...analysis.frozenWrites
-        .filter(({ isDirect, span }) => isDirect && span.file === output.path)
-        .map(({ span }) => ({ message: "this changes a forwarded object, which is a frozen copy", span })),
+      ...component.forwards
+        .filter(({ name }) => changed.includes(name))
+        .map(({ name }) => ({ message: `code changes an object of \`${name}\`, which is a frozen copy`, span: at })),
       ...work.flatMap((one) => {
         const body = found.get(one.name);
         if (body === undefined) return [{ message: `the handler \`${one.name}\` is missing`, span: at }];

@@ -190,6 +190,12 @@ export interface Rewrite {
   readonly roles: readonly RewrittenRole[];
 }
 
+/** What the proofs of a rewrite rely on, besides the analysis of every role. */
+export interface Reliance {
+  /** The roles about whose values a proof reasons, as it does about a maximum or a sorted list. */
+  readonly onValuesOf: readonly string[];
+}
+
 /** Returns the paths of the columns that a key segment reads, at any depth. */
 export function columnsOf(segment: KeySegment): readonly (readonly string[])[] {
   if (segment.kind === "column") return [segment.path];

@@ -144,6 +144,10 @@ export interface Variant {
 }
 
 export interface Handler {
+  /** Analysed code may change an object of the payload, at once or after it has been stored. */
+  readonly isPayloadChanged?: true;
+  /** The analysis of the role holds only if clients add no undeclared properties to the payload. */
+  readonly isPayloadClosed?: true;
   readonly role: string;
   readonly name: string;
   /** Set if the handler is a method specialised for one variant of its payload. */

@@ -9,6 +9,7 @@ import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
 import type { OpenProject } from "../../plugin/frontend/project/project.ts";
+import { relianceOf } from "../../plugin/rules/reliance.ts";
 import { deriveSchema } from "../../plugin/frontend/schema/deriveSchema.ts";
 import { digestMessageTypes } from "../../plugin/frontend/schema/digestMessageTypes.ts";
 import { readPlans } from "../../plugin/frontend/read/readPlans.ts";
@@ -96,7 +97,7 @@ function emit(
   isProven: boolean,
 ): { readonly files: readonly EmittedFile[]; readonly errors: readonly Diagnostic[] } {
   try {
-    const schema = deriveSchema(open, protocol);
+    const schema = deriveSchema(open, protocol, relianceOf(rewrite));
     const files = emitComponents(open, protocol, rewrite, {
       folder: OUTPUT_FOLDER,
       schema,

@@ -14,10 +14,10 @@ import {
   printPayload,
   roleOf,
   sendPayload,
-  withoutUndeclared,
 } from "../../runtime/index.ts";
 import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
 import { generateValue, pick, UninhabitedError, type ValueSource } from "./generateValue.ts";
+import { withoutUndeclared } from "./withoutUndeclared.ts";
 import { choicesOf, scalars } from "./scalars.ts";
 
 /** A handler that the external role may call. */

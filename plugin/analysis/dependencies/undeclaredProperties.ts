@@ -1,6 +1,6 @@
 /**
- * TypeScript lets a sender pass an object with more properties than the handler declares. The runtime removes them only
- * from external messages, so the columns of an object describe all of it only if every server that sends it lists its
+ * TypeScript lets a sender pass an object with more properties than the handler declares. The runtime rejects them only
+ * in external messages, so the columns of an object describe all of it only if every server that sends it lists its
  * properties.
  */
 import { findHandler, findRole, type Column, type Handler, type Protocol } from "../../model/protocol.ts";

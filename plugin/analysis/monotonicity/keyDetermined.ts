@@ -150,6 +150,8 @@ function isDetermined(
     // The columns of an object do not tell whether it is missing, null or has none of them.
     !mayBeMissing(handler, path) &&
     inside.length > 0 &&
+    // `{ note: undefined }` and `{}` have equal columns too.
+    inside.every(({ optional }) => !optional) &&
     inside.every((column) => column.partial !== true && find({ kind: "payload", path: column.path }) === undefined)
   );
 }

@@ -22,7 +22,7 @@ export function mayLoseAliasing(uses: readonly LocalUse[], operands: readonly Op
 
 /**
  * Finds a statement in `region` that may store or mutate a captured or hoisted object. Objects from the payload are
- * exempt, because the original is frozen too.
+ * exempt if no code changes them.
  */
 export function findMisusedCopy(
   context: SliceContext,

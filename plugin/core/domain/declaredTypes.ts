@@ -11,7 +11,7 @@ import {
   type Schema,
 } from "../../../decorators/schema.ts";
 import type { Span } from "../../model/span.ts";
-import { REST, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
+import { assumeClosed, REST, type Heap, type HeapObject, type ObjectKind } from "./heap.ts";
 import type { Origin } from "./values.ts";
 import * as types from "./types.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "./types.ts";
@@ -114,7 +114,6 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
       const listed = withListedRest(schema, declaration);
       const own = pointerTo(
         heap.object(key, kindOf(schema) ?? "record", origin, (object) => {
-          if (origin === "message" && schema.kind !== "typedArray") object.flags.add("frozen");
           if (prototype !== undefined) object.prototype = prototype;
           if (schema.kind === "typedArray" && schema.name !== "Uint8Array") object.prototype = schema.name;
           // Recovery restores only what the program has stored, and the heap knows that already.
@@ -133,6 +132,8 @@ export function declaredType(schema: Schema, declaration: Declaration): Type {
           )
             object.flags.add("open");
           if (listed !== schema && declaration.isVolatile !== true) object.flags.add("open");
+          // A loop over a `{}` counts as dead code, and looks nothing up.
+          if (schema.kind === "object" && schema.properties.length === 0 && !schema.index) assumeClosed(object);
           if (schema.kind === "object") object.tags = tagsOf(schema.properties);
           // A recursive type reaches this object again, so its members are added after it exists.
           for (const member of membersOf(listed, declaration, (one, inner) => declaredType(one, inner))) {
@@ -270,7 +271,7 @@ function membersOf(
   const member = (name: Member, inner: Schema, optional = false): { name: Member; type: Type } => {
     const isSingle = declaration.isSingle === true && typeof name === "string";
     const type = typeOf(inner, { ...within(declaration, String(name)), isSingle }, name);
-    // The codec drops a property whose value is undefined.
+    // Validation takes a missing property for one that is undefined.
     const mayLack =
       optional || (schema.kind === "object" && typeof name === "string" && (type.bits & types.UNDEFINED) !== 0);
     return { name, type: mayLack ? union(type, primitive(ABSENT | types.UNDEFINED)) : type };

@@ -37,6 +37,10 @@ export type Flag =
   // It is the value of such a property. One object stands for all of these, so a write could miss an alias.
   //   (structuredClone(m) as any).extra.count++;
   | "undeclared"
+  // It is a client's record, and must have no such property. Unmarked, a client could replace this key.
+  //   const entry = { owner: from.id, ...m };
+  //   this.entries.set(entry.owner, entry);
+  | "closed"
   // It is one of the kinds that any plain data may have. Unmarked, this would pass for a write to a record.
   //   const value = JSON.parse(m.text);
   //   value[m.name] = 0; // truncates an array if the name is "length"

@@ -109,7 +109,6 @@ export class Heap {
     for (const object of created) {
       if (object.kind !== "set") object.elements = object.kind === "bytes" ? primitive(NUMBER | BIGINT) : type;
       if (object.kind === "map" || object.kind === "set") object.keys = primitive(PRIMITIVE);
-      if (origin === "message" && object.kind !== "bytes") object.flags.add("frozen");
       if (object.kind === "bytes") object.flags.add("mayBeBuffer");
     }
     return type;
@@ -193,6 +192,7 @@ export class Heap {
       name !== undefined &&
       !INDEX.test(name) &&
       !hasMember(Array.prototype, name);
+    if (name === undefined || !object.properties.has(name)) assumeClosed(object);
     if (!object.flags.has("open") && !isUndescribed) return NOTHING;
     const rest = object.properties.get(REST);
     if (rest !== undefined) return present(rest);
@@ -213,8 +213,9 @@ export class Heap {
     const isIndex =
       object.kind === "record" || object.kind === "function" || object.flags.has("named") || INDEX.test(name);
     const declared = object.properties.get(name) ?? union(primitive(ABSENT), extra);
-    // No computed key can replace a validated property of a message, which is frozen.
-    if (object.origin === "message" && object.kind === "record" && object.properties.has(name)) return declared;
+    // The index signature of a message does not cover its named properties, unless code writes under a computed key.
+    const isAsValidated = object.origin === "message" && object.kind === "record" && !object.written.has(EVERY_KEY);
+    if (isAsValidated && object.properties.has(name) && !object.written.has(name)) return declared;
     // Removing an element of an array sets ABSENT in its properties, so the elements need not supply that bit.
     return isIndex ? union(declared, present(object.elements)) : declared;
   }
@@ -241,10 +242,21 @@ export function mayBeConstant({ origin, flags }: HeapObject): boolean {
 }
 
 /**
- * Tests for a part of a message that no write can change. For other objects, `frozen` only says that a write may throw.
+ * One description stands for the undeclared parts of messages, and for the parts of the errors that the library throws.
+ * A write to it is opaque, so it never changes.
  */
-export function isFrozenMessage({ origin, flags }: HeapObject): boolean {
-  return origin === "message" && flags.has("frozen");
+export function isUndeclared({ flags }: HeapObject): boolean {
+  return flags.has("undeclared");
+}
+
+/** Tests for an object of a message that no code changes, so that it holds what the codec has decoded. */
+export function isAsReceived(object: HeapObject): boolean {
+  return object.origin === "message" && !isWritten(object);
+}
+
+/** Notes that a result would be wrong if a client added a property to the object. */
+export function assumeClosed({ origin, kind, flags }: HeapObject): void {
+  if (origin === "message" && kind === "record" && !flags.has("open") && !flags.has("untyped")) flags.add("closed");
 }
 
 /** Tests whether two descriptions may stand for one object. */

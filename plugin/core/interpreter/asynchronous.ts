@@ -5,6 +5,7 @@ import { CONTINUATION, REPLY } from "../../model/effect.ts";
 import type { HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Closure, type Data, type Value, type Callee } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
+import { observe } from "../memory/observe.ts";
 import { detach } from "../memory/sharing.ts";
 import { argumentAt, type Given } from "../operations/arguments.ts";
 import { awaitValue, changeCell, checkResolution, promise, settle, suspend } from "../operations/continuations.ts";
@@ -132,6 +133,10 @@ export function reply(run: Activation, result: Value): void {
       run.control.reachable = true;
       load(run, error, run.constant(name));
     }
+    // It also receives the error's own data, as in `throw new Full(this.entries)`.
+    run.control.guard = guard;
+    run.control.reachable = true;
+    observe(run, error);
   }
   run.control.exits.unshift(...errors);
   const { events } = run.log;

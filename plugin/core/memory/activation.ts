@@ -17,28 +17,12 @@ import { EventLog, type LogMark } from "./eventLog.ts";
 import type { Precision } from "./precision.ts";
 import type { InitialTimer, Distributive, Action, Sequential, Event } from "./events.ts";
 
-/** A write to an object of a message, which is frozen. */
-export interface FrozenWrite {
-  readonly span: Span;
-  /** The expression for the object. */
-  readonly target: Span;
-  /** The object is reached through the message, and not through the state. */
-  readonly isDirect: boolean;
-  readonly storedAt: Span | undefined;
-}
-
 /** The violations of the language that executions have met. The frontend words them. */
 export interface Violations {
   /** A write to each variable or object of a module that changes after the modules have loaded. */
   readonly modified: Map<HeapObject | Binding, Span>;
-  readonly frozenWrites: Map<Span, FrozenWrite>;
   readonly droppedCallbacks: Set<Span>;
   readonly unanalysedCalls: Set<Span>;
-  /** The expressions that store objects of messages in the state. */
-  readonly stored: Map<
-    Span,
-    { readonly field: string | undefined; readonly objects: readonly HeapObject[]; readonly isReceived: boolean }
-  >;
 }
 
 /** What all executions of one program share. */
@@ -72,6 +56,8 @@ export interface World {
   readonly fitsParameter: (run: Activation, call: Span, position: number, value: Value) => boolean;
   /** Returns the declared reply of an `@Ask` handler, or undefined for any other handler. */
   readonly replyOf: (role: string, message: string, call: Span) => Type | undefined;
+  /** Returns the errors with which a request may be rejected, and whose classes have code. */
+  readonly rejections: () => Type;
   /** Returns the properties of a message that its sender passes as separate arguments, if it does. */
   readonly parameterNames: (role: string, message: string) => readonly string[] | undefined;
   /** Tests whether a role declares a member of this name. */
@@ -88,6 +74,8 @@ export interface World {
 export interface Instance {
   /** @defaultValue precise */
   precision?: Precision;
+  /** The payload of each handler that has one. */
+  payloads?: Map<string, Type>;
   /** The names of the durable fields. */
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
@@ -234,7 +222,7 @@ export class Activation {
     readonly world: World,
     readonly instance: Instance,
     readonly phase: "module" | "constructor" | "handler",
-    name: string,
+    readonly name: string,
     span: Span,
   ) {
     this.heap = world.heap;

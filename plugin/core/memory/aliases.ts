@@ -3,7 +3,7 @@
  * twice.
  */
 import { leavesOf } from "../domain/choices.ts";
-import { coinciding, isNode, reachable, type HeapObject } from "../domain/heap.ts";
+import { coinciding, isAsReceived, isNode, reachable, type HeapObject } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { loopsOf, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
@@ -19,7 +19,7 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
     if (objects.length === 0) return false;
     if (loops.some(({ element }) => element !== term) || [...reachable(objects)].some(recurs)) return true;
     // The codec decodes trees.
-    if (objects.every(({ origin }) => origin === "message") && loops.every(isOverPayload)) return false;
+    if ([...reachable(objects)].every(isAsReceived) && loops.every(isOverPayload)) return false;
     const parts = objects.flatMap((one) => [one.elements, one.keys, ...one.properties.values()]);
     const inner = loops.length > 0 ? objects : parts.flatMap((type) => type.objects);
     return [...reachable(inner)].some(({ flags }) => flags.has("shared") || flags.has("copied") || flags.has("exotic"));

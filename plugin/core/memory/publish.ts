@@ -2,7 +2,16 @@
 import { termsWithin, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { beyond, isExhaustive, type Conjunct, type Guard } from "../domain/guard.ts";
-import { INDEX, isOfModule, type Escape, reachable, REST, type HeapObject, type Name } from "../domain/heap.ts";
+import {
+  INDEX,
+  isOfModule,
+  isWritten,
+  type Escape,
+  reachable,
+  REST,
+  type HeapObject,
+  type Name,
+} from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
@@ -20,7 +29,7 @@ import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { nested } from "./observe.ts";
-import { fieldOf, isAt, losePlaces, noteUnkeyed, UNSTABLE } from "./state.ts";
+import { isAt, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
 import { demoteShared } from "./helpers.ts";
@@ -152,16 +161,10 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
   if (path === undefined) losePlaces(run, value);
   if (mode !== "store") return type;
   noteUnkeyed(run, value);
-  if (path !== undefined && value.objects.some(({ origin }) => origin === "message")) {
-    const [{ stored }, site] = [run.world.violations, run.siteOf(value as Value)];
-    // One site stores several values if it spreads an object, or if several handlers reach it.
-    const { objects = [], isReceived = false } = stored.get(site) ?? {};
-    stored.set(site, {
-      field: fieldOf({ path }),
-      objects: [...new Set([...objects, ...value.objects])],
-      isReceived: isReceived || value.term.kind === "payload",
-    });
-  }
+  // After `this.jobs.set(m.id, m)`, the assignment `m.done = true` changes that entry.
+  const isReceived = value.place === undefined && value.objects.some(({ origin }) => origin === "message");
+  if (path !== undefined && isReceived && [...reachable(value.objects)].some((part) => isWritten(part)))
+    run.record({ kind: "lose", place: placeAt(run, path), objects: value.objects });
   if (run.phase === "handler" && path !== undefined && value.objects.some(({ kind }) => kind === "handle")) {
     return run.giveUp({
       what: "a `Ref`, a timer or a journal in the state",

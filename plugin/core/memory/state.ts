@@ -20,7 +20,7 @@ import {
   type Escape,
   type HeapObject,
   type Name,
-  isFrozenMessage,
+  isUndeclared,
 } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
@@ -134,7 +134,7 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   if (place === undefined) {
     // No read precedes this one if the path to the object is fixed, and only its other properties change.
     const fixed = objects.filter((one) => one.flags.has("single") && isWritten(one) && one !== run.instance.root);
-    if (mutable.length === 0) {
+    if (mutable.length === 0 || isUntouchedPayload(run, container)) {
       if (fixed.length > 0)
         run.record({ kind: "touch", objects: fixed, writes: false, guard: run.control.guard }, span);
       return run.data(constant ?? pure(container.term), result);
@@ -183,6 +183,20 @@ export function query(run: Activation, container: Data, { key, name, aspect, typ
   const event = isKnown ? run.log.events.findLast((one) => one.kind === "read" && one.term === term) : undefined;
   if (event?.kind === "read") event.assumed = true;
   return { ...run.data(term, result, inner), ...(isKnown && { isPresent: true }) };
+}
+
+/**
+ * Tests for a part of the running handler's payload that nothing can have changed yet. `this.users.set(m.id, m)` thus
+ * has a key although another handler overwrites stored users. A write to a payload and a continuation both make the
+ * activation inexact, but in a loop they may follow the read in the text and precede it in time.
+ */
+function isUntouchedPayload(run: Activation, { term, objects }: Data): boolean {
+  const isPayload = term.kind === "payload" && objects.every(({ origin }) => origin === "message");
+  if (!isPayload || run.scope !== undefined || run.isSummary) return false;
+  // An `async` function runs at once, up to its first `await`.
+  return run.log.events.every(
+    (event) => event.kind !== "opaque" && (event.kind !== "inexact" || event.sequential === "async"),
+  );
 }
 
 /**
@@ -303,21 +317,16 @@ export function update(run: Activation, container: Data, { key, name, operation,
   const { heap, phase } = run;
   const { place, objects } = container;
   inspect(run, objects, name);
-  const frozen = throwIfFrozen(run, objects);
-  const isReceived = place === undefined && frozen.some(({ origin }) => origin === "message");
-  if (isReceived) run.giveUp(frozen.every(isUndeclared) ? UNDECLARED_PART : "a change to a received message");
-  // In a clone, an argument or restored state, such a value is not frozen, and the heap does not know what else holds
-  // it.
-  else if (objects.some(isUndeclared))
-    run.giveUp({ what: "a change to a value that no type declares, which may be shared", fix: "declare its property" });
-  // The undeclared parts of a `pure` function's result have the description of those of a message, but are not frozen.
-  const mayBeUndeclared = isReceived && !run.speculates && frozen.some(({ flags }) => flags.has("untyped"));
+  throwIfFrozen(run, objects);
+  // The heap does not know what else holds such a value.
+  if (objects.some(isUndeclared)) run.giveUp(place === undefined ? UNDECLARED_PART : UNDECLARED_STATE);
+  // The undeclared parts of a `pure` function's result have the description of those of a message.
+  const mayBeUndeclared = place === undefined && !run.speculates && objects.some(isUndeclared);
   for (const object of mayBeUndeclared ? heap.all() : [])
     if (object.flags.has("loaded") && object.flags.has("open"))
       heap.markEscaped(object, { why: "a write to an undeclared property", span: run.span, reported: false });
   if (objects.some(({ flags }) => flags.has("borrowed")))
     run.giveUp({ what: "a change to the result of a `pure` function, which may be shared", fix: "change a copy" });
-  noteFrozenWrite(run, container);
   for (const object of objects) {
     const isModuleState = object.origin === "library" || (object.origin === "module" && phase !== "module");
     if (isModuleState) {
@@ -326,7 +335,7 @@ export function update(run: Activation, container: Data, { key, name, operation,
       noteModified(run, object);
       if (object.origin === "module" && !run.speculates)
         heap.markEscaped(object, { why, span: run.span, reported: false });
-    } else if (!isFrozenMessage(object)) heap.markWritten(object, name);
+    } else if (!isUndeclared(object)) heap.markWritten(object, name);
   }
   if (place === undefined) {
     for (const { helper } of objects) demote(run, helper);
@@ -348,12 +357,11 @@ export function update(run: Activation, container: Data, { key, name, operation,
   else if (value !== undefined && operation !== "append") replace(run, path, value);
 }
 
-/** Records the exception of a write to objects that may be frozen, and returns those. */
-export function throwIfFrozen(run: Activation, objects: readonly HeapObject[]): readonly HeapObject[] {
+/** Records the exception of a write to objects that may be frozen. */
+export function throwIfFrozen(run: Activation, objects: readonly HeapObject[]): void {
   const frozen = objects.filter(({ flags }) => flags.has("frozen"));
   if (frozen.length > 0) run.mayThrow("the object may be frozen, and then this write throws");
   if (run.phase === "handler") for (const object of frozen) object.witnesses.refusedAt ??= run.span;
-  return frozen;
 }
 
 /** Notes a change of a module's variable or object. */
@@ -361,33 +369,15 @@ export function noteModified({ world: { violations }, phase, span }: Activation,
   if (phase !== "module" && !violations.modified.has(subject)) violations.modified.set(subject, span);
 }
 
-/**
- * One description stands for the undeclared parts of messages, and for the parts of the errors that the library throws.
- */
-function isUndeclared({ flags }: HeapObject): boolean {
-  return flags.has("undeclared");
-}
-
 const UNDECLARED_PART = {
   what: "a change inside a caught error or an undeclared property of a message",
   fix: "change a copy",
 };
 
-function noteFrozenWrite(run: Activation, container: Data): void {
-  const { place, objects } = container;
-  const received = objects.filter(isFrozenMessage);
-  if (received.length === 0 || (place === undefined && received.every(isUndeclared))) return;
-  const { frozenWrites, stored } = run.world.violations;
-  const stores = [...stored].filter(
-    ([, one]) =>
-      (place === undefined || one.field === fieldOf(place)) &&
-      received.some((object) => reachable(one.objects).has(object)),
-  );
-  // A copy helps where the object enters the state, and not where a handler moves it.
-  const [storedAt] = stores.find(([, one]) => one.isReceived) ?? stores[0] ?? [];
-  const isDirect = place === undefined && received.length === objects.length;
-  frozenWrites.set(run.span, { span: run.span, target: run.siteOf(container as Value), isDirect, storedAt });
-}
+const UNDECLARED_STATE = {
+  what: "a change to a value that no type declares, which may be shared",
+  fix: "declare its property",
+};
 
 export const UNSTABLE =
   "a value that initialisation takes from outside the program, and that may differ between processes";

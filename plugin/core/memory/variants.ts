@@ -1,6 +1,6 @@
 /** Narrows a value of a declared union to the members that the tests of its discriminants allow. */
 import type { Term } from "../../model/term.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { isWritten, type HeapObject } from "../domain/heap.ts";
 import type { Data } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 
@@ -22,6 +22,7 @@ export function tagOfVariant(
   name: string,
 ): string | number | undefined {
   if (variant === undefined || term !== terms.payload(variant.path.slice(0, -1))) return undefined;
+  if (objects.some((object) => isWritten(object, name))) return undefined;
   const [only, ...others] = new Set(objects.map(({ tags }) => tags?.get(name)).flat());
   return others.length === 0 && typeof only !== "boolean" ? only : undefined;
 }

@@ -1,6 +1,14 @@
 /** Describes the results of `structuredClone`. */
 import type { Term } from "../../model/term.ts";
-import { coinciding, isComputed, isRepeated, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import {
+  assumeClosed,
+  coinciding,
+  isComputed,
+  isRepeated,
+  isWritten,
+  reachable,
+  type HeapObject,
+} from "../domain/heap.ts";
 import { ABSENT, primitive, type Type } from "../domain/types.ts";
 import { isPrimitive, type Value } from "../domain/values.ts";
 import type { Activation } from "../memory/activation.ts";
@@ -87,6 +95,7 @@ function cloneOf(run: Activation, type: Type, { hasAliases, mayBeCyclic }: Shari
   const repeated = hasAliases ? repeatedIn(type) : new Set<HeapObject>();
   for (const object of reachable(type.objects)) {
     const copy = copyOf(object);
+    assumeClosed(object);
     if (mayBeCyclic) heap.flag(copy, "cyclic");
     if (mayGrow(object)) heap.flag(copy, "deep");
     if (repeated.has(object)) (object.clones ??= new Map()).set(copy, run.span);

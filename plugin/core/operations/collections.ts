@@ -134,7 +134,11 @@ export function push(run: Activation, array: Case, args: Given, { discards }: Us
     if (array.kind === "local") {
       checkWritable(run, array.object);
       run.noteChange(array.object);
-    } else throwIfFrozen(run, array.objects);
+    } else {
+      throwIfFrozen(run, array.objects);
+      for (const object of writable(run, array))
+        if (object.origin === "message") run.heap.markWritten(object, "length");
+    }
   }
   if ("spread" in args) forEach(run, args.spread, {}, add);
   else for (const value of args) add(run.refine(value));

@@ -54,7 +54,10 @@ function unlessThenable(run: Activation, one: Case): Value {
   if (kind === "foreign" && first?.escape !== undefined) return useEscaped(run, first.escape);
   if (kind !== "record" && kind !== "function") return one;
   const { steps } = run;
+  const unmarked = one.kind === "data" ? one.objects.filter(({ flags }) => !flags.has("closed")) : [];
   const mayBeMethod = (bitsOf(load(run, one, run.constant("then"))) & FUNCTION) !== 0;
+  // A `then` that a client adds is no function, so this lookup does not rely on its absence.
+  for (const { flags } of unmarked) flags.delete("closed");
   // A getter runs once for each promise that passes the value on, and the analysis does not count those.
   return mayBeMethod || run.steps > steps
     ? unanalysed(

@@ -8,7 +8,7 @@ import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod } from "../domain/classes.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
-import { isWritten, type HeapObject } from "../domain/heap.ts";
+import { isAsReceived, isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
   isEmpty,
@@ -101,7 +101,7 @@ export function knownElements(run: Activation, given: Value): readonly Value[] |
       : undefined;
   }
   const [tuple, other] = value.kind === "data" && value.bits === 0 ? value.objects : [];
-  if (tuple?.kind !== "array" || other !== undefined || tuple.origin !== "message" || tuple.elements !== NOTHING)
+  if (tuple?.kind !== "array" || other !== undefined || !isAsReceived(tuple) || tuple.elements !== NOTHING)
     return undefined;
   const isFixed = [...tuple.properties.values()].every(({ bits }) => (bits & ABSENT) === 0);
   return isFixed ? [...tuple.properties.keys()].map((_, i) => load(run, value, run.constant(i))) : undefined;

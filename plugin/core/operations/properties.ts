@@ -3,7 +3,7 @@ import { consequence } from "../../model/reason.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod, hasComputedName, prototypesOf } from "../domain/classes.ts";
-import { INDEX, isWritten, type HeapObject, isFrozenMessage } from "../domain/heap.ts";
+import { INDEX, isWritten, type HeapObject, isUndeclared } from "../domain/heap.ts";
 import {
   ABSENT,
   BIGINT,
@@ -531,7 +531,7 @@ function fromLibrary(run: Activation, heir: Case, owner: string, name: string): 
 export function writable(run: Activation, { objects }: Data): readonly HeapObject[] {
   const isConstant = ({ origin }: HeapObject): boolean =>
     origin === "library" || (origin === "module" && run.phase !== "module");
-  return objects.filter((object) => !isConstant(object) && !isFrozenMessage(object));
+  return objects.filter((object) => !isConstant(object) && !isUndeclared(object));
 }
 
 export function checkWritable(run: Activation, { site }: Local): void {

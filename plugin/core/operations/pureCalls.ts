@@ -4,7 +4,7 @@ import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
-import { defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import { assumeClosed, isAsReceived, defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
 import * as types from "../domain/types.ts";
 import {
@@ -206,7 +206,8 @@ function noteParsedDate(run: Activation, operands: readonly Value[]): Value | un
 /** Tests whether an object may contain itself. The codec decodes trees. */
 function isOnCycle(object: HeapObject): boolean {
   const parts = [object.elements, object.keys, ...object.properties.values()].flatMap(({ objects }) => objects);
-  return object.origin !== "message" && reachable(parts).has(object);
+  const inner = reachable(parts);
+  return inner.has(object) && ![...inner].every(isAsReceived);
 }
 
 const PARSED_DATE = "a date that is parsed from a text, which may depend on the time zone";
@@ -322,6 +323,7 @@ function typeOf(run: Activation, result: Result): Type {
           .set("index", primitive(NUMBER | ABSENT))
           .set("input", primitive(STRING | ABSENT));
         const indices = run.heap.anyData("indices", "message");
+        for (const { flags } of indices.objects) flags.add("undeclared");
         // This list has `groups` too.
         for (const { kind, flags } of indices.objects) if (kind === "array") flags.add("named").add("exotic");
         properties.set("indices", union(indices, primitive(ABSENT)));
@@ -358,6 +360,8 @@ function describe(run: Activation, given: Value): Operand {
     };
   }
   const { bits, inner, mayBeCyclic, hasHoles } = contentsOf(run, value);
+  // An undeclared property could hold a bigint, for which `JSON.stringify` throws.
+  for (const object of [...objects, ...inner]) if ("flags" in object) assumeClosed(object);
   const contents = names(bits | (hasHoles ? UNDEFINED : 0), inner);
   const [only] = value.kind === "data" && value.bits === 0 && value.objects.length === 1 ? value.objects : [];
   if ([...objects, ...inner].some(isError)) contents.add("stack");

@@ -1,7 +1,7 @@
 /** The console, and the objects behind `sink`. Nothing that they receive is part of the history. */
 import { consequence, type Reason } from "../../model/reason.ts";
 import { mapLeaves } from "../domain/choices.ts";
-import type { HeapObject } from "../domain/heap.ts";
+import { assumeClosed, type HeapObject } from "../domain/heap.ts";
 import { BIGINT, NOTHING, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Local, type Value } from "../domain/values.ts";
 import { SINK } from "../library/riven.ts";
@@ -89,6 +89,7 @@ function mayFailToFormat(run: Activation, name: string, args: Given): boolean {
   if (text?.kind === "literal" && (typeof text.value !== "string" || !text.value.includes("%"))) return false;
   return rest.some((value) => {
     const { bits, locals, objects } = contentsOf(run, value);
+    for (const object of objects) assumeClosed(object);
     return ((bits | bitsOf(value)) & BIGINT) !== 0 || [...locals, ...objects].some(mayLackConversion);
   });
 }

@@ -6,7 +6,6 @@ import type {
   Analysed,
   AnalysedKey,
   AnalysedRole,
-  FrozenWrite,
   HandlerDeclaration,
   Identities,
   Loading,
@@ -39,7 +38,7 @@ import { durableFields, fieldDeclarations, readForgetConditions, timerNames } fr
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
-import { classesOf } from "./classesOf.ts";
+import { classesOf, errorClassesOf } from "./classesOf.ts";
 import { describePortMethod, portDeclarations } from "./readPorts.ts";
 
 /** A class to analyse. */
@@ -69,7 +68,6 @@ export interface ProjectAnalysis {
   ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
-  readonly frozenWrites: readonly FrozenWrite[];
   readonly droppedCallbacks: readonly Span[];
   readonly unanalysedCalls: readonly Span[];
   readonly executed: readonly Span[];
@@ -300,6 +298,7 @@ export function analyseClasses(
     desugared,
     {
       roles: declared,
+      errors: errorClassesOf(open),
       definitions,
       payloadOf: (role, message) => {
         const owner = roles.find(({ name }) => name === role)?.node;
@@ -454,7 +453,6 @@ export function analyseClasses(
       const file = own.get(name)?.getSourceFile();
       return file && open.project.getSourceFile(file.fileName)?.getClass(name);
     },
-    frozenWrites: analysis.frozenWrites,
     droppedCallbacks: analysis.droppedCallbacks,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,

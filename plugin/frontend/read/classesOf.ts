@@ -17,3 +17,25 @@ export function classesOf(open: OpenProject): ReadonlyMap<string, ts.ClassDeclar
   const all = classesByName(evaluationOrder(open.project.getProgram().compilerObject, entries).files);
   return new Map([...all].filter(([, node]) => !roles.has(node)));
 }
+
+/**
+ * Names the subclasses of `Error` that the protocol's modules export. A component imports those, whereas it would have
+ * its own copy of any other class.
+ */
+export function errorClassesOf(open: OpenProject): readonly string[] {
+  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const error = checker.resolveName("Error", undefined, ts.SymbolFlags.Type, false);
+  const isError = (symbol: ts.Symbol | undefined): boolean => {
+    const bases = symbol && checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes();
+    return bases?.some((base) => base.getSymbol() === error || isError(base.getSymbol())) === true;
+  };
+  const isExported = (node: ts.ClassDeclaration): boolean => {
+    const module = checker.getSymbolAtLocation(node.getSourceFile());
+    return (module === undefined ? [] : checker.getExportsOfModule(module))
+      .map((symbol) => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol))
+      .some(({ valueDeclaration }) => valueDeclaration === node);
+  };
+  return [...classesOf(open)]
+    .filter(([, node]) => isError(checker.getTypeAtLocation(node).getSymbol()) && isExported(node))
+    .map(([name]) => name);
+}

@@ -132,6 +132,8 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
         ? readParameters(method, names)
         : payload && { ...parameter(payload, root), columns: cachedColumns(method, variant) },
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
+      ...(analysed?.changedPayloads.includes(name) === true && { isPayloadChanged: true }),
+      ...(analysed?.closedPayloads.includes(name) === true && { isPayloadClosed: true }),
       ...assumptionsOf(method.getName(), methods),
       body: result && { ...analysis.body(owner, method, result), members: closeOverMembers(members, used) },
     };

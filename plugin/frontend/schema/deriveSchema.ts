@@ -9,6 +9,7 @@ import {
   type Schema,
 } from "../../../decorators/schema.ts";
 import { ts, type ClassDeclaration } from "ts-morph";
+import type { Reliance } from "../../model/component.ts";
 import { usesScheduler, type Effect } from "../../model/effect.ts";
 import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
@@ -19,9 +20,10 @@ import { readProtocol } from "../read/readProtocol.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { createTypeDescriber, named } from "../types/describeType.ts";
 import { describePayload, describeReply } from "../types/payloadType.ts";
+import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
-import { classesOf } from "../read/classesOf.ts";
+import { classesOf, errorClassesOf } from "../read/classesOf.ts";
 import { describePortMethod, portDeclarations, type PortDeclaration } from "../read/readPorts.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
@@ -30,8 +32,12 @@ export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
   return opened.diagnostics === undefined ? deriveSchema(opened.project, readProtocol(opened.project)) : undefined;
 }
 
-/** Describes every payload type, durable field type and constructor parameter of a protocol. */
-export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSchema {
+/**
+ * Describes every payload type, durable field type and constructor parameter of a protocol.
+ *
+ * @param reliance Absent if no role is rewritten.
+ */
+export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: Reliance): ProtocolSchema {
   const program = open.project.getProgram().compilerObject;
   const checker = program.getTypeChecker();
   const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
@@ -118,7 +124,13 @@ export function deriveSchema(open: OpenProject, protocol: Protocol): ProtocolSch
     const node = classes.get(role.name);
     return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
   });
-  return { roles: Object.fromEntries(roles), definitions: definitions() };
+  const errors = errorClassesOf(open);
+  return {
+    roles: Object.fromEntries(roles),
+    definitions: definitions(),
+    payloads: payloadFacts(protocol, reliance),
+    ...(errors.length > 0 && { errors }),
+  };
 }
 
 /** A collection must be `readonly`, because after `this.seen = next` the local `next` would be a second name for it. */
@@ -156,9 +168,5 @@ function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): 
     effect.unproven === true &&
     effect.message === messageOf(receiver) &&
     effect.roles.includes(receiver.role);
-  return (
-    role.opaque.length > 0 ||
-    role.omitted !== undefined ||
-    role.handlers.some(({ body }) => body === undefined || body.opaque.length > 0 || body.effects.some(isUnproven))
-  );
+  return !isFollowed(role) || role.handlers.some(({ body }) => body?.effects.some(isUnproven));
 }

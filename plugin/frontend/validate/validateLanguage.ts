@@ -18,7 +18,6 @@ import { validateLattices } from "./checks/validateLattices.ts";
 import { validateMembers } from "./checks/validateMembers.ts";
 import { validateModuleState } from "./checks/validateModuleState.ts";
 import { validateOutsideWorld } from "./checks/validateOutsideWorld.ts";
-import { validatePayloadMutation } from "./checks/validatePayloadMutation.ts";
 import { validateAssumptions } from "./checks/validateAssumptions.ts";
 import { validateBindings, validatePeers, validateReferences } from "./checks/validateReferences.ts";
 import { validatePorts } from "./checks/validatePorts.ts";
@@ -51,7 +50,6 @@ const validators: readonly Validator[] = [
   validatePorts,
   validateBindings,
   validatePeers,
-  validatePayloadMutation,
   validateThreshold,
 ];
 

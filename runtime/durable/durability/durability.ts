@@ -58,9 +58,9 @@ export class Durability implements ActivationLog {
     return this.#gate.depth;
   }
 
-  recover(trim?: (field: string, initial: unknown) => boolean): boolean {
+  recover(trim?: (field: string, initial: unknown) => boolean, thaws = false): boolean {
     const records = this.#storage.recover();
-    this.state.restore(records, trim);
+    this.state.restore(records, trim, thaws);
     // The journal may have moved to another component, or have been removed from the class. Its records stay.
     this.#keepsEarlier =
       this.#journals.exist || [...(this.#storage.earlier?.() ?? []), ...records.slice(1)].some(hasJournalEntries);

@@ -9,14 +9,15 @@ import {
   type WrittenValue,
 } from "./durableRecord.ts";
 import { define } from "../../kernel/state/trackedRecord.ts";
+import { kindOf } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import { ANY_CLASS, type StoredClasses } from "./storedClasses.ts";
 import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
 
 /** Returns the values of the durable fields after these records. */
-export function replayFields(records: readonly Uint8Array[], classes = ANY_CLASS): Map<string, unknown> {
-  const replay = new DurableReplay(classes);
+export function replayFields(records: readonly Uint8Array[], classes = ANY_CLASS, thaws = false): Map<string, unknown> {
+  const replay = new DurableReplay(classes, thaws);
   for (const record of records) replay.apply(decodeRecord(record));
   return new Map([...replay.fields].map(([name, value]) => [String(name), value]));
 }
@@ -28,8 +29,11 @@ export class DurableReplay {
   readonly #containers: object[] = [this.fields];
   #begun = false;
   readonly #classes: StoredClasses;
+  readonly #thaws: boolean;
 
-  constructor(classes = ANY_CLASS) {
+  /** @param thaws Restores frozen records as writable ones. */
+  constructor(classes = ANY_CLASS, thaws = false) {
+    this.#thaws = thaws;
     this.#classes = classes;
   }
 
@@ -116,7 +120,7 @@ export class DurableReplay {
           typedArrayTag(content) === undefined ? new Uint8Array(content) : (content as Int8Array).slice(),
         );
       case CONTAINER.unchanging:
-        return content; // the decoder has frozen it
+        return this.#thaws ? thawed(content) : content; // the decoder has frozen it
       default:
         throw replayError(`a container of unknown kind ${String(kind)}`);
     }
@@ -145,6 +149,11 @@ export class DurableReplay {
     if (container === undefined) throw replayError(`a reference to the undefined container ${String(number)}`);
     return container;
   }
+}
+
+function thawed(value: unknown): unknown {
+  if (typeof value !== "object" || value === null || kindOf(value) !== "record") return value;
+  return Object.fromEntries(Object.entries(value).map(([name, part]) => [name, thawed(part)]));
 }
 
 function replayError(content: string): Error {

@@ -212,8 +212,8 @@ export class DurableState implements DurableFields {
    *   whether there were any.
    * @throws Error when the records do not fit the class.
    */
-  restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean): void {
-    const stored = replayFields(records, this.#classes);
+  restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean, thaws = false): void {
+    const stored = replayFields(records, this.#classes, thaws);
     if (trim !== undefined && this.names.some((name) => !stored.has(name))) {
       const initial = replayFields([this.#trialSnapshot()], this.#classes);
       for (const [name, value] of initial) if (!stored.has(name) && trim(name, value)) stored.set(name, value);

@@ -110,8 +110,7 @@ export interface Client<C> {
   /**
    * Calls an `@Ask` handler, and waits for its reply.
    *
-   * @throws NotSent or OutcomeUnknown; or, if the handler threw, an `Error` with the same `name`, `message`, `code`,
-   * `status` and `statusCode`.
+   * @throws NotSent or OutcomeUnknown; or, if the handler threw, a copy of its error.
    * @example
    * const { count } = await client.ask(Counters, "counters", "increment", { name: "visits" });
    */
@@ -427,7 +426,8 @@ export class ApplicationClient<C> implements Client<C> {
     try {
       const replier = this.#repliers.get(handler);
       if (replier === undefined) throw new Error(`${printLogical(self)} does not answer ${handler}.`);
-      const value = await replier(decodePayload(payload) as never, { role: from.role, id: from.id });
+      const site = this.#deployment.roles.get(self.role)?.handlers.get(handler)?.shapes.reading;
+      const value = await replier(decodePayload(payload, site) as never, { role: from.role, id: from.id });
       reply = replyTo(request, self, { value });
     } catch (error) {
       reply = replyTo(request, self, { error });

@@ -6,7 +6,6 @@ import { type DeployedHandler, type Deployment, receives } from "../system/deplo
 import { References, sendToOutbox, type Outbox, type Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
-import { decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 
 /** A message that is ready to leave. */
@@ -45,13 +44,10 @@ export class ClientOutbox implements Outbox {
     }
   }
 
-  send(target: Target, handler: DeployedHandler, written: unknown, isNarrowed = false): Routed | string {
+  send(target: Target, handler: DeployedHandler, written: unknown): Routed | string {
     const { input, shapes } = handler;
     const payload = encodePayload(written, shapes.writing);
     const mismatch = input?.read(this.#self.role, payload).problem;
-    // TypeScript lets a caller pass an object with more properties than the handler declares.
-    if (mismatch !== undefined && !isNarrowed)
-      return this.send(target, handler, input?.narrow(decodePayload(payload), true), true);
     const problem = mismatch ?? findVariantProblem(handler, written);
     if (problem !== undefined) return printRejection(printLogical(this.#self), target.role, handler.message, problem);
     if (findSizeProblem(payload, "external") !== undefined) return "its payload is too large";

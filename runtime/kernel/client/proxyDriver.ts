@@ -50,7 +50,7 @@ export function deployProxies(options: ProxyDriverOptions): Deployment {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass }));
     const isRelayed = options.relay !== undefined;
-    return [external.name, { ...external, issuesOperations: isRelayed, isRelayed, components }];
+    return [external.name, { ...external, issuesOperations: isRelayed, components }];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };
 }

@@ -496,7 +496,9 @@ export class ComponentHost {
     const { fields } = this.#membrane;
     this.#ownership?.protectShared(fields());
     checkEmpty(instance, fields(), this.#routes.route?.startsEmpty ?? []);
-    const recovered = this.#durability?.recover(initialTrimmer(deployment.table, instance)) ?? false;
+    // An earlier version may have stored frozen payloads that this one changes.
+    const thaws = [...this.#routes.role.handlers.values()].some(({ shapes }) => shapes.reading.isWritable);
+    const recovered = this.#durability?.recover(initialTrimmer(deployment.table, instance), thaws) ?? false;
     const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
     if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
     this.#ownership?.protect(fields());

@@ -63,7 +63,7 @@ export class HostOutbox implements Outbox {
     this.sender = options.instance.node;
   }
 
-  /** Selects a decoder. NaN is rejected except in forwards, which the node computed itself, and at external roles. */
+  /** Selects a decoder. Nothing is rejected in forwards, which the node computed itself, or at external roles. */
   decoderOf(handler: string, isForwarded: boolean): (payload: Uint8Array) => unknown {
     const decode = this.#role.external || isForwarded ? decodePayload : decodeMessage;
     const reading = this.#role.handlers.get(handler)?.shapes.reading;
@@ -136,7 +136,7 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
-  #send(target: Target, handler: DeployedHandler, payload: unknown, isNarrowed = false): void {
+  #send(target: Target, handler: DeployedHandler, payload: unknown): void {
     if (this.#messages === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
@@ -146,13 +146,9 @@ export class HostOutbox implements Outbox {
     const sending = this.#host.coordination?.sendingOf?.(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
-    const { name: role, external, isRelayed } = this.#role;
+    const { name: role, external } = this.#role;
     const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
-    if (problem !== undefined) {
-      if (!external || isRelayed === true || isNarrowed) this.#reject(target, handler.message, problem);
-      else this.#send(target, handler, input?.narrow(decodePayload(encoded), false), true);
-      return;
-    }
+    if (problem !== undefined) return this.#reject(target, handler.message, problem);
     const unknownVariant = findVariantProblem(handler, payload);
     if (unknownVariant !== undefined) return this.#reject(target, handler.message, unknownVariant);
     const reason = findSizeProblem(encoded, internal ? "forward" : external ? "external" : "server");
@@ -176,9 +172,9 @@ export class HostOutbox implements Outbox {
     if (stamped !== undefined) this.#messages.push(stamped);
   }
 
-  #encode({ role }: Target, { message, shapes, internal }: DeployedHandler, payload: unknown): Uint8Array {
+  #encode({ role }: Target, { message, shapes }: DeployedHandler, payload: unknown): Uint8Array {
     try {
-      return encodePayload(payload, shapes.writing, internal);
+      return encodePayload(payload, shapes.writing);
     } catch (error) {
       if (error instanceof PayloadError && !this.#role.external)
         this.#unencoded ??= {

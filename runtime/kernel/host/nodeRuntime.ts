@@ -2,7 +2,7 @@
 import type { PortCalls } from "../parts/asyncPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
-import { describeError } from "../system/replies.ts";
+import { describeError } from "../system/errors.ts";
 import type { InputSource } from "../scope/inputs.ts";
 import { LANGUAGE_ERRORS } from "./thrownErrors.ts";
 import { describeHandler } from "../wire/reservedHandlers.ts";

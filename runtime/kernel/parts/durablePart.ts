@@ -39,10 +39,11 @@ export interface ActivationLog {
    * for that snapshot, because the recovered records may never have been synced.
    *
    * @param trim See `DurableState.restore`.
+   * @param thaws Restores frozen records as writable ones.
    * @returns whether an earlier incarnation left any records.
    * @throws Error when the log is damaged, or does not fit the class.
    */
-  recover(trim?: (field: string, initial: unknown) => boolean): boolean;
+  recover(trim?: (field: string, initial: unknown) => boolean, thaws?: boolean): boolean;
   begin(): void;
   /** Records that the running activation handles a one-shot timer. */
   timerFired(): void;

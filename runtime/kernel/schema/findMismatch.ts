@@ -31,12 +31,13 @@ export interface Mismatch {
  * - `data`: plain data, which may have undeclared properties, any depth, and cycles.
  * - `message`: plain data without undeclared properties, which a handler could copy into its state or confuse with
  *   another member of a union. An opaque type has no such values.
+ * - `open`: a message that may have undeclared properties.
  * - `argument`: plain data that may have undeclared properties, and collaborators. A collaborator cannot be copied, so
  *   its type must have a method and expose no mutable data.
  * - `analysed`: an argument of a rewritten role. It must hold nothing that the compiler's description of its type
  *   lacks, so whatever the type leaves open must be plain data.
  */
-export type Strictness = "data" | "message" | "argument" | "analysed";
+export type Strictness = "data" | "message" | "open" | "argument" | "analysed";
 
 /** Returns undefined when the value has the type. */
 export type Validator = (value: unknown) => Mismatch | undefined;
@@ -205,7 +206,7 @@ function compileDeclared(schema: Schema, context: Context): Validator {
     case "unknown":
       return () => undefined;
     case "opaque":
-      return where(() => context.strictness !== "message" && !isTimerSchema(schema));
+      return where(() => context.strictness !== "message" && context.strictness !== "open" && !isTimerSchema(schema));
     case "string":
       return (value) => (typeof value === "string" ? undefined : fail(value));
     case "number":

@@ -19,8 +19,7 @@ import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { MessageShapes } from "../wire/codec/messageShapes.ts";
 import { compileAcceptor } from "./compileAcceptor.ts";
 import { createValidator, findMismatch } from "./findMismatch.ts";
-import { printMismatch, quote } from "./printMismatch.ts";
-import { withoutUndeclared } from "./withoutUndeclared.ts";
+import { printMismatch } from "./printMismatch.ts";
 
 /**
  * Thrown at the send statement of an external role when the handler does not accept the message. The error's message
@@ -43,13 +42,6 @@ export interface InputRules {
   findSenderProblem(role: string): string | undefined;
   /** Returns the reason why the handler does not accept a server's message, which may have undeclared properties. */
   findServerProblem(role: string, bytes: Uint8Array): string | undefined;
-  /**
-   * Copies a decoded payload without the properties that the handler does not declare.
-   *
-   * @param warns Emits a process warning for the names that no earlier one has listed, because a direct call would have
-   * kept the data.
-   */
-  narrow(payload: unknown, warns: boolean): unknown;
   /** Decodes and validates the payload of a message from an external role. */
   read(
     role: string,
@@ -73,7 +65,7 @@ export function createInputRules(
   if (schema === undefined || handlers === undefined) return undefined;
   const described: HandlerSchema | undefined = Object.hasOwn(handlers, handler) ? handlers[handler] : undefined;
   const declared: Schema = described?.payload ?? { kind: "undefined" };
-  const validate = createValidator(declared, schema.definitions, "message");
+  const validate = createValidator(declared, schema.definitions, shapes.facts.includes("closed") ? "message" : "open");
   let accepts: ((payload: unknown) => boolean) | undefined;
   let reads = 0;
   const senders = new Set(described?.senders);
@@ -91,12 +83,6 @@ export function createInputRules(
       const mismatch = findMismatch(declared, decodePayload(bytes, shapes.reading), schema.definitions);
       return mismatch && printMismatch("payload", mismatch);
     },
-    narrow(payload, warns) {
-      const removed = new Set<string>();
-      const narrowed = withoutUndeclared(declared, payload, schema.definitions, removed);
-      if (warns && described !== undefined) warnOfRemoved(described, `${role}.${handler}`, removed);
-      return narrowed;
-    },
     read(sender, bytes) {
       const problem = findSenderProblem(sender);
       if (problem !== undefined) return { problem };
@@ -111,24 +97,6 @@ export function createInputRules(
       }
     },
   };
-}
-
-/** Limits the warnings of a handler, because an application may pass on names that its own clients choose. */
-const MOST_REPORTED = 16;
-/** Each client has rules of its own, and an application may connect one for every request. */
-const reportedNames = new WeakMap<HandlerSchema, readonly string[]>();
-
-function warnOfRemoved(handler: HandlerSchema, subject: string, removed: ReadonlySet<string>): void {
-  const reported = reportedNames.get(handler) ?? [];
-  const unreported = [...removed].map(quote).filter((name) => !reported.includes(name));
-  const names = unreported.slice(0, MOST_REPORTED - reported.length);
-  if (names.length === 0) return;
-  reportedNames.set(handler, [...reported, ...names]);
-  process.emitWarning(`${subject} does not receive properties that its types do not declare: ${names.join(", ")}.`, {
-    code: "RIVEN_UNDECLARED_PROPERTY",
-    detail:
-      "To keep them, declare them or add `[key: string]: unknown` to the type, and run riven build. Otherwise omit them from the call.",
-  });
 }
 
 /** Generating code would slow down simulations, whose deployments see few messages. */

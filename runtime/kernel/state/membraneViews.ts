@@ -133,8 +133,7 @@ let budget = 0;
 
 /**
  * Tests whether a value is a small, deeply frozen record, as those from messages are. Such a record needs no view.
- * Collections and bytes never qualify, nor does a record with an explicitly undefined property, which no message
- * contains.
+ * Collections and bytes never qualify.
  */
 export function isImmutable(value: object): boolean {
   if (lastRead.indexOf(value) >= 0) return true;
@@ -147,7 +146,7 @@ function isFrozenThroughout(record: object): boolean {
   if (!Object.isFrozen(record)) return false;
   for (const name in record) {
     const value = (record as Readonly<Record<string, unknown>>)[name];
-    if (--budget < 0 || value === undefined) return false;
+    if (--budget < 0) return false;
     if (typeof value !== "object" || value === null) continue;
     if (Object.getPrototypeOf(value) !== Object.prototype || !isFrozenThroughout(value)) return false;
   }

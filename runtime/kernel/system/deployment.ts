@@ -2,7 +2,7 @@
  * Lays a system out for a run: its nodes, their instances, the class of each instance, and the routes of messages.
  * Every process of a run computes the same deployment, so messages can carry numbers instead of names.
  */
-import { initialInterval, isInitialTimer, type ProtocolSchema } from "../../../decorators/schema.ts";
+import { initialInterval, isInitialTimer, type PayloadFact, type ProtocolSchema } from "../../../decorators/schema.ts";
 import type { RoleClass } from "../../../decorators/binding.ts";
 import { DEFAULT_DEADLINE, describeDurable, describeRole, type Trigger } from "../../../decorators/markers.ts";
 import type { ModuleConstant } from "../constants/moduleConstant.ts";
@@ -18,6 +18,7 @@ import {
   type SealedColumns,
 } from "./coordinationLayout.ts";
 import { printInstance, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
+import { errorClassesOf, type ErrorClasses } from "./errors.ts";
 import { defaultRouting } from "./defaultRouting.ts";
 import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
 import type { HandlerRoute, KeyFunction, RoleRoutes, RoutingTable } from "../routing/routingTable.ts";
@@ -60,6 +61,7 @@ export interface DeployedAsk {
   readonly deadline: number;
   /** Returns the reason why a value does not have the declared type of the reply. */
   readonly findProblem: (value: unknown) => string | undefined;
+  readonly errors: ErrorClasses;
   /** Caches the shapes of replies in this process. */
   readonly shapes: MessageShapes;
 }
@@ -125,8 +127,6 @@ export interface DeployedRole {
   readonly issuesOperations: boolean;
   /** True for an external role that admits nodes with any id. Protocols can neither count nor iterate over them. */
   readonly isOpen: boolean;
-  /** Set when a relay sends for this external role. No compiler has checked those messages. */
-  readonly isRelayed?: boolean;
   readonly components: readonly DeployedComponent[];
   readonly handlers: ReadonlyMap<string, DeployedHandler>;
   /**
@@ -176,7 +176,8 @@ export interface Deployment {
  *   the types have changed since the build.
  */
 export function deploy(declared: SystemDefinition, options: DeploymentOptions = {}): Deployment {
-  const { clients = 1, schema = declared.schema ?? options.rewritten?.schema ?? declared.rewritten?.schema } = options;
+  const { clients = 1 } = options;
+  const schema = schemaOf(declared, options);
   const system = declared.clients === undefined ? { ...declared, clients: passiveClients(schema) } : declared;
   for (const { role } of system.roles) requireAnalysed(role, options.rewritten);
   const complete = withPortNodes(system, schema);
@@ -184,9 +185,13 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
   const numbering: Numbering = { nodes: [], instances: [] };
   const roles = new Map<string, DeployedRole>();
   checkBuiltSchema(schema, options.rewritten?.schema);
+  const errors = errorClassesOf(
+    system.roles.map(({ role }) => role),
+    schema?.errors ?? [],
+  );
   for (const members of membership(complete, clients)) {
     checkMembers(members, schema, options.rewritten);
-    const role = deployRole(members, table, options.rewritten, schema, numbering);
+    const role = deployRole(members, table, options.rewritten, schema, errors, numbering);
     roles.set(role.name, { ...role, isOpen: options.open?.includes(role.name) === true });
   }
   const isAnalysed = system.roles.every(({ role }) => options.rewritten?.roles?.includes(role) === true);
@@ -203,6 +208,13 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     ...numbering,
     handlers: [...new Set([...roles.values()].flatMap(namesOnTheWire))].sort(),
   };
+}
+
+function schemaOf(system: SystemDefinition, options: DeploymentOptions): ProtocolSchema | undefined {
+  const built = options.rewritten?.schema;
+  const schema = options.schema ?? system.schema ?? built ?? system.rewritten?.schema;
+  // A schema that was derived without this rewrite's plan does not know what its proofs rely on.
+  return schema && built && schema !== built ? { ...schema, payloads: built.payloads } : schema;
 }
 
 /** Tests whether other nodes can send a message of this name to a role. */
@@ -364,6 +376,7 @@ function deployRole(
   table: RoutingTable,
   rewritten: RewrittenSystem | undefined,
   schema: ProtocolSchema | undefined,
+  errors: ErrorClasses,
   numbering: Numbering,
 ): Omit<DeployedRole, "isOpen"> {
   const { name, external } = roleOf(roleClass);
@@ -401,6 +414,10 @@ function deployRole(
   // A subclass has its own constructor, which the schema does not describe.
   const { parameters = [], rest } =
     (roleClass.name === name || classes !== undefined ? roleSchemaOf(schema, name) : undefined) ?? {};
+  // The overrides of a subclass may change any payload.
+  const isAnalysed = roleClass.name === name || classes !== undefined;
+  const factsOf = (message: string): readonly PayloadFact[] =>
+    schema?.payloads?.[`${name}.${message}`]?.filter((fact) => isAnalysed || fact !== "frozen") ?? [];
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));
   return {
     name,
@@ -408,7 +425,7 @@ function deployRole(
     external,
     issuesOperations: issuesOperations(roleClass),
     components,
-    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass)),
+    handlers: deployHandlers(name, table, components, schema, triggersOf(roleClass), factsOf, errors),
     timers: deployTimers(name, routes, roleClass, classes === undefined ? roleSchemaOf(schema, name)?.intervals : 0),
     nodes,
     configurations,
@@ -440,6 +457,8 @@ function deployHandlers(
   components: readonly DeployedComponent[],
   schema: ProtocolSchema | undefined,
   triggers: ReadonlyMap<string, Trigger>,
+  factsOf: (message: string) => readonly PayloadFact[],
+  errors: ErrorClasses,
 ): ReadonlyMap<string, DeployedHandler> {
   const routes = table.roles[role] ?? fail(`There is no route to ${role}.`);
   const indexes = new Map(components.map(({ name }, index) => [name, index]));
@@ -453,10 +472,10 @@ function deployHandlers(
     const problem = findChannelProblem(route, sealedBy);
     if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
     const to = replicated?.coordinator ?? index;
-    const shapes = new MessageShapes();
+    const shapes = new MessageShapes(internal ? undefined : factsOf(message));
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
     const trigger = internal ? undefined : triggers.get(message);
-    const ask = internal ? undefined : deployAsk(role, message, trigger, schema);
+    const ask = internal ? undefined : deployAsk(role, message, trigger, schema, errors);
     return {
       name,
       message,
@@ -487,6 +506,7 @@ function deployAsk(
   message: string,
   trigger: Trigger | undefined,
   schema: ProtocolSchema | undefined,
+  errors: ErrorClasses,
 ): DeployedAsk | undefined {
   const { reply, deadline = reply && DEFAULT_DEADLINE } = roleSchemaOf(schema, role)?.handlers[message] ?? {};
   const milliseconds = (trigger?.kind === "message" ? trigger.deadline : undefined) ?? deadline;
@@ -499,7 +519,14 @@ function deployAsk(
       : "";
     return mismatch && printMismatch("reply", mismatch) + fix;
   };
-  return { message, reply: replyHandler(message), deadline: milliseconds, findProblem, shapes: new MessageShapes() };
+  return {
+    message,
+    reply: replyHandler(message),
+    deadline: milliseconds,
+    findProblem,
+    errors,
+    shapes: new MessageShapes([]),
+  };
 }
 
 /** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */

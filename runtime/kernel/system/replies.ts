@@ -1,13 +1,13 @@
 /**
  * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the
- * instance that asked, whose payload is `{ value }` or `{ error }`.
+ * instance that asked, whose payload is `{ value }` or `{ error, class? }`.
  */
-import { ERROR_CODES } from "../../../decorators/schema.ts";
+import { copyOfError, describeError, rejectionOf } from "./errors.ts";
 import type { DeployedAsk } from "./deployment.ts";
 import type { Target } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
-import { decodeMessage } from "../wire/codec/payloadDecoder.ts";
+import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { type Outgoing, type ReplyAddress, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 
@@ -41,21 +41,19 @@ export interface Request {
  * declared type.
  */
 export function readReply(
-  { message, shapes }: DeployedAsk,
+  { message, shapes, errors }: DeployedAsk,
   from: LogicalAddress,
   payload: Uint8Array,
   findProblem?: DeployedAsk["findProblem"],
 ): Outcome {
   let problem: string | undefined;
   try {
-    const { value, error } = decodeMessage(payload, shapes.reading, HEADROOM, findProblem !== undefined) as {
-      readonly value?: unknown;
-      readonly error?: unknown;
-    };
-    if (error !== undefined) {
-      const { message: text, ...rest } = describeError(error);
-      return { error: Object.assign(new Error(text), rest) };
-    }
+    const reply =
+      findProblem === undefined
+        ? decodePayload(payload, shapes.reading)
+        : decodeMessage(payload, shapes.reading, HEADROOM, true);
+    const { value, error, class: name } = reply as { readonly [property: string]: unknown };
+    if (error !== undefined) return { error: copyOfError(error, errors.get(name)) };
     problem = findProblem?.(value);
     if (problem === undefined) return { value };
   } catch (error) {
@@ -72,30 +70,11 @@ export function readReply(
 export function replyTo({ ask, asker, address }: Request, from: DeployedNode, outcome: Outcome): Outgoing | undefined {
   const payload =
     "error" in outcome
-      ? encodePayload({ error: describeError(outcome.error) })
+      ? encodePayload(rejectionOf(outcome.error, ask.errors))
       : encodePayload(outcome, ask.shapes.writing);
   // The text omits the size, because a partition knows only that of its own fragment.
   if (payload.length > MAX_PAYLOAD_BYTES)
     throw new RangeError(`The reply exceeds the limit of ${String(MAX_PAYLOAD_BYTES)} bytes.`);
   const destination = address && asker.instances[address.component]?.[address.partition];
   return destination && { destination, handler: ask.reply, from, payload, internal: false, ask: address };
-}
-
-const LONGEST_TEXT = 10_000;
-
-/** Selects what the asker learns about an error. A stack would reveal paths, and differ between components. */
-export function describeError(error: unknown): { readonly name: string; readonly message: string } {
-  const properties = Object(error) as { readonly [property: string]: unknown };
-  const { name, message } = properties;
-  const textOf = (text: unknown, otherwise: string): string =>
-    (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
-  const codes = ERROR_CODES.flatMap((key): readonly (readonly [string, unknown])[] => {
-    const code = properties[key];
-    return typeof code === "string" ? [[key, textOf(code, "")]] : Number.isFinite(code) ? [[key, code]] : [];
-  });
-  return {
-    name: textOf(name, "Error"),
-    message: textOf(message, Object(error) === error ? "" : String(error)),
-    ...Object.fromEntries(codes),
-  };
 }

@@ -2,7 +2,8 @@
 import { type Deployment, receives } from "../../kernel/system/deployment.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import type { ClientMessage } from "../../kernel/client/proxyDriver.ts";
-import { describeError, type Outcome } from "../../kernel/system/replies.ts";
+import { dataOfError } from "../../kernel/system/errors.ts";
+import type { Outcome } from "../../kernel/system/replies.ts";
 import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "./taggedJson.ts";
 
 /** The protocol version, which a client may require in its hello. */
@@ -68,7 +69,9 @@ export function readMessage(deployment: Deployment, line: string, send: (line: o
     throw new InvalidLineError(`"request" must be a string or a number`);
   const onOutcome = (outcome: Outcome): void => {
     const result =
-      "error" in outcome ? { rejection: describeError(outcome.error) } : { reply: toTaggedJson(outcome.value) };
+      "error" in outcome
+        ? { rejection: toTaggedJson(dataOfError(outcome.error)) }
+        : { reply: toTaggedJson(outcome.value) };
     send({ from: to, handler, request, ...result });
   };
   try {

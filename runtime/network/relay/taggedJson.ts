@@ -20,6 +20,7 @@ const NUMBERS: ReadonlyMap<string, number> = new Map([
   ["Infinity", Infinity],
   ["-Infinity", -Infinity],
   ["-0", -0],
+  ["NaN", NaN],
 ]);
 
 /** Converts a payload to a value for `JSON.stringify`. */
@@ -56,9 +57,7 @@ function objectToJson(value: object): unknown {
       return (value as readonly unknown[]).map(toTaggedJson);
     case "record":
     case "other": {
-      // An undefined property is equivalent to an absent one.
-      const properties = Object.entries(value).filter(([, content]) => content !== undefined);
-      const record = recordOf(properties.map(([name, content]) => [name, toTaggedJson(content)]));
+      const record = recordOf(Object.entries(value).map(([name, content]) => [name, toTaggedJson(content)]));
       return tagOf(record) === undefined ? record : { $record: record };
     }
   }

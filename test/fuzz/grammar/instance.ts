@@ -80,17 +80,12 @@ export function inInterpreter(program: FuzzedProgram, ir: Program, options: RunO
 
 const payloads = new Map<string, () => unknown>();
 
-/** Returns a fresh payload, frozen as the runtime delivers it. */
+/** Returns a fresh payload. */
 export function payloadOf({ payload }: Message): Fields {
   if (payloads.size > 1000) payloads.clear();
   const make = payloads.get(payload) ?? compileFunction([], `return ${payload};`);
   payloads.set(payload, make);
-  const freeze = (value: unknown): unknown => {
-    if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
-    Object.values(value).forEach(freeze);
-    return Object.freeze(value);
-  };
-  return freeze(make()) as Fields;
+  return make() as Fields;
 }
 
 function sent(message: string, to: string, { site, value }: Fields = {}): Sent {

@@ -8,7 +8,8 @@ const HANDLERS: Readonly<Record<string, string>> = {
   "a loop whose variable a closure captures": "for (let i = 0; i < 2; i++) (() => i)(); this.seen.add(m.k);",
   "a field that only opaque code writes":
     "const all: (() => void)[] = []; for (const x of m.k) all.push(() => void this.seen.add(x)); for (const f of all) f();",
-  "a push of no elements onto a frozen array": "m.numbers.push(...([] as number[]));",
+  "a push of no elements onto a frozen array": "(Object.freeze(m.numbers) as number[]).push(...([] as number[]));",
+  "a payload that changes between two reads": "this.seen.add(m.k); (m as { k: string }).k += 1; this.seen.add(m.k);",
   "two elements of a slice": "const x = m.entries.slice(0, 2); void [x[0]?.name, x[1]?.name];",
   "two elements of a list that a loop fills":
     "const x: Entry[] = []; for (const y of m.entries) { void [x[0]?.name, x[1]?.name]; x.push(y); }",

@@ -269,9 +269,9 @@ describe("requests", () => {
       ),
     );
 
-  it("are rejected with the HTTP status of the error, and without its other properties", () => {
-    const [stage, sent] = [new Stage(), { name: "Busy", message: "later", status: 429, statusCode: 503 }];
-    stage.ask(() => Promise.reject(Object.assign(new Error(), sent, { code: {}, secret: "s" })));
+  it("are rejected with the data of the error", () => {
+    const [stage, sent] = [new Stage(), { name: "Busy", message: "later", status: 429, statusCode: 503, code: {} }];
+    stage.ask(() => Promise.reject(Object.assign(new Error(), sent)));
     expect(stage.payloadsOf("answer@reply")).toEqual([{ error: sent }]);
   });
 
@@ -284,7 +284,7 @@ describe("requests", () => {
     expect([stage.said, stage.clock.pending]).toEqual([
       [
         ["Missing", "gone", "E1"],
-        [{ n: 1 }, true],
+        [{ n: 1 }, false],
       ],
       [],
     ]);

@@ -14,7 +14,7 @@ import { HIDDEN } from "../../../decorators/ambient.ts";
  * the whole heap.
  */
 export const LOADED_MODULES = `
-const { Array, Date, Set } = globalThis;
+const { Array, Date, Error, Set } = globalThis;
 const types = globalThis.process?.getBuiltinModule?.("node:util").types;
 const defined = new WeakMap(), loaded = new WeakMap(), scopes = new WeakMap(), refusals = new WeakMap();
 const itemsOf = (object) => {
@@ -38,11 +38,20 @@ const isRecordable = (value) => {
   return loaded.has(valueAt(value, "constructor") ?? valueAt(prototype, "constructor"));
 };
 const isObject = (value) => Object(value) === value;
+const errors = new WeakMap();
+let latestErrors = new Map();
+const recordErrors = (scope) => {
+  const classes = [...scope].filter(([, value]) => typeof value === "function" && defined.has(value) && !errors.has(value));
+  const own = classes.map(([name, { prototype }]) => [name, prototype]).filter(([, prototype]) => prototype instanceof Error);
+  if (own.length > 0) latestErrors = new Map([...latestErrors, ...own]);
+  for (const [, value] of classes) errors.set(value, latestErrors);
+};
 const record = (variables) => {
   const scope = new Map();
   for (const [name, read] of variables) try { scope.set(name, read()); } catch {}
   const exported = contentOf(Object(scope.get("exports")));
   exported.names.forEach((name, index) => scope.has(name) || scope.set(name, exported.values[index]));
+  recordErrors(scope);
   const reached = new Set([...scope.values(), ...exported.values].filter(isObject));
   for (const value of reached) scopes.set(value, [...(scopes.get(value) ?? []), scope]);
   for (const value of reached) {
@@ -51,7 +60,7 @@ const record = (variables) => {
     for (const part of loaded.get(value).values) if (isObject(part)) reached.add(part);
   }
 };
-ambient.modules = { defined, loaded, scopes, refusals, contentOf };
+ambient.modules = { defined, loaded, scopes, refusals, errors, contentOf };
 ambient.end = (variables) => void (types && record(variables));
 ambient.define = (target) => { if (types) for (const owner of [target, target.prototype]) defined.set(owner, contentOf(owner)); };
 ambient.writable = (object) => (refusals.get(object)?.(), object);`;

@@ -8,7 +8,7 @@ import type { Term } from "../../../model/term.ts";
 import { isAlwaysOfType, payloadShapeOf } from "./payloadPaths.ts";
 
 /**
- * Tests whether a value cannot be NaN: it is message data, which `decodeMessage` checks, or a constant, or is derived
+ * Tests whether a value cannot be NaN: it is message data, which the runtime checks, or a constant, or is derived
  * from these by operations that cannot produce NaN.
  */
 export function isNeverNaN(term: Term): boolean {

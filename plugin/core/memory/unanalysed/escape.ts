@@ -2,14 +2,7 @@
 import { consequence } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { isClassOrPrototype } from "../../domain/classes.ts";
-import {
-  holdsCode,
-  isClassPrototype,
-  reachable,
-  type Escape,
-  type HeapObject,
-  isFrozenMessage,
-} from "../../domain/heap.ts";
+import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
 import { type Binding, type Closure, type Data, type Value } from "../../domain/values.ts";
 import type { Slot } from "../../ir/ir.ts";
@@ -156,7 +149,12 @@ function exposeObject(run: Activation, object: HeapObject, cause: Escape): void 
     return;
   }
   const isPrototype = isClassPrototype(object) && [...object.properties.values()].every(holdsCode);
-  if (kind === "accessor" || isPrototype || isFrozenMessage(object)) return;
+  if (kind === "accessor" || isPrototype) return;
+  if (object.origin === "message") {
+    // The running handler is opaque, and the next message is a new object. Only a stored one concerns other handlers.
+    if (object.flags.has("shared") && !object.flags.has("undeclared")) run.heap.markWritten(object, undefined);
+    return;
+  }
   run.heap.markEscaped(object, cause);
   run.heap.markWritten(object, undefined);
 }

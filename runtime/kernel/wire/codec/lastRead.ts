@@ -1,7 +1,7 @@
 /**
- * Caches the byte ranges of the small records in the most recently decoded payload, and of one batch: an array of such
- * records. Handlers often forward or store these, and since they are immutable, the encoder can copy their bytes
- * instead of encoding them again.
+ * Caches the byte ranges of the small records in the most recently decoded payload, if that is frozen, and of one
+ * batch: an array of such records. Handlers often forward or store these, and since they are immutable, the encoder can
+ * copy their bytes instead of encoding them again.
  *
  * The encoder also copies the whole payload when a handler sends all of it on, as the relay of a decoupled role does:
  * `this.requester.sendPrepare({ m })`. Its byte arrays cannot be frozen, so they are compared with those that arrived.
@@ -65,7 +65,7 @@ class LastRead {
     return this.#source.subarray(this.#bounds[start], this.#bounds[end]);
   }
 
-  /** @param record A small, frozen record that contains only such records and primitives other than undefined. */
+  /** @param record A small, frozen record that contains only such records and primitives. */
   add(record: object, start: number, end: number): void {
     if (this.#count === MAX_RECORDS) return;
     this.#records[this.#count] = record;
@@ -100,7 +100,7 @@ class LastRead {
     this.#arrayStarts[this.#arrayCount++] = start;
   }
 
-  /** Call it for any other part that can change, and for `undefined`, which only some messages keep. */
+  /** Call it for any other part that can change. */
   exclude(): void {
     this.#isCopyable = false;
   }

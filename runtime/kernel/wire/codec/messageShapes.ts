@@ -1,3 +1,4 @@
+import type { PayloadFact } from "../../../../decorators/schema.ts";
 import { DecodingSite } from "./payloadDecoder.ts";
 import { EncodingSite } from "./payloadEncoder.ts";
 
@@ -5,4 +6,10 @@ import { EncodingSite } from "./payloadEncoder.ts";
 export class MessageShapes {
   readonly writing = new EncodingSite();
   readonly reading = new DecodingSite();
+
+  /** @param facts The default suits forwards, which no code changes. */
+  constructor(readonly facts: readonly PayloadFact[] = ["frozen"]) {
+    this.reading.isWritable = !facts.includes("frozen");
+    this.reading.keepsNaN = !facts.includes("ordered");
+  }
 }

@@ -1,6 +1,6 @@
 /**
- * Decodes the CBOR subset that {@link encodePayload} writes. Results are fresh and deeply frozen, except that typed
- * arrays cannot be frozen and are only copied.
+ * Decodes the CBOR subset that {@link encodePayload} writes. Results are fresh, and deeply frozen unless their site is
+ * writable. Typed arrays cannot be frozen, and are only copied.
  */
 import { asciiText } from "./asciiText.ts";
 import { haveCollisions, LONGEST_CHAIN, LONGEST_HASHED_TEXT } from "./collidingKeys.ts";
@@ -22,7 +22,14 @@ const REMEMBERED_NAMES = 1024;
 
 // Decoding is synchronous and not reentrant, so one shared cursor avoids allocation. `source` ends where the payload
 // ends.
-const from: Cursor = { source: new Uint8Array(0), position: 0, weight: 0, headroom: 0, isUntrusted: false };
+const from: Cursor = {
+  source: new Uint8Array(0),
+  position: 0,
+  weight: 0,
+  headroom: 0,
+  isUntrusted: false,
+  freezes: true,
+};
 
 interface Cursor {
   source: Uint8Array;
@@ -34,11 +41,13 @@ interface Cursor {
   weight: number;
   headroom: number;
   isUntrusted: boolean;
+  freezes: boolean;
 }
 
 const HEAVY = FEW_PROPERTIES + 1;
 
 let notANumberCount = 0;
+let invalidDateCount = 0;
 
 const float = new Float64Array(1);
 const floatBytes = new Uint8Array(float.buffer);
@@ -46,11 +55,11 @@ const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 const names: (string | undefined)[] = new Array<string | undefined>(REMEMBERED_NAMES).fill(undefined);
 
 /**
- * Decodes a payload for a handler, and rejects NaN. NaN is unordered, so a maximum or threshold over it would depend on
- * arrival order. The compiler relies on numbers in messages being totally ordered.
+ * Decodes a payload for a server. It rejects an invalid date, because the analysis assumes that `toISOString` succeeds.
+ * Unless the site keeps NaN, it rejects that too: a maximum or a threshold over NaN would depend on arrival order.
  *
  * @param headroom The number of levels by which the payload must stay below the nesting limit.
- * @throws PayloadError when the bytes are not exactly one payload, or contain NaN.
+ * @throws PayloadError when the bytes are not exactly one payload, or contain such a value.
  */
 export function decodeMessage(
   bytes: Uint8Array,
@@ -62,9 +71,10 @@ export function decodeMessage(
     validated.bytes = undefined;
     return validated.payload;
   }
-  const before = notANumberCount;
+  notANumberCount = invalidDateCount = 0;
   const payload = decodePayload(bytes, site, headroom, isUntrusted);
-  if (notANumberCount > before) throw notANumber(payload);
+  if (notANumberCount > 0 && site?.keepsNaN !== true) throw notANumber(payload);
+  if (invalidDateCount > 0) throw new PayloadError("payload holds an invalid Date. Send null, or omit it.");
   return payload;
 }
 
@@ -77,9 +87,9 @@ export function offerDecoded(bytes: Uint8Array, payload: unknown): void {
 const validated: { bytes: Uint8Array | undefined; payload: unknown } = { bytes: undefined, payload: undefined };
 
 /**
- * Decodes a payload into a fresh, deeply frozen value.
+ * Decodes a payload into a fresh value.
  *
- * @param site Learns the payload's shape, which affects only speed. If it is given, `bytes` must not change until the
+ * @param site Learns the payload's shape, and may make it writable. If it is given, `bytes` must not change until the
  *   next payload is decoded.
  * @param isUntrusted Rejects colliding keys. A forward or a log record must decode whatever keys it has.
  * @throws PayloadError when the bytes are not exactly one payload.
@@ -88,13 +98,14 @@ export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom =
   validated.bytes = undefined;
   from.headroom = headroom;
   from.isUntrusted = isUntrusted;
+  from.freezes = site?.isWritable !== true;
   from.source = bytes;
   from.position = 0;
   from.weight = 0;
   lastRead.begin(bytes, headroom);
   const value = read(headroom, site);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
-  if (site !== undefined) lastRead.end(value);
+  if (site !== undefined && from.freezes) lastRead.end(value);
   return value;
 }
 
@@ -103,6 +114,10 @@ type RecordReader = (depth: number, site: DecodingSite) => object;
 
 /** A site whose decoded records mostly have one shape: a message type, or a property of one. */
 export class DecodingSite extends LearnedShapes<RecordReader> {
+  /** The site of a whole payload decides these two for all of its parts. */
+  isWritable = false;
+  keepsNaN = false;
+
   constructor(allowance?: Allowance) {
     super(makeRecordReader, allowance);
   }
@@ -130,14 +145,18 @@ function makeRecordReader(names: readonly string[], allowance: Allowance): Recor
   };
   const sites = Object.fromEntries(properties.map(({ site }) => [site, new DecodingSite(allowance)]));
   return compile(
-    { from, read, readString, readOther, freeze: Object.freeze, ...sites },
+    { from, read, readString, readOther, finish, ...sites },
     `(depth, site) => {
       const { source } = from;
       let position;
       ${reads.join("\n")}
-      return freeze({ ${properties.map(({ name, value }) => `${JSON.stringify(name)}: ${value}`).join(", ")} });
+      return finish({ ${properties.map(({ name, value }) => `${JSON.stringify(name)}: ${value}`).join(", ")} });
     }`,
   ) as RecordReader | undefined;
+}
+
+function finish(container: object): object {
+  return from.freezes ? Object.freeze(container) : container;
 }
 
 function read(depth: number, site: DecodingSite | undefined): unknown {
@@ -183,8 +202,6 @@ function readSimple(first: number): unknown {
     case 0xf6:
       return null;
     case 0xf7:
-      from.weight += HEAVY;
-      lastRead.exclude();
       return undefined;
     case 0xfb:
       return readFloat();
@@ -196,7 +213,7 @@ function readSimple(first: number): unknown {
 function readArray(length: number, depth: number, site: DecodingSite | undefined): unknown {
   enter(depth);
   const array: unknown[] = [];
-  let bounds = length > 1 && site !== undefined ? [from.position] : undefined;
+  let bounds = length > 1 && site !== undefined && from.freezes ? [from.position] : undefined;
   for (let i = 0; i < length; i++) {
     const { weight } = from;
     array.push(read(depth + 1, site));
@@ -205,7 +222,7 @@ function readArray(length: number, depth: number, site: DecodingSite | undefined
     else bounds = undefined;
   }
   if (bounds !== undefined) lastRead.addBatch(array, bounds);
-  return Object.freeze(array);
+  return finish(array);
 }
 
 function readRecord(first: number, depth: number, site: DecodingSite | undefined): unknown {
@@ -217,7 +234,7 @@ function readRecord(first: number, depth: number, site: DecodingSite | undefined
   if (known !== undefined) {
     const record = known(depth, site);
     from.weight += length;
-    if (from.weight - weight <= FEW_PROPERTIES) lastRead.add(record, position - 1, from.position);
+    if (from.freezes && from.weight - weight <= FEW_PROPERTIES) lastRead.add(record, position - 1, from.position);
     return record;
   }
   const record = readProperties({}, length, depth);
@@ -225,7 +242,7 @@ function readRecord(first: number, depth: number, site: DecodingSite | undefined
   return record;
 }
 
-/** Reads the remaining `length` properties into `record`, and freezes it. */
+/** Reads the remaining `length` properties into `record`. */
 function readProperties(record: Record<string, unknown>, length: number, depth: number): object {
   from.weight += HEAVY;
   for (let i = 0; i < length; i++) {
@@ -239,7 +256,7 @@ function readProperties(record: Record<string, unknown>, length: number, depth: 
     if (name === "__proto__") defineOwn(record, name, value);
     else record[name] = value;
   }
-  return Object.freeze(record);
+  return finish(record);
 }
 
 function readTaggedName(first: number): string {
@@ -276,11 +293,13 @@ function readTagged(tag: number, depth: number, site: DecodingSite | undefined):
       return -1n - readMagnitude();
     case TAG_SET: {
       const length = readHeadOf(4);
-      return frozenSet(screened(readMembers(length, depth), length, (member) => member));
+      const members = screened(readMembers(length, depth), length, (member) => member);
+      return from.freezes ? frozenSet(members) : new Set(members);
     }
     case TAG_MAP: {
       const length = readHeadOf(5);
-      return frozenMap(screened(readEntries(length, depth, site), length, ([key]) => key));
+      const entries = screened(readEntries(length, depth, site), length, ([key]) => key);
+      return from.freezes ? frozenMap(entries) : new Map(entries);
     }
     case TAG_WTF8:
       return readWtf8();
@@ -305,8 +324,8 @@ function readDate(): Date {
   const seconds = major < 2 || major === 7 ? read(0, undefined) : undefined;
   if (typeof seconds !== "number") throw malformed("a date is not a number");
   const date = dateOfSeconds(seconds);
-  if (Number.isNaN(date.getTime())) notANumberCount++;
-  return date;
+  if (Number.isNaN(date.getTime())) invalidDateCount++;
+  return from.freezes ? date : new Date(date);
 }
 
 function* readMembers(length: number, depth: number): Iterable<unknown> {

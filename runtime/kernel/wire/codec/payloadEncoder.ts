@@ -35,7 +35,6 @@ class Cursor {
   start = 0;
   position = 0;
   busy = false;
-  keepsUndefined = false;
   keepsNaN = false;
 }
 
@@ -53,12 +52,10 @@ const utf8 = new TextEncoder();
  * Encodes a payload. The returned bytes are never overwritten, so the caller may retain them.
  *
  * @param site Learns the payload's shape, which affects only speed.
- * @param keepsUndefined Writes the properties whose value is undefined. A forward needs them, because it carries local
- *   values, for which `in` and spreads must behave as before.
  * @throws PayloadError with the path of the first value that is not plain data.
  */
-export function encodePayload(payload: unknown, site?: EncodingSite, keepsUndefined = false): Uint8Array {
-  begin(keepsUndefined);
+export function encodePayload(payload: unknown, site?: EncodingSite): Uint8Array {
+  begin();
   try {
     write(payload, 0, site);
   } catch (error) {
@@ -70,10 +67,9 @@ export function encodePayload(payload: unknown, site?: EncodingSite, keepsUndefi
   return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
-function begin(keepsUndefined: boolean, keepsNaN = false): void {
+function begin(keepsNaN = false): void {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
-  out.keepsUndefined = keepsUndefined;
   out.keepsNaN = keepsNaN;
   out.start = out.position;
 }
@@ -123,7 +119,7 @@ export const items = {
  * keeps its bits, because code can read those of a restored number, with `writeDoubleLE` for example.
  */
 export function encodeItems(produce: () => void): Uint8Array {
-  begin(false, true);
+  begin(true);
   try {
     produce();
   } catch (error) {
@@ -141,7 +137,7 @@ export function resetEncoder(): void {
 }
 
 /**
- * Writes a record of a learned shape. Returns false if the record has other properties or an undefined one.
+ * Writes a record of a learned shape. Returns false if the record has other properties.
  *
  * The writer does not check for accessors, which would cost more than the encoding itself. The records from which it
  * was learned had none. If a later record has one, the accessor's result is sent.
@@ -175,7 +171,6 @@ function makeRecordWriter(names: readonly string[], allowance: Allowance): Recor
     `(record, names, depth) => {
       if (${isOther}) return false;
       const ${values};
-      if (${properties.map(({ value }) => `${value} === undefined`).join(" || ")}) return false;
       let slab, position;
       ${writes.join("\n")}
       return true;
@@ -250,18 +245,12 @@ function writeRecord(value: Readonly<Record<string, unknown>>, depth: number, si
   if (site?.codeFor(names.length)?.(value, names, depth) === true) return;
   // The accessors of an instance in the state may be those of the membrane.
   const declared = (value as { readonly [VIEWED]?: object })[VIEWED] ?? value;
-  let present = 0;
+  for (const name of names) if (Object.getOwnPropertyDescriptor(declared, name)?.get !== undefined) throw REFUSED;
+  site?.learn(names);
+  writeHead(0xa0, names.length);
   for (const name of names) {
-    if (Object.getOwnPropertyDescriptor(declared, name)?.get !== undefined) throw REFUSED;
-    if (value[name] !== undefined) present++;
-  }
-  if (present === names.length) site?.learn(names);
-  writeHead(0xa0, out.keepsUndefined ? names.length : present);
-  for (const name of names) {
-    const property = value[name];
-    if (property === undefined && !out.keepsUndefined) continue;
     writeText(name);
-    write(property, depth + 1, undefined);
+    write(value[name], depth + 1, undefined);
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Prints plain data canonically, so that two values print alike exactly when the language considers them equal.
- * Property order and undefined properties are ignored, but the order of a Map or Set is not.
+ * Property order is ignored, but the order of a Map or Set is not.
  */
 import { isDate } from "./dates.ts";
 export function printPayload(value: unknown): string {
@@ -31,7 +31,7 @@ function print(
     return `Map { ${printList([...value], ([key, entry]) => `${inner(key)} => ${inner(entry)}`)} }`;
   if (value instanceof Set) return `Set { ${printList([...value], inner)} }`;
   if (Array.isArray(value)) return `[${printList(value, inner)}]`;
-  const properties = arrange(Object.entries(value).filter(([, property]) => property !== undefined));
+  const properties = arrange(Object.entries(value));
   return properties.length === 0
     ? "{}"
     : `{ ${printList(properties, ([name, property]) => `${printName(name)}: ${inner(property)}`)} }`;

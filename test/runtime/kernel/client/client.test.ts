@@ -143,20 +143,10 @@ describe("an embedded system without a load driver", () => {
     return client.ask(counter.Counters, "counters", "increment", { name: name as string });
   };
 
-  it("warns once of each property that it removes, up to a limit", async () => {
+  it("accepts an object of a wider type", async () => {
     running = await start(program);
-    const warn = jest.spyOn(process, "emitWarning").mockImplementation();
-    const callWith = (extra: object) =>
-      running.connect(counter.Client).ask(counter.Counters, "counters", "increment", { name: "a", ...extra });
-    for (const extra of [{}, { absent: undefined }, { title: "", body: "" }, { title: "" }, { title: "", "a\nb": 1 }])
-      await callWith(extra);
-    expect(warn.mock.calls.map(([message]) => message)).toEqual([
-      'Counters.increment does not receive properties that its types do not declare: "title", "body".',
-      'Counters.increment does not receive properties that its types do not declare: "a\\nb".',
-    ]);
-    for (let index = 0; index < 30; index++) await callWith({ [index]: 0 });
-    expect(warn).toHaveBeenCalledTimes(15);
-    warn.mockRestore();
+    const wider = { name: "a", title: "" };
+    expect(await running.connect(counter.Client).ask(counter.Counters, "counters", "increment", wider)).toBe(1);
   });
 
   it("keeps durable state in its partitions across starts", async () => {

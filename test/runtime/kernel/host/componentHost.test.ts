@@ -98,8 +98,13 @@ describe("an activation", () => {
     expect(bank.emitted[0]?.map(({ payload }) => decodePayload(payload))).toEqual([{ list: [1] }, { list: [1, 99] }]);
   });
 
+  it("may change its message", () => {
+    const bank = host(asWritten, "Bank/bank#main.0");
+    bank.host.deliver(message("spoil", { list: [] }));
+    expect(bank.failures).toEqual([]);
+  });
+
   it.each([
-    ["changes its message", "spoil", { list: [] }, /not extensible/],
     ["sends a reference", "sendRef", undefined, /payload\.list\[0\] is a reference to a node/],
     ["returns a native promise", "wait", undefined, /riven\/register/],
   ])("fails when the handler %s", (_, handler, payload, reason) => {

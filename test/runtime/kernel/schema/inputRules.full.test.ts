@@ -45,7 +45,7 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     ["Names.claim", { name: 1 }, NUMBER_AS_NAME],
     ["Names.claim", undefined, "payload is missing, but must be an object"],
     ["Names.claim", { name: { toString: 1 } }, "payload.name is an object"],
-    ["Names.claim", { name: "1", rank: NaN }, "payload.rank is NaN"],
+    ["Names.claim", { name: "1", admin: true }, "payload.admin is not declared"],
     [
       "Names.claim",
       { name: JSON.parse(`${"[".repeat(190)}${"]".repeat(190)}`) as unknown },
@@ -58,10 +58,12 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     expect(result).toMatchObject({ activations: [], problems: [], rejections: [expect.stringContaining(problem)] });
   });
 
-  it("accepts optional properties and no payload, and sends only the declared properties of a driver's object", () => {
-    const result = run(["a", "Directory.reset"], ["a", "Names.claim", { name: "1", rank: 2, admin: true }]);
+  it("accepts optional properties, no payload, and NaN where no proof excludes it", () => {
+    const result = run(["a", "Directory.reset"], ["a", "Names.claim", { name: "1", rank: NaN }]);
     expect(result.rejections).toEqual([]);
-    expect(receivedBy(result, "a")).toEqual([["claimed", { name: "1", first: true, heard: '{"name":"1","rank":2}' }]]);
+    expect(receivedBy(result, "a")).toEqual([
+      ["claimed", { name: "1", first: true, heard: '{"name":"1","rank":null}' }],
+    ]);
   });
 
   it("drops the message of a server that the handler does not name, and completes the activation", () => {

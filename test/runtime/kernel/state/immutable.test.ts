@@ -16,7 +16,7 @@ it.each<readonly [what: string, value: object, immutable: boolean]>([
   ["a frozen record around an unfrozen one", freeze({ a: {} }), false],
   ["a frozen record around a collection", freeze({ a: freeze(new Map()) }), false],
   ["a frozen record with bytes", freeze({ a: new Uint8Array(1) }), false],
-  ["a frozen record that lacks a value", freeze({ a: undefined }), false],
+  ["a frozen record that lacks a value", freeze({ a: undefined }), true],
   ["a frozen array", freeze([1]), false],
   ["an instance of a class", freeze(new Error("x")), false],
   [
@@ -54,9 +54,10 @@ class Idle extends Writer {
   written(): void {}
 }
 
-it("keeps a received record intact and immutable, even across a crash", () => {
+it("keeps a frozen payload intact and immutable, even across a crash", () => {
   const deployment = deploy(system({ name: "archive", roles: [instances(Archive, 1)], clients: { driver: Idle } }), {
     clients: 1,
+    schema: { roles: {}, definitions: {}, payloads: { "Archive.keep": ["frozen"], "Archive.forge": ["frozen"] } },
   });
   const [instance] = deployment.instances;
   const client = deployment.nodes.find(({ role }) => role === "Writer");

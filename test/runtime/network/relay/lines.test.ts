@@ -14,7 +14,10 @@ describe("tagged JSON", () => {
     [new Set(["a"]), { $set: ["a"] }],
     [-Infinity, { $number: "-Infinity" }],
     [{ $set: [1] }, { $record: { $set: [1] } }],
-    [{ a: undefined, b: [undefined] }, { b: [{ $undefined: true }] }],
+    [
+      { a: undefined, b: [undefined] },
+      { a: { $undefined: true }, b: [{ $undefined: true }] },
+    ],
     [
       { $a: 1, b: 2 },
       { $a: 1, b: 2 },
@@ -30,7 +33,7 @@ describe("tagged JSON", () => {
       payload: fc.oneof(
         { maxDepth: 4 },
         fc.string(),
-        fc.double({ noNaN: true }),
+        fc.double(),
         fc.bigInt(),
         fc.boolean(),
         fc.constantFrom(null, undefined),
@@ -57,7 +60,7 @@ describe("tagged JSON", () => {
     { $bytes: 1 },
     { $bigint: "1.5" },
     { $bigint: "" },
-    { $number: "NaN" },
+    { $number: "nan" },
     { $undefined: 1 },
     { $map: [[1]] },
     { $set: {} },

@@ -150,7 +150,9 @@ describe("shape learning", () => {
   it("rejects the values that the generic encoder rejects", () => {
     const { writing } = trainedOn({ id: "a", run: 1 });
     expect(() => encodePayload({ id: "a", run: () => 1 }, writing)).toThrow(/payload\.run is a function/);
-    expect(encodePayload({ id: "a", run: undefined }, writing)).toStrictEqual(encodePayload({ id: "a" }));
+    expect(encodePayload({ id: "a", run: undefined }, writing)).toStrictEqual(
+      encodePayload({ id: "a", run: undefined }),
+    );
   });
 
   it("rejects accessors until the shape is learned, and then sends their results", () => {
@@ -229,8 +231,7 @@ describe("the input of a client, which is decoded before it is validated,", () =
 
 describe("a payload that is sent on whole", () => {
   const work = { id: "t1", work: { "participant-1": Uint8Array.of(1, 2, 3) } };
-  const receive = <T>(payload: T, keepsUndefined = false): T =>
-    decodeMessage(encodePayload(payload, undefined, keepsUndefined), new DecodingSite()) as T;
+  const receive = <T>(payload: T): T => decodeMessage(encodePayload(payload), new DecodingSite()) as T;
 
   it("is copied, with the heads that it arrived with", () => {
     const longHead = Uint8Array.of(0xa1, 0x61, 0x61, 0x58, 0x01, 0x07); // { a: bytes }, whose length takes a byte of its own
@@ -249,8 +250,17 @@ describe("a payload that is sent on whole", () => {
     expect(decodePayload(encodePayload(typed))).toEqual({ counts: Uint16Array.of(2) });
   });
 
-  it("loses its undefined properties outside a forward", () => {
-    expect(Object.keys(decodePayload(encodePayload(receive({ a: undefined, b: 1 }, true))) as object)).toEqual(["b"]);
+  it("keeps its undefined properties", () => {
+    expect(Object.keys(decodePayload(encodePayload(receive({ a: undefined, b: 1 }))) as object)).toEqual(["a", "b"]);
+  });
+
+  it("has the handler's changes if it is writable, also once its shape has been learned", () => {
+    const site = Object.assign(new DecodingSite(), { isWritable: true });
+    for (let n = 1; n < 64; n++) {
+      const m = decodeMessage(encodePayload({ rows: [{ n: 0 }, { n: 0 }] }), site) as { rows: { n: number }[] };
+      for (const row of m.rows) row.n = n;
+      expect(decodePayload(encodePayload(m))).toEqual({ rows: [{ n }, { n }] });
+    }
   });
 
   it("still counts towards the nesting limit", () => {

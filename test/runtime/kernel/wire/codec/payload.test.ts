@@ -57,10 +57,9 @@ function canonical(value: unknown): unknown {
   return value;
 }
 
-it("keeps the undefined properties of a forward", () => {
-  const forward = { a: undefined, b: [{ c: undefined }] };
-  expect(decodePayload(encodePayload(forward, undefined, true))).toStrictEqual(forward);
-  expect(decodePayload(encodePayload(forward))).toStrictEqual({ b: [{}] });
+it("keeps undefined properties", () => {
+  const payload = { a: undefined, b: [{ c: undefined }] };
+  expect(decodePayload(encodePayload(payload))).toStrictEqual(payload);
 });
 
 function roundTrip(value: unknown): unknown {

@@ -1,23 +1,14 @@
-import type { Definitions, Schema } from "../../../decorators/schema.ts";
-import { kindOf } from "../wire/codec/plainData.ts";
-import { findMismatch } from "./findMismatch.ts";
+import type { Definitions, Schema } from "../../decorators/schema.ts";
+import { findMismatch, kindOf } from "../../runtime/index.ts";
 
 /**
- * Copies plain data without the properties that its type does not declare. TypeScript lets a driver pass an object of a
- * wider type, but only the declared properties belong in the message. A value that fits several members of a union is
- * unchanged, because choosing one would change its meaning.
- *
- * @param removed Receives the name of each property that the copy lacks.
+ * Copies plain data without the properties that its type does not declare, so that a generated client can send a part
+ * of a reply to a handler of a narrower type. A value that fits several members of a union is unchanged.
  */
-export function withoutUndeclared(
-  schema: Schema,
-  value: unknown,
-  definitions: Definitions,
-  removed?: Set<string>,
-): unknown {
+export function withoutUndeclared(schema: Schema, value: unknown, definitions: Definitions): unknown {
   if (typeof value !== "object" || value === null) return value;
   const within = (inner: Schema | undefined, child: unknown): unknown =>
-    inner === undefined ? child : withoutUndeclared(inner, child, definitions, removed);
+    inner === undefined ? child : withoutUndeclared(inner, child, definitions);
   if (schema.kind === "reference") return within(definitions[schema.name], value);
   if (schema.kind === "typedArray" && schema.name === "Buffer" && value instanceof Uint8Array)
     return Buffer.from(value);
@@ -41,7 +32,6 @@ export function withoutUndeclared(
   return Object.fromEntries(
     Object.entries(value).flatMap(([key, property]) => {
       const declared = schema.properties.find(({ name }) => name === key)?.schema ?? schema.index?.value;
-      if (declared === undefined) removed?.add(key);
       return declared === undefined ? [] : [[key, within(declared, property)]];
     }),
   );

@@ -1,0 +1,36 @@
+/** Decides in which ways each payload differs from a copy that `structuredClone` makes. */
+import type { PayloadFact, PayloadFacts } from "../../../decorators/schema.ts";
+import type { Reliance } from "../../model/component.ts";
+import type { Protocol, Role } from "../../model/protocol.ts";
+import { handlersNamed, messageOf } from "../../model/variants.ts";
+
+export function payloadFacts({ roles }: Protocol, reliance: Reliance | undefined): PayloadFacts {
+  const entries = roles
+    .filter(({ external }) => !external)
+    .flatMap((role) =>
+      role.handlers
+        .filter(({ trigger }) => trigger.kind === "message")
+        .map(messageOf)
+        .map((message) => [`${role.name}.${message}`, factsOf(role, message, reliance)] as const),
+    );
+  return Object.fromEntries(entries.filter(([, facts]) => facts.length > 0));
+}
+
+function factsOf(role: Role, message: string, reliance: Reliance | undefined): readonly PayloadFact[] {
+  const variants = handlersNamed(role, message);
+  const facts: PayloadFact[] = [];
+  // Without a rewrite, clients may add properties that lead to a write which the analysis takes for dead code.
+  const seesAllWrites =
+    isFollowed(role) && (reliance !== undefined || !role.handlers.some(({ isPayloadClosed }) => isPayloadClosed));
+  if (seesAllWrites && !variants.some(({ isPayloadChanged }) => isPayloadChanged)) facts.push("frozen");
+  if (reliance === undefined) return facts;
+  // Any role may relay a client's object to one whose proof takes the columns for all of it.
+  if (reliance.onValuesOf.length > 0 || variants.some(({ isPayloadClosed }) => isPayloadClosed)) facts.push("closed");
+  if (reliance.onValuesOf.includes(role.name)) facts.push("ordered");
+  return facts;
+}
+
+/** Tests whether the analysis has seen all code that the role may run. */
+export function isFollowed({ opaque, omitted, handlers }: Role): boolean {
+  return opaque.length === 0 && omitted === undefined && handlers.every(({ body }) => body?.opaque.length === 0);
+}

@@ -1,0 +1,108 @@
+/** Copies the error of a handler to its asker: its own data, and its class if both sides know that. */
+import { ambient } from "../../../decorators/ambient.ts";
+import { descriptorOf } from "../../../decorators/metadata.ts";
+import { ERROR_CODES } from "../../../decorators/schema.ts";
+import { rawOf } from "../state/membraneViews.ts";
+import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { PayloadError } from "../wire/codec/payloadError.ts";
+import { isInstance, kindOf } from "../wire/codec/plainData.ts";
+
+/** The only prototypes that a peer can choose for an error, by the names of their classes. */
+export type ErrorClasses = ReadonlyMap<unknown, object>;
+
+const BUILT_IN = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
+
+/** Finds the exported classes among those that the loader had seen at the end of the roles' modules. */
+export function errorClassesOf(roles: readonly object[], exported: readonly string[]): ErrorClasses {
+  const classes = new Map<string, object>(BUILT_IN.map(({ name, prototype }) => [name, prototype]));
+  for (const name of exported) {
+    const [prototype] = roles.flatMap((role) => ambient.modules?.errors.get(role)?.get(name) ?? []);
+    if (prototype !== undefined) classes.set(name, prototype);
+  }
+  return classes;
+}
+
+/** Returns the payload of a reply that rejects its request. */
+export function rejectionOf(thrown: unknown, classes: ErrorClasses): object {
+  const name = nearestClass(Object(thrown) as object, classes);
+  return { error: dataOfError(thrown), ...(name !== undefined && { class: name }) };
+}
+
+function nearestClass(heir: object, classes: ErrorClasses): unknown {
+  const prototype = Reflect.getPrototypeOf(heir);
+  if (prototype === null) return undefined;
+  return [...classes].find(([, known]) => known === prototype)?.[0] ?? nearestClass(prototype, classes);
+}
+
+/** Creates an error from a peer's data. Its properties are defined, so neither a constructor nor a setter runs. */
+export function copyOfError(data: unknown, prototype: object = Error.prototype): Error {
+  const { message, ...described } = describeError(data);
+  const error = new Error(message);
+  const properties = { ...Object.fromEntries(ownData(data)), ...described };
+  for (const [name, value] of Object.entries(properties)) {
+    if (name === "name" && descriptorOf(prototype, name)?.value === value) continue;
+    Object.defineProperty(error, name, { value, enumerable: name !== "cause", writable: true, configurable: true });
+  }
+  return Object.setPrototypeOf(error, prototype) as Error;
+}
+
+/** A rejection must fit into a message, whatever the error holds. */
+const MAX_DATA_BYTES = 1024 * 1024;
+
+/** Selects what the asker learns about an error. It omits the properties that no message can carry, such as a socket. */
+export function dataOfError(error: unknown): object {
+  const kept: Property[] = [];
+  let room = MAX_DATA_BYTES;
+  for (const property of ownData(error)) {
+    const size = sizeOf(property);
+    if (size > room) continue;
+    room -= size;
+    kept.push(property);
+  }
+  return { ...Object.fromEntries(kept), ...describeError(error) };
+}
+
+type Property = readonly [name: string, value: unknown];
+
+/**
+ * Lists the own data properties of an error, without running a getter. A stack would reveal paths, and differ between
+ * components. A member of every error, such as `toString` or `constructor`, must keep its meaning.
+ */
+function ownData(error: unknown): readonly Property[] {
+  if (typeof error !== "object" || error === null) return [];
+  const raw = rawOf(error) ?? error;
+  if (kindOf(raw) !== "record" && !isInstance(raw)) return [];
+  return [...new Set([...Object.keys(error), "cause"])]
+    .filter((name) => name !== "stack" && name !== "__proto__" && !(name in Error.prototype))
+    .filter((name) => "value" in (Object.getOwnPropertyDescriptor(raw, name) ?? {}))
+    .map((name) => [name, Reflect.get(error, name)]);
+}
+
+/** Measures a property at the depth that it has in a rejection. */
+function sizeOf(property: Property): number {
+  try {
+    return encodePayload([property]).length;
+  } catch (error) {
+    if (error instanceof PayloadError) return Infinity;
+    throw error;
+  }
+}
+
+const LONGEST_TEXT = 10_000;
+
+/** Reads the name, the message and the codes of an error, which may be inherited or computed. */
+export function describeError(error: unknown): { readonly name: string; readonly message: string } {
+  const properties = Object(error) as { readonly [property: string]: unknown };
+  const { name, message } = properties;
+  const textOf = (text: unknown, otherwise: string): string =>
+    (typeof text === "string" ? text : otherwise).slice(0, LONGEST_TEXT);
+  const codes = ERROR_CODES.flatMap((key): readonly (readonly [string, unknown])[] => {
+    const code = properties[key];
+    return typeof code === "string" ? [[key, textOf(code, "")]] : Number.isFinite(code) ? [[key, code]] : [];
+  });
+  return {
+    name: textOf(name, "Error"),
+    message: textOf(message, Object(error) === error ? "" : String(error)),
+    ...Object.fromEntries(codes),
+  };
+}

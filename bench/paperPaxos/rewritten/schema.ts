@@ -176,5 +176,13 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Proposer.p1b": ["frozen", "closed", "ordered"],
+    "Proposer.request": ["frozen", "closed", "ordered"],
+    "Proposer.p2b": ["frozen", "closed", "ordered"],
+    "Acceptor.p1a": ["frozen", "closed", "ordered"],
+    "Acceptor.p2a": ["frozen", "closed", "ordered"],
+    "Replica.commit": ["frozen", "closed", "ordered"]
+  }
 };

@@ -245,5 +245,15 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Replica.add": ["frozen"],
+    "Replica.remove": ["frozen"],
+    "Replica.look": ["frozen"],
+    "Replica.learn": ["frozen"],
+    "Replica.learned": ["frozen"],
+    "Replica.close": ["frozen"],
+    "Till.checkout": ["frozen"],
+    "Till.closedAt": ["frozen"]
+  }
 };

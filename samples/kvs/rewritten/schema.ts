@@ -156,5 +156,11 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Leader.put": ["frozen", "closed", "ordered"],
+    "Leader.stored": ["frozen", "closed", "ordered"],
+    "Storage.store": ["frozen", "closed"],
+    "Storage.find": ["frozen", "closed"]
+  }
 };

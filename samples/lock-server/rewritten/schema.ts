@@ -258,5 +258,14 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "LockServer.acquire": ["frozen"],
+    "LockServer.release": ["frozen"],
+    "LockServer.renew": ["frozen"],
+    "Store.issued": ["frozen"],
+    "Store.write": ["frozen"],
+    "Directory.changed": ["frozen"],
+    "Directory.find": ["frozen"]
+  }
 };

@@ -57,5 +57,6 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {"Notary.record": ["frozen"]}
 };

@@ -299,5 +299,18 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Orders.place": ["frozen", "closed", "ordered"],
+    "Orders.reserved": ["frozen", "closed", "ordered"],
+    "Orders.charged": ["frozen", "closed", "ordered"],
+    "Orders.handedOver": ["frozen", "closed", "ordered"],
+    "Orders.returned": ["frozen", "closed", "ordered"],
+    "Inventory.reserve": ["frozen", "closed"],
+    "Inventory.giveBack": ["frozen", "closed"],
+    "Inventory.restock": ["frozen", "closed"],
+    "Payments.charge": ["frozen", "closed"],
+    "Payments.consent": ["frozen", "closed"],
+    "Shipping.ship": ["frozen", "closed"]
+  }
 };

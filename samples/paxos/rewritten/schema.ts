@@ -706,5 +706,21 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Proposer.request": ["frozen", "closed", "ordered"],
+    "Proposer.flush": ["frozen", "closed", "ordered"],
+    "Proposer.p1b": ["frozen", "closed", "ordered"],
+    "Proposer.p2b": ["frozen", "closed", "ordered"],
+    "Proposer.preempted": ["frozen", "closed", "ordered"],
+    "Proposer.heartbeat": ["frozen", "closed", "ordered"],
+    "Proposer.savedBelow": ["frozen", "closed", "ordered"],
+    "Acceptor.p1a": ["frozen", "closed", "ordered"],
+    "Acceptor.p2a": ["frozen", "closed", "ordered"],
+    "Acceptor.truncate": ["frozen", "closed", "ordered"],
+    "Replica.commit": ["frozen", "closed", "ordered"],
+    "Replica.covered": ["frozen", "closed", "ordered"],
+    "Replica.reportedBelow": ["frozen", "closed", "ordered"],
+    "Replica.install": ["frozen", "closed", "ordered"]
+  }
 };

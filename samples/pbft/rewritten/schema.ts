@@ -468,5 +468,20 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Replica.request": ["frozen", "closed", "ordered"],
+    "Replica.prePrepare": ["frozen", "closed", "ordered"],
+    "Replica.adopt": ["frozen", "closed", "ordered"],
+    "Replica.prepare": ["frozen", "closed", "ordered"],
+    "Replica.commit": ["frozen", "closed", "ordered"],
+    "Replica.decided": ["frozen", "closed", "ordered"],
+    "Replica.checkpoint": ["frozen", "closed", "ordered"],
+    "Replica.truncate": ["frozen", "closed", "ordered"],
+    "Replica.suspend": ["frozen", "closed", "ordered"],
+    "Replica.suspended": ["frozen", "closed", "ordered"],
+    "Replica.viewChange": ["frozen", "closed", "ordered"],
+    "Replica.newView": ["frozen", "closed", "ordered"],
+    "Replica.resume": ["frozen", "closed", "ordered"]
+  }
 };

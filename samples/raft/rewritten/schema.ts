@@ -210,5 +210,14 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Server.submit": ["frozen"],
+    "Server.relayed": ["frozen"],
+    "Server.requestVote": ["frozen"],
+    "Server.voted": ["frozen"],
+    "Server.appendEntries": ["frozen"],
+    "Server.appended": ["frozen"],
+    "Server.decided": ["frozen"]
+  }
 };

@@ -77,5 +77,6 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {"RateLimiter.consume": ["frozen"], "RateLimiter.reset": ["frozen"]}
 };

@@ -164,5 +164,13 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Hotels.reserve": ["frozen"],
+    "Hotels.cancel": ["frozen"],
+    "Flights.reserve": ["frozen"],
+    "Flights.cancel": ["frozen"],
+    "Agency.book": ["frozen", "closed"],
+    "Agency.status": ["frozen"]
+  }
 };

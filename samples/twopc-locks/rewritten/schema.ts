@@ -157,5 +157,14 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Coordinator.begin": ["frozen", "closed"],
+    "Coordinator.voted": ["frozen"],
+    "Coordinator.inquire": ["frozen"],
+    "Coordinator.acked": ["frozen"],
+    "Participant.prepare": ["frozen"],
+    "Participant.commit": ["frozen"],
+    "Participant.abort": ["frozen"]
+  }
 };

@@ -133,5 +133,14 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Coordinator.begin": ["frozen", "closed"],
+    "Coordinator.voted": ["frozen"],
+    "Coordinator.ended": ["frozen"],
+    "Coordinator.acked": ["frozen"],
+    "Participant.prepare": ["frozen", "closed"],
+    "Participant.commit": ["frozen"],
+    "Participant.abort": ["frozen"]
+  }
 };

@@ -66,5 +66,6 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {"Leader.propose": ["frozen", "closed"], "Leader.voted": ["frozen"], "Participant.vote": ["frozen"]}
 };

@@ -60,5 +60,6 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {"Limiter.take": ["frozen"], "ExpiringLimiter.take": ["frozen"]}
 };

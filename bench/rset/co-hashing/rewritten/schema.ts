@@ -105,5 +105,11 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Leader.insert": ["frozen"],
+    "Leader.acked": ["frozen"],
+    "Replica.store": ["frozen"],
+    "Replica.find": ["frozen"]
+  }
 };

@@ -58,5 +58,6 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {"Leader.insert": ["frozen"]}
 };

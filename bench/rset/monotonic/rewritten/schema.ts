@@ -117,5 +117,11 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Leader.insert": ["frozen", "closed", "ordered"],
+    "Leader.acked": ["frozen", "closed", "ordered"],
+    "Replica.store": ["frozen", "closed"],
+    "Replica.find": ["frozen", "closed"]
+  }
 };

@@ -125,5 +125,12 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Leader.insert": ["frozen"],
+    "Leader.acked": ["frozen"],
+    "Replica.begin": ["frozen"],
+    "Replica.store": ["frozen"],
+    "Replica.find": ["frozen"]
+  }
 };

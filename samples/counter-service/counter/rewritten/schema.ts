@@ -24,5 +24,6 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {"Counters.increment": ["frozen"]}
 };

@@ -7,7 +7,7 @@ import { dependencies } from "./partitioning/dependencies.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import { compositionRules } from "./rules.ts";
 
-/** These rules argue from accesses and keys alone. NaN is a key like any other, for a `Map` and for the routing hash. */
+/** These rules argue from accesses and keys alone. NaN is a key like any other, for a `Map` and for routing. */
 const IGNORE_VALUES: ReadonlySet<string> = new Set(
   [mutuallyIndependent, functional, coHashing, dependencies, partialPartitioning, ...compositionRules].map(
     ({ name }) => name,

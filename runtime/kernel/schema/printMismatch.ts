@@ -37,7 +37,7 @@ function printStep(step: string | number): string {
 }
 
 /** Quotes the beginning of a text. */
-export function quote(text: string): string {
+function quote(text: string): string {
   return JSON.stringify(text.length > LONGEST_STRING ? `${text.slice(0, LONGEST_STRING)}…` : text);
 }
 

@@ -49,7 +49,7 @@ export function copyOfError(data: unknown, prototype: object = Error.prototype):
 /** A rejection must fit into a message, whatever the error holds. */
 const MAX_DATA_BYTES = 1024 * 1024;
 
-/** Selects what the asker learns about an error. It omits the properties that no message can carry, such as a socket. */
+/** Selects what the asker learns about an error. It omits whatever no message can carry, such as a socket. */
 export function dataOfError(error: unknown): object {
   const kept: Property[] = [];
   let room = MAX_DATA_BYTES;

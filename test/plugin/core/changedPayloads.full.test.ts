@@ -69,6 +69,14 @@ it("refuses to forward a payload that the receiving component changes later", ()
   );
 });
 
+it("verifies durable payloads that change before and after they are stored", () =>
+  expectVerified(
+    `@Durable() ${BUMP}
+    @Ask() add(m: { id: string; quota: { n: number }; note?: string }): object {
+      m.quota.n = NaN; this.rows.set(m.id, m); Object.assign(m, { note: undefined }); return m; }`,
+    PARTITIONED,
+  ));
+
 describe("an error", () => {
   it("reveals the state that it holds", () =>
     expectCaught(

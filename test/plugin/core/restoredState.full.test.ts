@@ -22,8 +22,7 @@ describe("a change that a restart makes to a durable object", () => {
   const OVERLAPPING = "((whole) => ({ whole, part: whole.subarray(1) }))(new Uint8Array(4))";
 
   describe.each([
-    ["a received list becomes writable", "string[]", "m.list", 'v.push("x")'],
-    ["a received list accepts an empty push", "string[]", "m.list", "v.push()"],
+    ["a frozen list accepts an empty push", "string[]", "Object.freeze(m.list) as string[]", "v.push()"],
     ["a frozen record becomes writable", "{ n: number; l: string[] }", "Object.freeze({ n: 0, l: [] })", "v.n++"],
     ["a match loses its index", "string[]", '"ab".match(/b/) ?? []', "Object.keys(v).length"],
     ["the indices of a match lose their groups", "object", INDICES, "Object.keys(v).length"],
@@ -41,6 +40,7 @@ describe("a change that a restart makes to a durable object", () => {
 
   it.each([
     ["a received list that is only read", "string[]", "m.list", "v.length"],
+    ["a received list that grows", "string[]", "m.list", 'v.push("x")'],
     ["a copy of a received list", "string[]", "[...m.list]", 'v.push("x")'],
   ])("accepts %s", async (_, type, value, use) => {
     await expectVerified(storing(type, value, use), BY_KEY);

@@ -215,7 +215,7 @@ export class Keeper {
 }
 `;
 
-describe("in-place changes to entries that may be frozen payloads", () => {
+describe("in-place changes to entries that may share a payload with another field", () => {
   const fresh = "{ value: 0, inner: { n: 0 }, tags: new Set(m.tags), more: new Map(m.more) }";
 
   it.each([
@@ -229,9 +229,9 @@ describe("in-place changes to entries that may be frozen payloads", () => {
     ["{ ...m, value: 0 }", "row.inner.n += 1;", true],
     ["{ ...m, inner: { n: 0 } }", "row.inner.n += 1;", false],
     ["{ ...m, inner: m.inner }", "row.inner.n += 1;", true],
-  ])("stored as %s, with %s", (entry, change, isFrozen) => {
+  ])("stored as %s, with %s", (entry, change, isShared) => {
     const role = roleOf(readSource(keeper(entry, change)).protocol, "Keeper");
     const { blockers } = checkReplicated(handlerOf(role, "all"), { role, fields: new Set(["rows"]) });
-    expect([...new Set(blockers.map(({ reason }) => reason.kind))]).toEqual(isFrozen ? ["throws"] : []);
+    expect([...new Set(blockers.map(({ reason }) => reason.kind))]).toEqual(isShared ? ["opaque"] : []);
   });
 });

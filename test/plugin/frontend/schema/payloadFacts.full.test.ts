@@ -5,9 +5,9 @@ const PARTITIONED = `{ main: { by: "id", into: 2 } }`;
 
 function factsOf(members: string, components?: string): readonly string[] {
   const top = "interface Row { id: string; n: number; tags: string[] }";
-  const { name, files } = serverFixture(members, components ?? "", top);
+  const { files } = serverFixture(members, components ?? "", top);
   const unplanned = { "protocol.ts": files["protocol.ts"] ?? "" };
-  const { errors, schema } = checkFixture({ name, files: components === undefined ? unplanned : files });
+  const { errors, schema } = checkFixture({ files: components === undefined ? unplanned : files });
   expect(errors).toEqual([]);
   return schema?.payloads?.["Server.put"] ?? [];
 }
@@ -19,6 +19,7 @@ it.each([
   ["m.tags.sort();", "", [], []],
   ["", "row.tags.pop();", [], []],
   ["this.rows.set(m.id, { ...m });", "", ["frozen", "closed"], []],
+  ["Object.assign({ owner: m.id }, m);", "", ["frozen", "closed"], []],
   ["", "if ((row as any).extra) this.rows.clear();", ["frozen", "closed"], []],
   ["", "for (const value of Object.values(row)) if (value === true) row.n++;", ["frozen", "closed"], []],
   ["", "if ((structuredClone(row) as any).extra) row.n++;", ["frozen", "closed"], []],

@@ -297,3 +297,13 @@ export function isInitialTimer(handler: string): boolean {
  * A rejection carries these even if they are inherited, like `name` and `message`. HTTP frameworks read the last two.
  */
 export const ERROR_CODES: readonly string[] = ["code", "status", "statusCode"];
+
+/** The classes that an error keeps in a reply, besides those that the protocol exports. */
+export const BUILT_IN_ERRORS: readonly ErrorConstructor[] = [
+  EvalError,
+  RangeError,
+  ReferenceError,
+  SyntaxError,
+  TypeError,
+  URIError,
+];

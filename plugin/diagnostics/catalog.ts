@@ -271,7 +271,7 @@ const entries = {
     severity: "warning",
     group: "language",
     label: "this is false for an error that another role has thrown",
-    help: "give the error a `code`, and test that. A reply carries only the `name`, `message`, `code` and HTTP status of an error.",
+    help: "export the class from a module of the protocol, or test a property of the error.",
   },
   RVN175: {
     name: "decorated-reply",

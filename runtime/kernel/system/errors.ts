@@ -1,7 +1,7 @@
 /** Copies the error of a handler to its asker: its own data, and its class if both sides know that. */
 import { ambient } from "../../../decorators/ambient.ts";
 import { descriptorOf } from "../../../decorators/metadata.ts";
-import { ERROR_CODES } from "../../../decorators/schema.ts";
+import { BUILT_IN_ERRORS, ERROR_CODES } from "../../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
@@ -10,11 +10,9 @@ import { isInstance, kindOf } from "../wire/codec/plainData.ts";
 /** The only prototypes that a peer can choose for an error, by the names of their classes. */
 export type ErrorClasses = ReadonlyMap<unknown, object>;
 
-const BUILT_IN = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
-
 /** Finds the exported classes among those that the loader had seen at the end of the roles' modules. */
 export function errorClassesOf(roles: readonly object[], exported: readonly string[]): ErrorClasses {
-  const classes = new Map<string, object>(BUILT_IN.map(({ name, prototype }) => [name, prototype]));
+  const classes = new Map<string, object>(BUILT_IN_ERRORS.map(({ name, prototype }) => [name, prototype]));
   for (const name of exported) {
     const [prototype] = roles.flatMap((role) => ambient.modules?.errors.get(role)?.get(name) ?? []);
     if (prototype !== undefined) classes.set(name, prototype);

@@ -1,8 +1,10 @@
 import { Node, ts, type BinaryExpression, type CallExpression, type Expression, type NewExpression } from "ts-morph";
+import { BUILT_IN_ERRORS } from "../../../../decorators/schema.ts";
 import { printReason } from "../../../model/reason.ts";
 import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
+import { classesOf, errorClassesOf } from "../../read/classesOf.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
@@ -138,12 +140,12 @@ function passesCompletionCallback(node: Node, checker: ts.TypeChecker): boolean 
  * Only the `try` block itself is searched for a request. If that block also creates the error, the test is presumably
  * meant for that one.
  */
-function checkErrorTest(node: BinaryExpression, { report }: Check): void {
+function checkErrorTest(node: BinaryExpression, { open, report }: Check): void {
   if (node.getOperatorToken().getKind() !== ts.SyntaxKind.InstanceOfKeyword) return;
   const clause = node.getLeft().getSymbol()?.getValueDeclaration()?.getParent();
   if (!Node.isCatchClause(clause)) return;
   const type = node.getRight();
-  if (isOwnError(type)) return;
+  if (isOwnError(type) || isKeptInReply(type, open)) return;
   const block = clause.getParentIfKindOrThrow(ts.SyntaxKind.TryStatement).getTryBlock();
   const createsIt = (one: NewExpression): boolean => one.getExpression().getType() === type.getType();
   if (block.getDescendantsOfKind(ts.SyntaxKind.NewExpression).some(createsIt)) return;
@@ -154,7 +156,7 @@ function checkErrorTest(node: BinaryExpression, { report }: Check): void {
     `an error loses the class ${quoteNode(type, "that this tests")} on its way from another role`,
     node,
     {
-      related: [{ message: "this request rejects with a plain `Error`", at: request }],
+      related: [{ message: "this request rejects with a copy of the error", at: request }],
     },
   );
 }
@@ -164,6 +166,14 @@ function isOwnError(type: Expression): boolean {
   const name = externalName(type);
   if (rivenName(type) !== undefined || name?.module === `${RIVEN}/runtime`) return true;
   return name?.module === undefined && ["Error", "AggregateError"].includes(name?.path.join() ?? "");
+}
+
+function isKeptInReply(type: Expression, open: Check["open"]): boolean {
+  const external = externalName(type);
+  if (external?.module === undefined && BUILT_IN_ERRORS.some(({ name }) => name === external?.path.join())) return true;
+  const declaration = type.getType().getSymbol()?.compilerSymbol.valueDeclaration;
+  const classes = classesOf(open);
+  return errorClassesOf(open).some((name) => classes.get(name) === declaration);
 }
 
 function isRequest(call: CallExpression): boolean {

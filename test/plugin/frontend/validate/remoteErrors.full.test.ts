@@ -2,14 +2,16 @@ import { openInMemory } from "../../../support/openInMemory.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
 import { serverFixture } from "../../../support/serverFixture.ts";
 
-const TOP = `export class Declined extends Error {}
+const TOP = `class Declined extends Error {}
+  export class Expired extends Error {}
   @Role({ external: true, asks: ["charge"] })
   export abstract class Bank { abstract charge(m: { id: string }): Promise<void>; abstract note(m: { id: string }): void; }`;
 const CHARGE = "await this.bank.charge(m);";
 
 it.each([
   [CHARGE, "error instanceof Declined", true],
-  [CHARGE, "error instanceof RangeError", true],
+  [CHARGE, "error instanceof RangeError", false],
+  [CHARGE, "error instanceof Expired", false],
   ["await Promise.all([this.bank.charge(m)]);", "!(error instanceof Declined)", true],
   [CHARGE, "error instanceof Error", false],
   ["await Promise.any([this.bank.charge(m)]);", "error instanceof AggregateError", false],

@@ -185,3 +185,4 @@ export { shareContainers, walkReferences } from "./kernel/state/walkReferences.t
 export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage/processFile.ts";
 export { stateKeys } from "./kernel/state/hiddenProperties.ts";
 export { callPort, isPort } from "./async/ports.ts";
+export { copyPayload } from "./kernel/wire/codec/messageShapes.ts";

@@ -7,9 +7,11 @@ import type { PortCalls, PortCallsOptions } from "../kernel/parts/asyncPart.ts";
 import { roleSchemaOf } from "../kernel/schema/inputRules.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "../kernel/system/deployment.ts";
 import { payloadOf, targetOf, type Outbox } from "../kernel/system/references.ts";
-import { describeError, replyTo, type Request } from "../kernel/system/replies.ts";
+import { describeError } from "../kernel/system/errors.ts";
+import { replyTo, type Request } from "../kernel/system/replies.ts";
 import { PORT_NODE } from "../kernel/system/system.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../kernel/wire/address.ts";
+import { copyPayload } from "../kernel/wire/codec/messageShapes.ts";
 import { decodePayload } from "../kernel/wire/codec/payloadDecoder.ts";
 import type { Outgoing } from "../kernel/wire/message.ts";
 
@@ -46,7 +48,7 @@ export function callPort(
 ): unknown {
   const implementation: unknown = Reflect.get(service, method);
   if (typeof implementation !== "function") throw new TypeError(`The port ${port} has no method ${method}.`);
-  const copy = structuredClone(payload) as { readonly [parameter: string]: unknown };
+  const copy = copyPayload(payload) as { readonly [parameter: string]: unknown };
   const values = parametersOf(deployment, port, method).map((name) => copy[name]);
   return Reflect.apply(implementation, service, values);
 }

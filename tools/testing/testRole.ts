@@ -10,9 +10,8 @@ import {
   type MessageTrigger,
 } from "../../decorators/standIns.ts";
 import {
-  decodePayload,
+  copyPayload,
   defaultIds,
-  encodePayload,
   OutcomeUnknown,
   roleOf,
   type HandlerOf,
@@ -127,14 +126,14 @@ class TestNode<R extends object> implements TestedRole<R> {
       },
       component: () => fail("testRole takes a role as it is written, not a generated component."),
       port: (name) => ports[name]?.() ?? unconnectedPort(name),
-      journal: () => ({ append: (record: unknown) => void this.journal.push(copy(record)) }),
+      journal: () => ({ append: (record: unknown) => void this.journal.push(copyPayload(record)) }),
       timers: () => timers,
     };
   }
 
   #send(role: string, to: string, handler: string, values: readonly unknown[], trigger: MessageTrigger): unknown {
     const { deadline, parameters = [] } = trigger;
-    const payload = parameters.length > 1 ? values.map(copy) : copy(values[0]);
+    const payload = parameters.length > 1 ? values.map(copyPayload) : copyPayload(values[0]);
     const record = (asker?: Asker): void =>
       void this.#sent.push({ role, handler, message: new RecordedMessage(to, payload, asker) });
     if (deadline === undefined) {
@@ -195,7 +194,7 @@ class RecordedMessage implements SentMessage<unknown, unknown> {
   }
 
   reply(value: unknown): Promise<void> {
-    this.#requireAsker().resolve(copy(value));
+    this.#requireAsker().resolve(copyPayload(value));
     return reactions();
   }
 
@@ -207,11 +206,6 @@ class RecordedMessage implements SentMessage<unknown, unknown> {
   #requireAsker(): Asker {
     return this.#asker ?? fail("This message is not a request, so it has no answer.");
   }
-}
-
-/** Copies a value as the network does, and throws for one that cannot be sent. */
-function copy(value: unknown): unknown {
-  return decodePayload(encodePayload(value));
 }
 
 function fail(message: string): never {

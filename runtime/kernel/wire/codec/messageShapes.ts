@@ -1,6 +1,6 @@
 import type { PayloadFact } from "../../../../decorators/schema.ts";
-import { DecodingSite } from "./payloadDecoder.ts";
-import { EncodingSite } from "./payloadEncoder.ts";
+import { decodePayload, DecodingSite } from "./payloadDecoder.ts";
+import { encodePayload, EncodingSite } from "./payloadEncoder.ts";
 
 /** The learned payload shapes of one message type, for encoding and for decoding. */
 export class MessageShapes {
@@ -12,4 +12,11 @@ export class MessageShapes {
     this.reading.isWritable = !facts.includes("frozen");
     this.reading.keepsNaN = !facts.includes("ordered");
   }
+}
+
+const WRITABLE = new MessageShapes([]);
+
+/** Returns the writable copy that a receiver would get. Unlike `structuredClone`, it keeps a `Buffer`. */
+export function copyPayload(payload: unknown): unknown {
+  return decodePayload(encodePayload(payload), WRITABLE.reading);
 }

@@ -20,6 +20,13 @@ const rewritten: RewrittenSystem = {
   uses: ["promises"],
   routing,
   schema,
+  sources: {
+    stack: new Error().stack,
+    digests: {
+      "samples/twopc-postgres/riven.plan.ts": "1bab2eaf50445259",
+      "samples/twopc-postgres/protocol.ts": "fc0162ec7d958143",
+    },
+  },
 };
 
 export { schema };

@@ -163,5 +163,11 @@ export const schema: ProtocolSchema = {
       }
     }
   },
-  "definitions": {}
+  "definitions": {},
+  "payloads": {
+    "Coordinator.transfer": ["frozen"],
+    "Coordinator.resolve": ["frozen"],
+    "Bank.prepare": ["frozen"],
+    "Bank.finish": ["frozen"]
+  }
 };

@@ -160,7 +160,6 @@ export {
 } from "./kernel/wire/address.ts";
 export type { HandlerOf, PayloadOf, ReplyOf } from "./kernel/client/client.ts";
 export { nextTurn } from "./kernel/host/mailbox.ts";
-export { encodePayload } from "./kernel/wire/codec/payloadEncoder.ts";
 export { decodePayload } from "./kernel/wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
 export { findNaN } from "./kernel/wire/codec/payloadError.ts";

@@ -99,9 +99,7 @@ function search(
   if (type.isUnion()) return first(type.getUnionTypes(), (part) => search(part, at, path, declaration, walk));
   if (isSymbolType(type)) return found("a symbol");
   if (type.isTypeParameter()) {
-    // The symbol of the type `this` is its class.
-    const isThis = type.getSymbol()?.getDeclarations().some(Node.isClassDeclaration) === true;
-    const constraint = isThis ? type.getSymbol()?.getDeclaredType() : type.getConstraint();
+    const constraint = constraintOf(type);
     return constraint === undefined ? undefined : search(constraint, at, path, declaration, walk);
   }
   if (type.isIntersection()) {
@@ -332,4 +330,10 @@ function first<A, B>(values: readonly A[], find: (value: A) => B | undefined): B
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+function constraintOf(parameter: Type): Type | undefined {
+  // The symbol of the type `this` is its class.
+  const isThis = parameter.getSymbol()?.getDeclarations().some(Node.isClassDeclaration) === true;
+  return isThis ? parameter.getSymbol()?.getDeclaredType() : parameter.getConstraint();
 }

@@ -179,9 +179,9 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {
     "Proposer.p1b": ["frozen", "closed", "ordered"],
-    "Proposer.request": ["frozen", "closed", "ordered"],
+    "Proposer.request": ["frozen", "ordered"],
     "Proposer.p2b": ["frozen", "closed", "ordered"],
-    "Acceptor.p1a": ["frozen", "closed", "ordered"],
+    "Acceptor.p1a": ["frozen", "ordered"],
     "Acceptor.p2a": ["frozen", "closed", "ordered"],
     "Replica.commit": ["frozen", "closed", "ordered"]
   }

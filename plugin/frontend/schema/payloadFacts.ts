@@ -1,7 +1,9 @@
 /** Decides in which ways each payload differs from a copy that `structuredClone` makes. */
 import type { PayloadFact, PayloadFacts } from "../../../decorators/schema.ts";
+import { termsOf } from "../../analysis/footprints/inferFootprints.ts";
 import type { Reliance } from "../../model/component.ts";
-import type { Protocol, Role } from "../../model/protocol.ts";
+import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { dependsOnAnything, sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { handlersNamed, messageOf } from "../../model/variants.ts";
 
 export function payloadFacts({ roles }: Protocol, reliance: Reliance | undefined): PayloadFacts {
@@ -25,9 +27,19 @@ function factsOf(role: Role, message: string, reliance: Reliance | undefined): r
   if (seesAllWrites && !variants.some(({ isPayloadChanged }) => isPayloadChanged)) facts.push("frozen");
   if (reliance === undefined) return facts;
   // Any role may relay a client's object to one whose proof takes the columns for all of it.
-  if (reliance.onValuesOf.length > 0 || variants.some(({ isPayloadClosed }) => isPayloadClosed)) facts.push("closed");
+  const mayReachProof = reliance.onValuesOf.length > 0 && !(isFollowed(role) && variants.every(usesOnlyPrimitives));
+  if (mayReachProof || variants.some(({ isPayloadClosed }) => isPayloadClosed)) facts.push("closed");
   if (reliance.onValuesOf.includes(role.name)) facts.push("ordered");
   return facts;
+}
+
+/** Tests whether a handler only reads primitive columns, so that no object of its payload is stored or sent on. */
+function usesOnlyPrimitives({ body, payload }: Handler): boolean {
+  if (body === undefined || body.inexact.length > 0) return false;
+  const primitives = payload?.columns.filter(({ keyable }) => keyable) ?? [];
+  const isObject = (term: Term): boolean =>
+    term.kind === "payload" && !primitives.some(({ path }) => sameTerm(term, { kind: "payload", path }));
+  return !body.effects.flatMap(termsOf).some((term) => dependsOnAnything(term) || termsWithin(term).some(isObject));
 }
 
 /** Tests whether the analysis has seen all code that the role may run. */

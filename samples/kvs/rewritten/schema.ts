@@ -158,9 +158,9 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Leader.put": ["frozen", "closed", "ordered"],
+    "Leader.put": ["frozen", "ordered"],
     "Leader.stored": ["frozen", "closed", "ordered"],
     "Storage.store": ["frozen", "closed"],
-    "Storage.find": ["frozen", "closed"]
+    "Storage.find": ["frozen"]
   }
 };

@@ -302,15 +302,15 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {
     "Orders.place": ["frozen", "closed", "ordered"],
-    "Orders.reserved": ["frozen", "closed", "ordered"],
-    "Orders.charged": ["frozen", "closed", "ordered"],
-    "Orders.handedOver": ["frozen", "closed", "ordered"],
-    "Orders.returned": ["frozen", "closed", "ordered"],
-    "Inventory.reserve": ["frozen", "closed"],
-    "Inventory.giveBack": ["frozen", "closed"],
-    "Inventory.restock": ["frozen", "closed"],
-    "Payments.charge": ["frozen", "closed"],
-    "Payments.consent": ["frozen", "closed"],
-    "Shipping.ship": ["frozen", "closed"]
+    "Orders.reserved": ["frozen", "ordered"],
+    "Orders.charged": ["frozen", "ordered"],
+    "Orders.handedOver": ["frozen", "ordered"],
+    "Orders.returned": ["frozen", "ordered"],
+    "Inventory.reserve": ["frozen"],
+    "Inventory.giveBack": ["frozen"],
+    "Inventory.restock": ["frozen"],
+    "Payments.charge": ["frozen"],
+    "Payments.consent": ["frozen"],
+    "Shipping.ship": ["frozen"]
   }
 };

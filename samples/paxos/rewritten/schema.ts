@@ -709,18 +709,18 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {
     "Proposer.request": ["frozen", "closed", "ordered"],
-    "Proposer.flush": ["frozen", "closed", "ordered"],
+    "Proposer.flush": ["frozen", "ordered"],
     "Proposer.p1b": ["frozen", "closed", "ordered"],
     "Proposer.p2b": ["frozen", "closed", "ordered"],
-    "Proposer.preempted": ["frozen", "closed", "ordered"],
-    "Proposer.heartbeat": ["frozen", "closed", "ordered"],
-    "Proposer.savedBelow": ["frozen", "closed", "ordered"],
-    "Acceptor.p1a": ["frozen", "closed", "ordered"],
+    "Proposer.preempted": ["frozen", "ordered"],
+    "Proposer.heartbeat": ["frozen", "ordered"],
+    "Proposer.savedBelow": ["frozen", "ordered"],
+    "Acceptor.p1a": ["frozen", "ordered"],
     "Acceptor.p2a": ["frozen", "closed", "ordered"],
-    "Acceptor.truncate": ["frozen", "closed", "ordered"],
+    "Acceptor.truncate": ["frozen", "ordered"],
     "Replica.commit": ["frozen", "closed", "ordered"],
-    "Replica.covered": ["frozen", "closed", "ordered"],
-    "Replica.reportedBelow": ["frozen", "closed", "ordered"],
+    "Replica.covered": ["frozen", "ordered"],
+    "Replica.reportedBelow": ["frozen", "ordered"],
     "Replica.install": ["frozen", "closed", "ordered"]
   }
 };

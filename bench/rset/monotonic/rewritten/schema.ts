@@ -120,8 +120,8 @@ export const schema: ProtocolSchema = {
   "definitions": {},
   "payloads": {
     "Leader.insert": ["frozen", "closed", "ordered"],
-    "Leader.acked": ["frozen", "closed", "ordered"],
-    "Replica.store": ["frozen", "closed"],
-    "Replica.find": ["frozen", "closed"]
+    "Leader.acked": ["frozen", "ordered"],
+    "Replica.store": ["frozen"],
+    "Replica.find": ["frozen"]
   }
 };

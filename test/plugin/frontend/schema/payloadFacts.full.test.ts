@@ -34,9 +34,12 @@ it("freezes nothing that unanalysed code may change", () => {
   expect(factsOf(`@On() put(m: Row): void { Reflect.set(m, "n", 1); }`)).toEqual([]);
 });
 
-it("excludes NaN if partitions sort by a number", () => {
-  const members = `private readonly rows = new Map<string, number>();
-    @On() put(m: Row): void { this.rows.set(m.id, m.n); }
+it.each([
+  ["", []],
+  ["this.whole.set(m.id, m);", ["closed"]],
+])("excludes NaN if partitions sort by a number, and closes a payload that is kept (%s)", (keep, closed) => {
+  const members = `private readonly rows = new Map<string, number>(); private readonly whole = new Map<string, Row>();
+    @On() put(m: Row): void { this.rows.set(m.id, m.n); ${keep} }
     @Ask() list(): [string, number][] { return [...this.rows].sort((a, b) => a[1] - b[1] || (a[0] < b[0] ? -1 : 1)); }`;
-  expect([factsOf(members, PARTITIONED), factsOf(members)]).toEqual([["frozen", "closed", "ordered"], ["frozen"]]);
+  expect([factsOf(members, PARTITIONED), factsOf(members)]).toEqual([["frozen", ...closed, "ordered"], ["frozen"]]);
 });

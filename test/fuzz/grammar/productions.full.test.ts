@@ -42,7 +42,7 @@ const SUSPICIONS = new Set([2367, 2678, 2695, 2839, 2869, 2871, 2872, 2873]);
 const UNSUPPORTED_SYNTAX = ["TaggedTemplateExpression", "YieldExpression", "SyntheticExpression", "WithStatement"];
 
 /** No handler can use these rows, or they need a second role. The fixtures cover them. */
-const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", "Promise.withResolvers"];
+const ROWS_WITHOUT_PRODUCTION = ["riven#plan", "riven#component", "riven#peer", "riven#port", "Promise.withResolvers"];
 
 /** These families have productions for only some of their members, or none. The tests of the library compare each with V8. */
 const SAMPLED_ROWS =

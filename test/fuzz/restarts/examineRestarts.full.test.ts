@@ -8,7 +8,8 @@ const seedsOf = (value: string): readonly number[] =>
 
 it.each([
   ["twice(m.small)", "restarts together"],
-  ["twice(m.large)", "opaque if durable"],
+  ["twice(m.large)", "equal when writable"],
+  ["twice(Object.freeze({ n: 1, list: [1] }))", "opaque if durable"],
 ])(
   "predicts what a restart changes in %s",
   (value, expected) => {

@@ -8,6 +8,7 @@ import type { Role } from "../../../plugin/model/protocol.ts";
 import { DurableState } from "../../../runtime/durable/durability/durableState.ts";
 import { FieldSlot } from "../../../runtime/kernel/state/changes.ts";
 import { plainView } from "../../../runtime/kernel/state/plainView.ts";
+import { copyPayload } from "../../../runtime/kernel/wire/codec/messageShapes.ts";
 import { decodePayload } from "../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { printGraph } from "../../support/printGraph.ts";
@@ -49,11 +50,11 @@ function openLog({ Listed }: Loaded, slot: FieldSlot): DurableState {
 }
 
 /** Prints the result of each use, with or without a restart before it. */
-function outcomes(load: () => Loaded, restarts: boolean): readonly string[] {
+function outcomes(load: () => Loaded, restarts: boolean, isWritable = false): readonly string[] {
   return load().uses.map((_, i) => {
     const [first, slot] = [load(), new FieldSlot("pair", undefined)];
     const log = openLog(first, slot);
-    slot.value = first.make(decodePayload(ENCODED));
+    slot.value = first.make(isWritable ? copyPayload(PAYLOAD) : decodePayload(ENCODED));
     const snapshot = log.encodeSnapshot();
     const loaded = restarts ? load() : first;
     if (restarts) openLog(loaded, Object.assign(slot, { value: undefined })).restore([snapshot]);
@@ -146,6 +147,11 @@ export function examineRestarts(seed: number, distort = (role: Role): Role => ro
   const role = distort(analyse(files));
   if (isOpaque(role))
     return { kind: isOpaque(analyse(protocolOf(value, use, ""))) ? "opaque anyway" : "opaque if durable" };
+  // The runtime does not freeze a payload whose change the compiler has found.
+  if (role.handlers.some(({ name, isPayloadChanged }) => name === "put" && isPayloadChanged)) {
+    const load = compile(value, [use]);
+    if (outcomes(load, false, true)[0] === outcomes(load, true, true)[0]) return { kind: "equal when writable" };
+  }
   return role.observesRestart === undefined
     ? { kind: "failed", why: `a restart changes \`${use}\` for \`${value}\`` }
     : { kind: "restarts together" };

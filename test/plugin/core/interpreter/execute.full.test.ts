@@ -353,7 +353,6 @@ describe("opaque code", () => {
       "private n = 0; @On() h(): void { this.n = START.getTime(); }",
       'const START = new Date("2024-01-01T00:00");',
     ],
-    ["a changed payload", 'private n = 0; @On() h(m: { list: string[] }): void { m.list.push("x"); }', ""],
     ["eval", 'private n = 0; @On() h(): void { eval("this.n = 1"); }', ""],
     ["a generator's state", "private it = [1].values(); @On() h(): void { this.it.next(); }", ""],
   ])("includes %s", (_name, body, top) => {

@@ -4,14 +4,14 @@ import { join } from "node:path";
 import { Editor, Workspace } from "./editor.ts";
 import { longOnly } from "../../../support/tier.ts";
 
-const BANK = `import { On, Role, peers, type Ref } from "riven";
+const BANK = `import { Durable, On, Role, peers, type Ref } from "riven";
 @Role({ external: true })
 export abstract class Customer {
   abstract done(m: { account: string }): void;
 }
 @Role()
 export class Bank {
-  #audits = 0;
+  @Durable() #audits = 0;
   private readonly balances = new Map<string, number>();
   private readonly customers = peers(() => Customer);
   @On() deposit(m: { account: string; amount: number }, from: Ref<Customer>): void {

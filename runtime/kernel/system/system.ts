@@ -134,7 +134,7 @@ export interface RewrittenSystem {
   readonly roles?: readonly RoleClass[];
   /** The constants and classes on which the rewrite relies. A process freezes them before it runs a role. */
   readonly constants?: readonly ModuleConstant[] | undefined;
-  /** What the modules of {@link roles} may use. With the routing table, it decides which parts of the runtime load. */
+  /** The features that {@link roles} may use. With the routing table, they decide which parts of the runtime load. */
   readonly uses?: readonly ("promises" | "journals")[];
   readonly routing: RoutingTable;
   /** The types that the protocol had when it was built. */

@@ -32,7 +32,7 @@ export type Schema =
       readonly type: string;
       /** Set if a package declares the type. A constructor receives an instance of it by reference. */
       readonly isOfPackage?: true;
-      /** What the log stores of a class with `#` members, or of a subclass of Map or Set. It reveals a changed type. */
+      /** The logged content of a class with `#` members, or of a subclass of Map or Set. It reveals a changed type. */
       readonly stored?: Schema;
     };
 

@@ -190,7 +190,7 @@ export interface Rewrite {
   readonly roles: readonly RewrittenRole[];
 }
 
-/** What the proofs of a rewrite rely on, besides the analysis of every role. */
+/** The facts on which the proofs of a rewrite rely, besides the analysis of every role. */
 export interface Reliance {
   /** The roles about whose values a proof reasons, as it does about a maximum or a sorted list. */
   readonly onValuesOf: readonly string[];

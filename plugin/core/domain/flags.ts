@@ -1,5 +1,5 @@
 /**
- * What the heap learns about an object besides its content. Each comment shows protocol code that establishes the fact,
+ * The facts known about an object besides its content. Each comment shows protocol code that establishes the fact,
  * and what would go wrong without it. In the examples, `parse` is a `pure` function whose code is not analysed.
  */
 import type { Span } from "../../model/span.ts";

@@ -241,7 +241,7 @@ export type Handle =
   | { readonly kind: "self" | "journal" | "timers" }
   | { readonly kind: "timer"; readonly name: string; readonly of: HeapObject };
 
-/** What calling a function object does. */
+/** The behaviour of a function object when it is called. */
 export type Callee =
   | { readonly kind: "closure"; readonly closure: Closure }
   | { readonly kind: "library"; readonly name: string; readonly row: Row }

@@ -29,7 +29,7 @@ export function restFrom(run: Activation, args: Given, index: number): Value {
   });
 }
 
-/** What the caller does with the result of a call. */
+/** The caller's use of the result of a call. */
 export interface Usage {
   /** Nothing uses the result, so `this.jobs.delete(id);` does not read whether the entry existed. */
   readonly discards: boolean;

@@ -54,6 +54,21 @@ export interface HandlerRoute {
   readonly parks?: { readonly field: string; readonly key: KeyFunction };
   /** Present when every partition handles the message, which then enters at the component's coordinator. */
   readonly replicated?: ReplicatedRoute;
+  /**
+   * Present when the handler may run on the component's coordinator, with copies of the partitions' state. It excludes
+   * `replicated`, `internal`, `parks` and `draws`. Unless the handler `escalates`, every message goes there.
+   */
+  readonly borrows?: LoanRoute;
+  /**
+   * The message first goes to the partition of its `key`. If the handler's synchronous start is about to make an access
+   * that the ownership check refuses, or to insert into an `ordered` field, the partition abandons the activation, and
+   * the message `borrows`. The partition handles no other message meanwhile.
+   *
+   * - `before writing`: no write of state precedes such an access, and no `catch`, `finally` or nested `async` function
+   *   encloses it. There is nothing to undo, so the state may stay untracked, which is faster.
+   * - `anywhere`: the partitions track their state.
+   */
+  readonly escalates?: "before writing" | "anywhere";
   /** The entries that this forward may create, and for which messages may be parked. */
   readonly wakes?: readonly { readonly field: string; readonly key: KeyFunction }[];
 }
@@ -88,6 +103,28 @@ export interface ReplicatedRoute {
   readonly readsClock?: boolean;
 }
 
+/**
+ * The state that a handler borrows, by field. It lists every mutable field that the handler may use, and no path such as
+ * `rack.coats`. Each is a replica, `lent`, a merged number, or a partitioned Map, Set or record that has `owners`.
+ *
+ * The handler must end within its activation, use no timer or journal, and forward nothing. The request fails without
+ * effect if the loan is too large, holds a value that no message can carry, or changes an object with a second path.
+ */
+export interface LoanRoute {
+  readonly [field: string]: LoanExtent;
+}
+
+/**
+ * The part of a partitioned field with which a loan begins; any other field is lent whole. The extent affects only the
+ * cost: a handler that reaches further is abandoned, and runs again with more, which takes another round trip.
+ *
+ * - `whole`: all entries.
+ * - `on demand`: no entry.
+ * - A function lists keys of the field's outermost container.
+ */
+export type LoanExtent =
+  "whole" | "on demand" | ((payload: never, from: { readonly id: string }) => readonly KeyValue[]);
+
 export type ReplicatedSend =
   /** Every partition sends its own messages. */
   | "each"
@@ -118,11 +155,14 @@ export interface ComponentRoute {
    * must record that it has started in order to choose between those handlers.
    */
   readonly remembersStart?: boolean;
-  /** For each partitioned durable field, computes an entry's routing key from the keys on the path to the entry. */
+  /**
+   * For each partitioned field that is durable or borrowed, computes an entry's routing key from the keys on the path to
+   * the entry.
+   */
   readonly owners?: { readonly [field: string]: (keys: never) => KeyValue };
   /** A digest of the functions and constants that the component's keys reach, if there are any. */
   readonly keyCode?: string;
-  /** The component that orders this component's replicated activations. Present exactly when there are any. */
+  /** The component that orders this component's replicated activations and loans. Present exactly when there are any. */
   readonly coordinator?: string;
   /**
    * On a coordinator, the component that it coordinates. The runtime implements coordinators, so they have no class.
@@ -132,6 +172,20 @@ export interface ComponentRoute {
   readonly logsForwardsTo?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
+  /**
+   * The partitioned Maps and Sets, keyed at position 0, into which only loans insert. The coordinator records the order
+   * of their keys, so a loan sees the original's. It sees any other field by partition, and then by insertion.
+   */
+  readonly ordered?: readonly string[];
+  /** Weakens the specification: between activations, the original may permute the partitioned Maps and Sets. */
+  readonly order?: "any";
+  /** The fields whose `state` is `whole`, but which only loans use. The first partition stores them. */
+  readonly lent?: readonly string[];
+  /**
+   * The numbers whose `state` is `whole`, but of which each partition has a share. Outside a loan, code only adds
+   * integers to one, or raises or lowers it to a bound. A loan reads, and may assign, the merged value.
+   */
+  readonly merges?: { readonly [field: string]: "sum" | "max" | "min" };
   /** The collections in the constructor's arguments that must be empty, because every partition iterates them. */
   readonly startsEmpty?: readonly string[];
   /**
@@ -192,10 +246,11 @@ export interface RoleRoutes {
   readonly handlers: { readonly [handler: string]: HandlerRoute };
   /**
    * Periodic timers and start handlers run on the first partition of one component. One-shot timers run on the
-   * partition that set them. Recovery handlers run on every partition, because each has its own durable state.
+   * partition that set them. Recovery handlers run on every partition, because each has its own durable state. Only a
+   * periodic handler may borrow.
    */
   readonly timers: {
-    readonly [handler: string]: { readonly component: string; readonly replicated?: ReplicatedRoute };
+    readonly [handler: string]: Pick<HandlerRoute, "component" | "replicated" | "borrows">;
   };
 }
 

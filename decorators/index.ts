@@ -31,6 +31,7 @@ export {
   peer,
   self,
   component,
+  replies,
   type Peers,
   type Ref,
   type Self,

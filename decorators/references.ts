@@ -1,6 +1,6 @@
 /** References to nodes and components. Calling a method on a reference sends a message. */
 import { boundGlobals } from "./ambient.ts";
-import { BOUND, currentBinding, isInsideNode, type RoleClass } from "./binding.ts";
+import { BOUND, currentBinding, isInsideNode, type Replies, type RoleClass } from "./binding.ts";
 import { describeRole } from "./markers.ts";
 import { LOCAL_ID, membershipOf, standIn, unreachable } from "./standIns.ts";
 
@@ -153,6 +153,19 @@ export function self(): Self {
  */
 export function component<C extends object>(name: string): Messages<C> {
   return currentBinding("component").component(name) as Messages<C>;
+}
+
+/**
+ * Returns the means to store a request's right to reply, and to use it in another component. Only generated code calls
+ * this function.
+ *
+ * @example
+ * ```ts
+ * private readonly replies = replies();
+ * ```
+ */
+export function replies(): Replies {
+  return currentBinding("replies").replies?.() as Replies;
 }
 
 /**

@@ -9,7 +9,7 @@ import { NATIVE_PROMISE, type Scheduler, type Thenable } from "../parts/asyncPar
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import type { HostScope } from "../scope/hostScope.ts";
-import { OutcomeUnknown, type Request } from "../system/replies.ts";
+import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
 import type { DrawTest } from "../scope/drawnKeys.ts";
 import { InputError } from "../schema/inputRules.ts";
 import type { StateMembrane } from "../state/membrane.ts";
@@ -98,7 +98,7 @@ export class Activations {
     if (durability !== undefined) this.#undoStrayWrites(durability);
     const activation = ++counters.activations;
     const sender = (from && NodeReference.targetOf(from).node) ?? options.instance.node;
-    const messages = outbox.open(sender);
+    const messages = outbox.open(sender, request);
     membrane.begin();
     oneShots?.begin();
     durability?.begin();
@@ -161,6 +161,17 @@ export class Activations {
     const operation = this.run(entry, method, undefined, n);
     if (promised !== undefined) return operation === promised ? undefined : promised;
     return typeof operation === "string" ? operation : undefined;
+  }
+
+  /** Answers a request whose handler has returned. A value that cannot be sent rejects it. */
+  answer(request: Request, outcome: Outcome): void {
+    if ("error" in outcome) return this.#reject(request.ask.message, outcome.error, request);
+    try {
+      if (this.#parts.isServer && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
+      this.#parts.outbox.reply(request, outcome);
+    } catch (error) {
+      this.#reject(request.ask.message, error, request);
+    }
   }
 
   /** Records an exception of the running activation that has not ended its handler. */
@@ -230,15 +241,10 @@ export class Activations {
   }
 
   #replyLater(request: Request, result: Thenable): void {
-    const reject = (error: unknown): void => this.#reject(request.ask.message, error, request);
-    result.then((value: unknown) => {
-      try {
-        if (this.#parts.isServer && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
-        this.#parts.outbox.reply(request, { value });
-      } catch (error) {
-        reject(error);
-      }
-    }, reject);
+    result.then(
+      (value) => this.answer(request, { value }),
+      (error) => this.answer(request, { error }),
+    );
   }
 
   /** Records the exception that has ended a handler, and sends it to the asker if there is one. */

@@ -2,7 +2,7 @@
  * Hosts one instance of a component: constructs its object and runs activations on it. The host uses no network and no
  * clock, so real processes and the simulator run the same code.
  */
-import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
+import { BOUND, withBinding, type NodeBinding, type Replies } from "../../../decorators/binding.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
@@ -50,6 +50,7 @@ import { OwnershipCheck } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import { protectBuiltIns } from "./builtIns.ts";
 import { NodeReference, References } from "../system/references.ts";
+import { parseRequest, printRequest, type Outcome } from "../system/replies.ts";
 import { messageOf } from "../routing/variants.ts";
 import { InitialTimers } from "../scope/initialTimers.ts";
 import { machineInputs } from "../scope/inputs.ts";
@@ -393,9 +394,11 @@ export class ComponentHost {
       clock,
       observer: this.#routes.role.external ? undefined : observer,
       save: () => {
-        const [sender, restoreOwnership] = [this.#outbox.sender, this.#ownership?.save()];
+        const { sender, request } = this.#outbox;
+        const restoreOwnership = this.#ownership?.save();
         return () => {
           this.#outbox.sender = sender;
+          this.#outbox.request = request;
           restoreOwnership?.();
         };
       },
@@ -441,6 +444,7 @@ export class ComponentHost {
     const binding: NodeBinding = {
       ...own,
       selfId: id,
+      replies: () => this.#createReplies(),
       peers: (target) => this.#references.peers(target),
       port: (name, deadline) =>
         requirePart(parts, "async", this.instance).bindPort(deployment, this.#outbox, name, deadline),
@@ -461,6 +465,17 @@ export class ComponentHost {
       if (continuations !== undefined) continuations.initial = undefined;
       this.#scope.leave();
     }
+  }
+
+  #createReplies(): Replies {
+    const answer = (address: string, outcome: Outcome): void =>
+      this.#activations.answer(parseRequest(address, this.#options.deployment, this.#routes.role), outcome);
+    return Object.freeze({
+      [BOUND]: true,
+      take: () => printRequest(this.#outbox.takeRequest()),
+      resolve: (address: string, value: unknown) => answer(address, { value }),
+      reject: (address: string, error: unknown) => answer(address, { error }),
+    });
   }
 
   #listPeriodicTimers(initial: InitialTimers): readonly HostTimer[] {

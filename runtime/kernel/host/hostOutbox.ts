@@ -26,6 +26,8 @@ interface SendingHost {
 export class HostOutbox implements Outbox {
   /** The sender of the current message, which forwards inherit. */
   sender: DeployedNode;
+  /** The request that the running code has to answer. */
+  request: Request | undefined;
   /**
    * Set if the running activation has lost a forward, and so must not commit. It outlasts any `catch` in the handler.
    */
@@ -71,7 +73,8 @@ export class HostOutbox implements Outbox {
   }
 
   /** Begins an activation, and returns the list that receives its messages. */
-  open(sender: DeployedNode): Outgoing[] {
+  open(sender: DeployedNode, request: Request | undefined): Outgoing[] {
+    this.request = request;
     this.sender = sender;
     return (this.#messages = []);
   }
@@ -106,7 +109,7 @@ export class HostOutbox implements Outbox {
     const { ask } = handler;
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
-    if (ask === undefined) return undefined;
+    if (ask === undefined || handler.internal) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
     const [id, reply] = this.#requireScheduler().beginRequest(ask, target);
     const address = { component: this.#component, partition: this.#instance.partition, id };
@@ -115,7 +118,16 @@ export class HostOutbox implements Outbox {
     return reply;
   }
 
+  /** Takes the right to reply from the running handler. */
+  takeRequest(): Request {
+    const { request } = this;
+    if (request === undefined || request.isHandedOff === true) throw new Error("The handler has no request to answer.");
+    request.isHandedOff = true;
+    return request;
+  }
+
   reply(request: Request, outcome: Outcome): void {
+    if (request.isHandedOff === true) return;
     const reply = this.shareOfReply(request, outcome);
     if (reply !== undefined) this.#messages?.push(reply);
   }
@@ -167,7 +179,8 @@ export class HostOutbox implements Outbox {
     const { channels } = this.#host;
     const stamp = undefined;
     const fragment = sending?.fragment;
-    const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment };
+    const ask = internal && handler.ask !== undefined ? this.takeRequest().address : undefined;
+    const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment, ask };
     const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#messages.push(stamped);
   }

@@ -35,6 +35,11 @@ export interface HandlerRoute {
   /** Marks a handler of forwards. Only other components of the same node can reach it. */
   readonly internal?: boolean;
   /**
+   * Names an `@Ask` method whose right to reply travels in this forward. The asker receives the outcome of the
+   * forward's handler, instead of that of the handler which has forwarded.
+   */
+  readonly replies?: string;
+  /**
    * The delivery guarantee of an internal handler.
    *
    * @defaultValue At most once, in any order.

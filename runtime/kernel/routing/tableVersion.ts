@@ -32,6 +32,7 @@ function canonicalRole(routes: RoleRoutes): unknown {
       ...(route.channel === undefined ? [] : [route.channel]),
       ...(route.logged === undefined ? [] : ["logged", route.logged]),
       ...canonicalReplication(route.replicated),
+      ...(route.replies === undefined ? [] : ["replies", route.replies]),
       ...(route.rotates === true ? ["rotates"] : []),
       ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
     ]),

@@ -93,6 +93,7 @@ export interface DeployedHandler {
   readonly sealedBy: SealedColumns | undefined;
   /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
   readonly input: InputRules | undefined;
+  /** Defined for an `@Ask` handler, and for a forward that carries its right to reply. */
   readonly ask?: DeployedAsk | undefined;
   /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
   readonly parameters?: readonly string[] | undefined;
@@ -475,7 +476,8 @@ function deployHandlers(
     const shapes = new MessageShapes(internal ? undefined : factsOf(message));
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
     const trigger = internal ? undefined : triggers.get(message);
-    const ask = internal ? undefined : deployAsk(role, message, trigger, schema, errors);
+    const asked = internal ? route.replies : message;
+    const ask = asked === undefined ? undefined : deployAsk(role, asked, triggers.get(asked), schema, errors);
     return {
       name,
       message,
@@ -531,13 +533,14 @@ function deployAsk(
 
 /** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */
 function findChannelProblem(
-  { internal, channel, above, logged, parks, wakes }: HandlerRoute,
+  { internal, channel, above, logged, parks, wakes, replies }: HandlerRoute,
   sealedBy: SealedColumns | undefined,
 ): string | undefined {
   if (internal !== true && channel !== undefined) return "has a channel, and is not internal";
   if (internal !== true && wakes !== undefined) return "wakes messages, and is not internal";
   if (channel !== "acknowledged" && above !== undefined) return "has a bound, and its channel is not acknowledged";
   if (channel !== "acknowledged" && logged !== undefined) return "is logged, and its channel is not acknowledged";
+  if (replies !== undefined && (logged ?? above) !== undefined) return "replies, and may be repeated or suppressed";
   if (channel !== undefined && parks !== undefined) return "waits for an entry, and has a channel";
   if (channel !== undefined && sealedBy !== undefined) return "arrives as fragments, and has a channel";
   return undefined;

@@ -3,8 +3,8 @@
  * instance that asked, whose payload is `{ value }` or `{ error, class? }`.
  */
 import { copyOfError, describeError, rejectionOf } from "./errors.ts";
-import type { DeployedAsk } from "./deployment.ts";
-import type { Target } from "./references.ts";
+import type { DeployedAsk, DeployedRole, Deployment } from "./deployment.ts";
+import { targetOf, type Target } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
@@ -34,7 +34,26 @@ export interface Request {
    * Undefined if no caller waits, as in a repeated round. A result that cannot be sent fails the handler all the same.
    */
   readonly address: ReplyAddress | undefined;
+  /** Set once the right to reply has left the handler, whose own outcome is then not sent. */
+  isHandedOff?: true;
 }
+
+/** Turns a request into text, which generated code can store and forward. */
+export function printRequest({ ask, asker, address }: Request): string {
+  const instance = address === undefined ? [] : [address.component, address.partition, address.id];
+  return JSON.stringify([ask.message, asker.role, asker.id, ...instance]);
+}
+
+/** Reverses {@link printRequest} on any instance of the asked role. */
+export function parseRequest(text: string, { roles }: Deployment, { handlers }: DeployedRole): Request {
+  const [message, role, node, component, partition, id] = JSON.parse(text) as PrintedRequest;
+  const { ask } = handlers.get(message) ?? [...handlers.values()].find((route) => route.message === message) ?? {};
+  const asking = roles.get(role);
+  if (ask === undefined || asking === undefined) throw new Error(`${text} is not a reply address.`);
+  return { ask, asker: targetOf(asking, node), address: id === undefined ? undefined : { component, partition, id } };
+}
+
+type PrintedRequest = [message: string, role: string, node: string, component: number, partition: number, id?: string];
 
 /**
  * Decodes a reply. A role passes `findProblem`, which rejects an invalid one, because the compiler relies on the

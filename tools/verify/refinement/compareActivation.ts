@@ -29,7 +29,9 @@ export function compareActivation(
   unspecified: UnspecifiedOrders,
 ): Difference | undefined {
   const failed = activation.fragments.find(({ failure }) => failure !== undefined);
-  if ((failed === undefined) !== (original.failure === undefined)) {
+  // The fragment that would have thrown may be the one that was lost.
+  const mayHaveLostFailure = failed === undefined && activation.lostForwards > 0;
+  if ((failed === undefined) !== (original.failure === undefined) && !mayHaveLostFailure) {
     return { kind: "crash", at: failed?.instance, error: (failed?.failure ?? original.failure)?.error };
   }
   const difference = compareMessages(activation, original, sealed);

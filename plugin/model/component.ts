@@ -136,6 +136,40 @@ export interface Replication {
   readonly startsEmpty?: readonly string[];
   /** The message handlers, periodic timers and start handlers that every partition runs. */
   readonly handlers: { readonly [handler: string]: ReplicatedHandler };
+  /** Absent if no handler runs on the coordinator. */
+  readonly borrowing?: Borrowing;
+  /** The plan gives up the order of the entries of the partitioned Maps and Sets. These expressions observe it. */
+  readonly anyOrder?: readonly Span[];
+}
+
+/** The handlers that run on the coordinator, with copies of the state, while all partitions pause. */
+export interface Borrowing {
+  readonly handlers: { readonly [handler: string]: BorrowingHandler };
+  /** The fields without a key that only loans use. */
+  readonly lent: readonly string[];
+  /** The numbers of which each partition has a share. */
+  readonly merges: { readonly [field: string]: Merge };
+  /** The partitioned fields into which only loans insert, so that the coordinator knows the order of their keys. */
+  readonly ordered: readonly string[];
+}
+
+export type Merge = "sum" | "max" | "min";
+
+export interface BorrowingHandler {
+  readonly loan: { readonly [field: string]: LoanExtent };
+  /** Present if the handler has a routing key, and only the activations that leave their partition borrow. */
+  readonly escalates?: "before writing" | "anywhere";
+  /** The first access that no partition can make alone. */
+  readonly cause: Span;
+}
+
+/** The entries with which a loan begins. The runtime fetches any others that the handler turns out to need. */
+export type LoanExtent = "whole" | "on demand" | readonly LoanKey[];
+
+/** A column of the message or, with `list`, a column of each element of that list in the message. */
+export interface LoanKey {
+  readonly list?: readonly string[];
+  readonly path: readonly string[];
 }
 
 export interface ReplicatedHandler {

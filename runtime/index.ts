@@ -47,7 +47,7 @@ export { ComponentHost, type DeadLetter, type HostCounters } from "./kernel/host
 export { createCounters, type Guard } from "./kernel/host/hostOptions.ts";
 export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./kernel/system/replies.ts";
-export { INITIAL_PROMISES } from "./async/continuations.ts";
+export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";
 export type { InputKind, InputSource, InputValues } from "./kernel/scope/inputs.ts";
 export { OwnershipError } from "./kernel/host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./network/process/tcpRuntime.ts";

@@ -61,6 +61,7 @@ import type {
   Identities,
   AnalysedKey,
 } from "./declarations.ts";
+import { describeLoops } from "./memory/entryLoops.ts";
 
 /** The heap is finite and only grows, so this bound is only a safeguard. */
 const MAX_PASSES = 64;
@@ -456,6 +457,7 @@ function activate(
   run.instruction = handler;
   run.storesFunctions = true;
   run.traces = traces;
+  if (handler.input === undefined && handler.replies !== true) run.loopWatch = { uses: [], loops: [] };
   const usage = { discards: handler.replies !== true, awaits: true };
   try {
     const result = timer
@@ -472,6 +474,7 @@ function activate(
       "code that is nested more deeply than the analysis can follow",
     );
   }
+  run.entryLoops = run.loopWatch && describeLoops(run, run.loopWatch);
   accountForUntracked(run);
   // A view outlives its activation only if that activation stores it.
   for (const [object, span] of run.viewed)

@@ -179,6 +179,10 @@ export interface ReplicatedHandler {
   readonly sends: { readonly [message: string]: ReplicatedSend };
   /** The coordinator must read the time of day for the handler. */
   readonly readsClock?: boolean;
+  /** The handler acts only for single entries, so each partition performs all of its own sends. */
+  readonly isPerEntry?: boolean;
+  /** The volatile collections that a partition empties after it has repeated a round of an earlier incarnation. */
+  readonly clears?: readonly string[];
 }
 
 export type ReplicatedSend =

@@ -424,6 +424,36 @@ export interface Reply {
   readonly rejectionReads: readonly Access[];
 }
 
+/** An outermost loop over a whole field. */
+export interface EntryLoop {
+  /** Identifies the loop in the `iterations` of effects and reads. */
+  readonly number: number;
+  readonly source: Term;
+  /** The cells on which an iteration depends, apart from those under the loop's variable. */
+  readonly shared: readonly Pick<Access, "cell" | "span">[];
+  /** The throw sites whose exceptions would end the loop. */
+  readonly throws: readonly Span[];
+}
+
+/**
+ * Code that ties the iterations of a loop together. The loop `waits` for a promise, an exit `leaves` it, or it `shares`
+ * a local value among its iterations. Other code acts `outside` of it, or `precedes` it and may throw or wait.
+ */
+export interface Coupling {
+  readonly kind: "waits" | "leaves" | "shares" | "outside" | "precedes";
+  readonly span: Span;
+}
+
+/** The loops of a handler without a message. Unlike guards, these facts are reliable in a summary too. */
+export interface EntryLoops {
+  readonly loops: readonly EntryLoop[];
+  /** The reads outside those loops. They reach an iteration only as its `source`, or if it lists them as `shared`. */
+  readonly unused: readonly Cell[];
+  /** The effects from this id on name no iteration. They stand for writes of the loops through aliases. */
+  readonly listed: number;
+  readonly coupling: Coupling | undefined;
+}
+
 /** The result of lowering a handler. */
 export interface HandlerBody {
   /** The body is a summary, and the precise analysis may find a race in it. */
@@ -447,6 +477,7 @@ export interface HandlerBody {
   readonly onlyStoresFunctions?: true;
   /** The writes in the callbacks of `setTimeout` and its relatives, with the call that starts the timer. */
   readonly timedWrites?: readonly { readonly timer: Span; readonly write: Span }[];
+  readonly entryLoops?: EntryLoops;
   readonly opaque: readonly OpaqueConstruct[];
   /**
    * The constructs that make this body only a summary, such as aliasing, recursion or `try`. A summary lists every

@@ -19,6 +19,7 @@ export type ReasonKind =
   | "escaped-module-object"
   | "reply"
   | "stale-function"
+  | "stored-call"
   | "try"
   | "unknown-member"
   | "zone";

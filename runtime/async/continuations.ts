@@ -64,7 +64,7 @@ export interface Alarm {
 }
 
 /** The name under which the observer sees continuations. No field can have it. */
-const CELLS = "#continuations";
+export const CONTINUATIONS = "#continuations";
 /**
  * The same for the promises of the constructor. One cell stands for all of them, although each instance has its own.
  */
@@ -222,6 +222,11 @@ export class Continuations {
     }
   }
 
+  abandon(): void {
+    this.drain();
+    for (const alarm of this.#alarms.values()) if (alarm.origin.bornIn === this.#scope.activation) this.disarm(alarm);
+  }
+
   conclude(): void {
     if (this.#origin !== undefined) this.#origin.restore = this.#options.save();
     for (const origin of this.#ran)
@@ -344,8 +349,8 @@ export class Continuations {
     onContinue();
     if (observer === undefined) return;
     const path = {
-      field: origin.name === origin.handler ? INITIAL_PROMISES : CELLS,
-      keys: [(origin.name ??= this.inputs.name())],
+      field: origin.name === origin.handler ? INITIAL_PROMISES : CONTINUATIONS,
+      keys: [(origin.name ??= this.inputs.name("origin"))],
     };
     observer.onRead(path, "value", "suspended");
     observer.onWrite(path, "value", [], false);

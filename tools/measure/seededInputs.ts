@@ -28,6 +28,7 @@ export function seededInputs(seed: number, now: () => number): InputSource {
     uuid: () => `${hex(4)}${hex(4)}-${hex(4)}-4${hex(3)}-8${hex(3)}-${hex(6)}${hex(6)}`,
     bytes,
     name: () => `measured${(names++).toString(36)}`,
+    origin: () => `measured${(names++).toString(36)}`,
   };
   return { draw: (kind, size) => sources[kind](size) as never, discard: () => undefined };
 }

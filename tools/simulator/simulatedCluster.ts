@@ -110,7 +110,7 @@ export class SimulatedCluster<Owner> {
   constructor(deployment: Deployment, instances: readonly DeployedInstance[], options: SimulatedClusterOptions = {}) {
     this.#deployment = deployment;
     this.#interceptor = options.interceptor ?? PASS_THROUGH;
-    this.#inputs = new SimulatedInputs(options.choose);
+    this.#inputs = new SimulatedInputs(options.choose, () => this.#recorder.lastCell);
     this.#replays = options.replays ?? deployment;
     this.#waitsForSync = options.waitsForSync ?? true;
     this.#slots = new Map(instances.map((instance) => [instance, this.#createSlot(instance)]));

@@ -18,6 +18,11 @@ export function replicationOf(
   return (routes?.handlers[handler] ?? routes?.timers[handler])?.replicated;
 }
 
+/** Tests whether the iterations of a replicated activation are separate handlers of their keys. */
+export function isPerEntry(deployment: Deployment, activation: Pick<Activation, "node" | "handler">): boolean {
+  return replicationOf(deployment, activation)?.perEntry === true;
+}
+
 /** Returns the columns of a message that the runtime merges from the outputs of all partitions. */
 export function sealedColumns(
   deployment: Deployment,

@@ -9,7 +9,7 @@ import { printReason, type Reason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
 import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
-import type { Effect, Region } from "../../model/effect.ts";
+import type { Coupling, Effect, HandlerBody, InputSite, Region } from "../../model/effect.ts";
 import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -27,6 +27,7 @@ export interface RecoveryBlocker {
 export type RecoveryProblem =
   /** The handler's guards and regions are unreliable. */
   | { readonly kind: "opaque"; readonly why: Reason }
+  | { readonly kind: Coupling["kind"] }
   /** The handler leaves a callback behind, which is no effect of one iteration. */
   | { readonly kind: "continues" }
   | { readonly kind: "input"; readonly name: string }
@@ -64,6 +65,23 @@ export function findRecoveryBlocker(
     : checkRecovery(role, exact, positions);
 }
 
+/**
+ * Tests whether a recovery handler does more than the partitions may do without agreeing on it. A coordinator must then
+ * run it as a round (replication/perEntry.ts).
+ */
+export function needsRound(role: Role, handler: Handler): boolean {
+  const { body } = handler;
+  if (body?.entryLoops === undefined) return false;
+  const isSummary = "why" in exactlyUntilThrow(handler) || body.continues !== undefined;
+  const stores = body.effects.some((effect) => isDurable(role, effect));
+  return isSummary || stores || body.throws.length > 0 || findObservedInput(body) !== undefined;
+}
+
+function findObservedInput({ effects, inputs }: HandlerBody): InputSite | undefined {
+  const used = new Set(effects.flatMap(observedTermsOf).flatMap((term) => termsWithin(term)));
+  return inputs?.find((one) => !isWallClock(one) || used.has(one.term));
+}
+
 function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositions): RecoveryBlocker | undefined {
   const found = (span: Span, reason: RecoveryProblem): RecoveryBlocker => ({
     kind: "recovery",
@@ -75,8 +93,7 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
   if (body === undefined) return undefined;
   const [thrown] = body.throws;
   if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
-  const used = new Set(body.effects.flatMap(observedTermsOf).flatMap((term) => termsWithin(term)));
-  const input = body.inputs?.find((one) => !isWallClock(one) || used.has(one.term));
+  const input = findObservedInput(body);
   if (input !== undefined) return found(input.span, { kind: "input", name: input.name });
   for (const access of inferFootprint(role, handler).accesses) {
     const places = lookUp(positions, access.cell.field);

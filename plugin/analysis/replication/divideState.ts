@@ -1,9 +1,10 @@
 /** A division splits a component's state into replicated and partitioned fields, and its handlers accordingly. */
 import type { Handler, Role } from "../../model/protocol.ts";
-import { findHandler, findTimer } from "../../model/protocol.ts";
+import { findHandler, findStateField, findTimer } from "../../model/protocol.ts";
 import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
 import { isKeyed } from "./replicatedHandler.ts";
 import { isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { needsRound } from "../keys/recoveryBlockers.ts";
 
 export interface Division {
   /** The fields that every partition replicates. */
@@ -55,8 +56,12 @@ function divide(
   const byMessages = new Set(
     handlers.filter(({ trigger }) => trigger.kind === "message").flatMap(({ name }) => fieldsIn(footprints.get(name))),
   );
+  // Only a coordinator with a log knows of a restart. Recovery handlers run in order, so all are rounds if one is.
+  const recoversInRounds =
+    [...all].some((field) => findStateField(role, field)?.durable === true) &&
+    handlers.some((handler) => handler.trigger.kind === "recover" && needsRound(role, handler));
   const runsEverywhere = ({ name, trigger }: Handler): boolean => {
-    if (trigger.kind === "recover") return false;
+    if (trigger.kind === "recover") return recoversInRounds;
     const accesses = footprints.get(name)?.accesses ?? [];
     if (accesses.some(({ cell, write }) => write !== undefined && replicas.has(cell.field))) return true;
     if (trigger.kind === "after") return false;

@@ -2,10 +2,17 @@
 import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Partitioning } from "../../model/component.ts";
-import { findStateField, findTimer, hasInitialEntries, startsEmpty, type Handler } from "../../model/protocol.ts";
+import {
+  findStateField,
+  findTimer,
+  hasInitialEntries,
+  startsEmpty,
+  type Field,
+  type Handler,
+} from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { findCombinedAccess } from "../footprints/combinedAccesses.ts";
-import { inferEffectFootprint, inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
 import { isAllEntries } from "./entryLists.ts";
@@ -62,19 +69,38 @@ export function findSweepingTimer(handler: Handler, state: Division["state"]): S
   return handler.body?.timedWrites?.find(({ write }) => sweeps.some(({ span }) => contains(write, span)))?.timer;
 }
 
-function mixedDurability({ replicas, state: { role, fields } }: Division): readonly DivisionBlocker[] {
-  const selected = role.fields.filter(
-    ({ name }) => (replicas.has(name) || fields.has(name)) && findTimer(role, name) === undefined,
-  );
-  const durable = selected.find((field) => field.durable);
-  const volatile = selected.find((field) => !field.durable);
-  const { observesRestart } = role;
+function mixedDurability(division: Division): readonly DivisionBlocker[] {
+  const { replicas, replicated, state } = division;
+  const { fields, observesRestart } = state.role;
+  const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || state.fields.has(name)));
   if (durable === undefined) return [];
-  if (volatile === undefined)
-    return observesRestart === undefined || observesRestart.isSuspected === true
-      ? []
-      : [{ kind: "observed-restart", why: observesRestart.why, span: observesRestart.span }];
-  return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
+  const [volatile] = replicated.flatMap((handler) => {
+    const cleared = clearedFields(division, handler);
+    return volatileFields(division, handler).filter(({ name }) => !cleared.includes(name));
+  });
+  if (volatile !== undefined)
+    return [{ kind: "mixed-durability", durable: durable.name, volatile: volatile.name, span: volatile.nameSpan }];
+  return observesRestart === undefined || observesRestart.isSuspected === true
+    ? []
+    : [{ kind: "observed-restart", why: observesRestart.why, span: observesRestart.span }];
+}
+
+function volatileFields({ state: { role } }: Division, handler: Handler): readonly Field[] {
+  const used = stateFields(inferFootprint(role, handler));
+  return role.fields.filter(({ name, durable }) => !durable && used.includes(name) && !findTimer(role, name));
+}
+
+/**
+ * Lists the volatile collections that the only recovery handler uses. It finds them empty, also when its round is
+ * repeated, provided that each repeat empties them again.
+ */
+export function clearedFields(division: Division, handler: Handler): readonly string[] {
+  const { role, fields } = division.state;
+  const [only, other] = division.replicated.filter(({ trigger }) => trigger.kind === "recover");
+  if (handler !== only || other !== undefined) return [];
+  return volatileFields(division, handler)
+    .map(({ name }) => name)
+    .filter((name) => fields.has(name) && startsEmpty(role, name) && shapeOf(role, name)?.kind !== "array");
 }
 
 function deeperKeys(

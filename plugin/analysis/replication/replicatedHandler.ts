@@ -11,18 +11,12 @@ import type { Span } from "../../model/span.ts";
 import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
-import { entryLoop, isAllEntries, isOwnKey } from "./entryLists.ts";
+import { entryLoop, isOwnKey } from "./entryLists.ts";
 import { checkReply, type ReplyProblem } from "./replies.ts";
 import { findSeals, withCurrentOrder, type Seal } from "./seals.ts";
-import {
-  dependsOnPartitioned,
-  isEmpty,
-  isWhole,
-  shapeOf,
-  type PartitionedState,
-  isWallClock,
-} from "./partitionedState.ts";
-import { causesOfThrow } from "./throwSites.ts";
+import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
+import { causesOfThrow, needsOnlyOwnEntry } from "./throwSites.ts";
+import { findEntryBlockers, loopsOverEntries, type EntryBlocker } from "./perEntry.ts";
 
 export interface ReplicationBlocker {
   readonly handler: string;
@@ -54,6 +48,8 @@ export type ReplicationProblem =
   | { readonly kind: "two-ways"; readonly effect: SendEffect; readonly other: SendEffect }
   | { readonly kind: "opaque"; readonly why: Reason }
   | { readonly kind: "input"; readonly input: Input }
+  /** The iterations of a recovery or periodic handler are no handlers of their keys. */
+  | { readonly kind: "per-entry"; readonly problem: EntryBlocker["problem"] }
   | { readonly kind: "fifo" };
 
 export interface SealedSend {
@@ -66,10 +62,34 @@ export interface ReplicationCheck {
   readonly sends: { readonly [message: string]: ReplicatedSend };
   readonly sealed: readonly SealedSend[];
   readonly blockers: readonly ReplicationBlocker[];
+  /** The handler is a handler of each key; see perEntry.ts. */
+  readonly isPerEntry?: true;
 }
 
 /** @param state The partitioned state. All other state that the handler accesses is replicated. */
 export function checkReplicated(handler: Handler, state: PartitionedState): ReplicationCheck {
+  const check = checkExact(handler, state);
+  const isKnown = inferFootprint(state.role, handler).opaque.length === 0;
+  if (check.blockers.length === 0 || !isKnown || !loopsOverEntries(handler, state)) return check;
+  if (keyedAccess(handler, state) !== undefined) return check;
+  const blocked = (span: Span, reason: ReplicationProblem): ReplicationCheck => ({
+    sends: {},
+    sealed: [],
+    blockers: [{ handler: handler.name, span, reason }],
+    isPerEntry: true,
+  });
+  const [blocker] = findEntryBlockers(handler, state);
+  if (blocker !== undefined) {
+    const isExplained = handler.trigger.kind === "every" && handler.body?.continues === undefined;
+    return isExplained ? check : blocked(blocker.span, { kind: "per-entry", problem: blocker.problem });
+  }
+  const effect = handler.body?.effects.find(({ kind }) => kind === "append");
+  return effect === undefined
+    ? { sends: {}, sealed: [], blockers: [], isPerEntry: true }
+    : blocked(effect.span, { kind: "journal", effect });
+}
+
+function checkExact(handler: Handler, state: PartitionedState): ReplicationCheck {
   const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({
     handler: handler.name,
     span,
@@ -171,32 +191,6 @@ function checkEffects(handler: Exact<Handler>, state: PartitionedState): Replica
   if (isAsync && timer !== undefined) blockers.push(found(timer.span, { kind: "async" }));
   // The checks of a request overlap, so that one cause may fail several.
   return { sends: Object.fromEntries(sends), sealed, blockers: body.sequence ? blockers.slice(0, 1) : blockers };
-}
-
-/**
- * Recognises `map.get(key)!.x` in a loop over the keys of `map`, which cannot throw. No earlier statement removes an
- * entry, and an earlier iteration removes only its own (`checkChange`).
- */
-function needsOnlyOwnEntry(
-  { reads, effects }: Exact<HandlerBody>,
-  { unless }: ThrowSite,
-  state: PartitionedState,
-): boolean {
-  if (unless?.kind !== "read" || unless.cell.aspect !== "value") return false;
-  const {
-    field,
-    keys: [key, deeper],
-  } = unless.cell;
-  const shape = shapeOf(state.role, field);
-  if (deeper !== undefined || shape?.kind !== "map" || shape.value.kind === "opaque" || shape.value.optional === true)
-    return false;
-  const isOwn =
-    key?.kind === "element" && key.of.kind === "read" && key.of.cell.field === field && isAllEntries(key.of, state);
-  const { after, iterations } = reads.find(({ cell }) => cell === unless.cell) ?? {};
-  const removals = effects.filter(
-    (one) => one.kind === "write" && one.cell.field === field && (isWhole(one.cell) || one.operation === "delete"),
-  );
-  return isOwn && after !== undefined && removals.every(({ id }) => id >= after && iterations?.length === 1);
 }
 
 /** Returns `Role.message` for each possible role of the receiver. */

@@ -38,6 +38,7 @@ export function attempt(run: Activation, body: () => void, handler: (caught: Val
       const exits = run.control.exits.splice(start.exits);
       run.control.exits.push(...exits.filter(({ target }) => target !== undefined));
       const events = run.log.since(start);
+      for (const event of events) if (event.kind === "throw") event.isCaught = true;
       isUnknown = events.some(({ kind }) => kind === "opaque");
       const summary = run.log.events[position];
       const alwaysCompletes = exits.every(({ target }) => target !== undefined) && !events.some(mayInterrupt);

@@ -49,6 +49,7 @@ import type { Inline } from "./enter.ts";
 import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
 import { superviseInstruction } from "./supervise.ts";
 import { type Frame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
+import { noteUse } from "../memory/entryLoops.ts";
 
 /** The number of instructions after which an activation becomes opaque. */
 const MAX_STEPS = 400_000;
@@ -74,8 +75,12 @@ export function observeResults(observe: typeof observer): void {
 /** Runs the body of a function in place of its call. */
 export const inline: Inline = (run, closure, receiver, args, usage, target) => {
   if (closure.code().isAsync !== true) return runBody(run, closure, receiver, args, usage, target);
+  // `list.map(async (item) => …)` also passes the list, which that function cannot reach.
+  const { kind, parameters, rest } = closure.code();
+  const isFixed = kind === "arrow" && rest === undefined && !("spread" in args);
+  const received = isFixed ? args.slice(0, parameters.length) : allArguments(args);
   // The result may be a promise, whose outcome matters even if its value is unused.
-  return callAsync(run, closure, [receiver, ...allArguments(args)], usage.awaits, () =>
+  return callAsync(run, closure, [receiver, ...received], usage.awaits, () =>
     runBody(run, closure, receiver, args, { ...usage, discards: false }),
   );
 };
@@ -280,6 +285,7 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   // Without any value, no execution gets here. A later pass may find one.
   if (bitsOf(value) === 0) run.control.reachable = false;
   observer?.(run, instruction, isUnused(frame, instruction.to) ? undefined : value);
+  if (run.loopWatch !== undefined && isUser && !isUnused(frame, instruction.to)) noteUse(run, value);
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
   if (run.traces && run.describesValues && isExpression && instruction.op !== "const" && instruction.consumes !== true)

@@ -11,6 +11,7 @@ import { shareVariable, useSharedVariable } from "../memory/sharing.ts";
 import { noteModified, useEscaped } from "../memory/state.ts";
 import { unanalysed } from "../operations/operators.ts";
 import { mayBeUninitialised } from "../operations/snapshots.ts";
+import { noteUse } from "../memory/entryLoops.ts";
 
 /** One call of a function. */
 export interface Frame {
@@ -62,6 +63,7 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
     return useEscaped(run, { ...binding.escape, reported: false });
   }
   const shared = sharedCell(run, slot, binding);
+  if (shared !== undefined && binding !== undefined) noteUse(run, binding);
   if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
   checkInitialised(run, binding);

@@ -11,12 +11,12 @@ import {
   type UntrackedWrite,
 } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, type Cell } from "../../model/term.ts";
 import { printCell, termSignature } from "../../model/printTerm.ts";
 import { holds, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
 import { iterationsOf, type Activation } from "../memory/activation.ts";
-import type { Action, Event, Sequential } from "../memory/events.ts";
+import { operandsOf, type Event, type Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { noteZones } from "./inertStatements.ts";
 import { findStaleCheck, mayHideStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
@@ -100,6 +100,7 @@ export function resultsOf(run: Activation): Analysed {
     ...(sequence && { sequence }),
     ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
+    ...(run.entryLoops && run.budget.left >= 0 && { entryLoops: run.entryLoops }),
     ...(staleCheck && { staleCheck }),
     ...(run.isSummary && mayHideStaleCheck(run) && { mayHideWarning: true }),
     ...(untracked.length > 0 && { untracked }),
@@ -235,21 +236,6 @@ function conditionsOf({ term, negated, span, ofLoop, iteration }: Conjunct): rea
 
 function loopOf({ iteration, span }: Conjunct): readonly Loop[] {
   return iteration?.element === undefined ? [] : [{ variable: iteration.element, span }];
-}
-
-function operandsOf(action: Action): readonly Term[] {
-  switch (action.kind) {
-    case "write":
-      return [...action.cell.keys, action.value].filter((term) => term !== undefined);
-    case "send":
-      return [action.destination.kind === "one" ? action.destination.id : undefined, action.payload].filter(
-        (term) => term !== undefined,
-      );
-    case "append":
-      return [action.value].filter((term) => term !== undefined);
-    case "timer":
-      return [action.key, action.milliseconds].filter((term) => term !== undefined);
-  }
 }
 
 /** Lists each construct once. */

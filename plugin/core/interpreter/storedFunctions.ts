@@ -42,7 +42,7 @@ const OFFERED = "offered";
 export function callStored(run: Activation, cell: HeapObject, args: Given, { discards }: Usage): Value {
   if ("spread" in args || args.length > MAX_ARGUMENTS)
     return unanalysed(run, "a stored function with so many arguments", allArguments(args));
-  run.inexact("a call of a stored function");
+  run.inexact({ kind: "stored-call", what: "a call of a stored function" });
   if (!discards) run.heap.flag(cell, "used");
   for (const [i, name] of POSITIONS.entries()) {
     const arg = args[i];

@@ -1,6 +1,6 @@
 /** The state of one abstract execution: of a handler, a constructor, or the top level of the modules. */
 import { printReason, reasonParts, type Reason } from "../../model/reason.ts";
-import { causeOf, type OpaqueConstruct, type Reply, type ThrowSite } from "../../model/effect.ts";
+import { causeOf, type EntryLoops, type OpaqueConstruct, type Reply, type ThrowSite } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { choose, refine, under } from "../domain/choices.ts";
@@ -15,7 +15,7 @@ import type { Variant } from "../../model/protocol.ts";
 import type { CallContext, Control } from "./control.ts";
 import { EventLog, type LogMark } from "./eventLog.ts";
 import type { Precision } from "./precision.ts";
-import type { InitialTimer, Distributive, Action, Sequential, Event } from "./events.ts";
+import type { InitialTimer, Distributive, Action, Sequential, Event, LoopWatch } from "./events.ts";
 
 /** The violations of the language that executions have met. The frontend words them. */
 export interface Violations {
@@ -176,6 +176,9 @@ export class Activation {
   }[] = [];
   /** The activation runs the callback of a timer that the constructor has started. */
   isInitialTimer = false;
+  /** Present in a handler without a message, whose loops may then be described by `entryLoops`. */
+  loopWatch: LoopWatch | undefined;
+  entryLoops: EntryLoops | undefined;
   /** The execution records a trace. */
   traces = false;
   /** The trace describes the variables and the values, which only slicing needs. */

@@ -1,6 +1,14 @@
 /** The events that an activation records. */
 import type { Reason } from "../../model/reason.ts";
-import type { Access, Effect, OpaqueConstruct, ThrowSite, ValueFacts } from "../../model/effect.ts";
+import type {
+  Access,
+  Coupling,
+  Effect,
+  EntryLoop,
+  OpaqueConstruct,
+  ThrowSite,
+  ValueFacts,
+} from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Input, Term } from "../../model/term.ts";
 import type { Guard } from "../domain/guard.ts";
@@ -57,6 +65,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
       readonly site: Omit<ThrowSite, "guard" | "after" | "follows">;
       readonly guard: Guard;
       readonly explicit: boolean;
+      /** Set once a `try`, or the promise of an `async` function, has received the exception. */
+      isCaught?: true;
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
@@ -138,6 +148,18 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
     }
 );
 
+/** The notes of entryLoops.ts. */
+export interface LoopWatch {
+  /** The values and the shared variables that the running outermost loop has used. */
+  readonly uses: {
+    readonly used: Value | Binding;
+    readonly scope: Iteration;
+    readonly guard: Guard;
+    readonly span: Span;
+  }[];
+  readonly loops: (EntryLoop & { readonly events: readonly Event[]; readonly coupling: Coupling | undefined })[];
+}
+
 export interface StoredFunction {
   readonly object: Local;
   /** Has the arguments of all calls as properties, their results as `elements`, and their exceptions as `keys`. */
@@ -191,4 +213,19 @@ export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
 /** Tests whether an event writes to a variable or a local object that existed before a time. */
 export function writesOlder(event: Event, born: number): boolean {
   return event.kind === "assign" ? event.binding.born < born : event.kind === "mutate" && event.object.born < born;
+}
+
+export function operandsOf(action: Action): readonly Term[] {
+  switch (action.kind) {
+    case "write":
+      return [...action.cell.keys, action.value].filter((term) => term !== undefined);
+    case "send":
+      return [action.destination.kind === "one" ? action.destination.id : undefined, action.payload].filter(
+        (term) => term !== undefined,
+      );
+    case "append":
+      return [action.value].filter((term) => term !== undefined);
+    case "timer":
+      return [action.key, action.milliseconds].filter((term) => term !== undefined);
+  }
 }

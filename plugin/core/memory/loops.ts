@@ -20,6 +20,7 @@ import { layoutOf } from "./locals.ts";
 import { peek } from "./observe.ts";
 import { checkCarriedPlaces } from "./state.ts";
 import { Carried, type Boundary } from "./widening.ts";
+import { noteLoop } from "./entryLoops.ts";
 
 export interface Loop {
   /** The target of `continue`. */
@@ -116,6 +117,8 @@ export function repeat(
     // too.
     const isEarly = passes === 1 && widened.size > 0 && carried.variables.size > widened.size;
     if ((stale.length === 0 && !isEarly) || passes === MAX_PASSES) {
+      if (run.loopWatch !== undefined && outer === undefined)
+        noteLoop(run, run.loopWatch, { iteration, start, span: loop.span, carries: widened.size > 0 });
       finish(run, loop, start, pass, carried, events);
       return widened;
     }

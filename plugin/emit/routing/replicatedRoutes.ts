@@ -46,6 +46,10 @@ export function printReplicated({ partitioning }: Component, handler: string): r
   const properties = [
     ...(sends.length === 0 ? [] : [`sends: ${printObject(sends)}`]),
     ...(handled.readsClock === true ? ["readsClock: true"] : []),
+    ...(handled.isPerEntry === true ? ["perEntry: true"] : []),
+    ...(handled.clears === undefined
+      ? []
+      : [`clears: ${printList(handled.clears.map((name) => JSON.stringify(name)))}`]),
   ];
   return [properties.length === 0 ? "replicated: {}" : `replicated: ${printObject(properties)}`];
 }

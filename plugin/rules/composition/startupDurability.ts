@@ -6,6 +6,7 @@ import type { Effect } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
+import { lookUp } from "../../model/lookUp.ts";
 
 interface DurableWrite {
   readonly component: string;
@@ -35,9 +36,9 @@ function check({ role, components }: Composition): readonly Diagnostic[] {
     return kind === "start" || kind === "recover";
   };
   for (const first of written.filter(isStartup)) {
-    const isPartitioned = components.some(
-      ({ name, partitioning }) => name === first.component && partitioning !== undefined,
-    );
+    const { partitioning } = components.find(({ name }) => name === first.component) ?? {};
+    // The coordinator has logged a round before any partition writes.
+    const isPartitioned = partitioning !== undefined && !lookUp(partitioning.replication?.handlers, first.handler);
     const other = written.find((one) => one.component !== first.component || (isPartitioned && !isStartup(one)));
     if (other !== undefined) return [refuse(first, other)];
   }

@@ -25,8 +25,10 @@
  * - An interval that the constructor starts is a periodic timer, if no handler touches it
  *   (core/interpreter/initialTimers.ts). Other timers of the constructor fire on the first partition, and cannot be
  *   replicated.
- * - Recovery handlers may read R, and access K only as under co-hashing.
- * - Either all state is durable or none is.
+ * - A recovery handler may read R, and access K as under co-hashing. Otherwise all recovery handlers are replicated.
+ * - A recovery or periodic handler may be *a handler of each key* instead of being exact; see below.
+ * - If any state is durable, replicated handlers use only durable state. The only recovery handler may also use
+ *   volatile fields of K.
  *
  * Mechanism. A coordinator receives and numbers the messages of replicated handlers, collects a vote from every
  * partition, and then commits them in order. The vote is a barrier: a partition that has voted holds all other input
@@ -64,6 +66,19 @@
  * object, so without one, a write through an alias changes only the entries of its own key, and their partition has the
  * values that the original has.
  *
+ * A handler of each key (analysis/replication/perEntry.ts) acts only inside loops over K. Nothing enters an iteration
+ * but its own entries, R, configuration, the clock and its own draws. It writes only its own entries, and it neither
+ * ends nor suspends the loop. Iterations under different keys therefore commute, and so do the reactions that they
+ * queue, so the fragments together are the original's activation, and τ and the four arguments are those of any round.
+ * An iteration is like a keyed activation in all else: it gives no object to a second key, its partition performs all
+ * of its sends, and its continuations are keyed activations under the key of its entry.
+ *
+ * Recovery. Idempotent writes would not be enough for independent partitions. After `if (open) { open = false; retry()
+ * }` and a second crash, a partition that lost the write would retry, although the original would not. A replicated
+ * recovery handler is therefore the first new round of its incarnation. It needs no votes, because the partitions are
+ * frozen from their start until they have applied it. If its decision is lost, no partition has run anything, and the
+ * original has lost its record too. Otherwise each partition applies it exactly once, if need be as a repeat.
+ *
  * Requests. A reply is one more send of a, after all of its effects: the first partition sends it if it is independent
  * of K, and otherwise it is sealed (sealing.ts). All partitions throw alike, before any read of K, so the first one's
  * rejection is the original's. The coordinator does not log the reply address, so a repeated round does not answer,
@@ -77,32 +92,34 @@
  * so that commit arrives.
  *
  * Crashes. The coordinator and the partitions are the ends of stateful channels, so a crash of any of them is a crash
- * of the node. If no state is durable, nothing survives, as in P. If all state is durable, the coordinator makes an
+ * of the node. If no state is durable, nothing survives, as in P. If any state is durable, the coordinator makes an
  * input durable before the first commit leaves, so no effect of a is visible until a is certain to be applied
  * everywhere. A partition makes the round's number durable together with its writes, so replay is idempotent. A
  * restarted node first replays the missing rounds in order. All replicas are then equal, and a has been applied either
  * entirely or, if it never became durable, not at all. Its sends may be lost, which is an omission.
  *
  * A repeated round must act as it did, or would have, before the crash. A partition therefore votes only once its
- * earlier writes are stable, so that the round finds the same entries, and it discards the timers that a repeat arms. A
- * component with volatile state stores no field (`emit/component/selectCode.ts`), so its rounds are never repeated. No
+ * earlier writes are stable, so that the round finds the same entries, and a round reads no volatile state that a
+ * message can have changed. The partition discards the timers, the continuations and the volatile writes of a repeat,
+ * which the original has lost in the crash. A repeat may draw anew, because nothing has revealed the lost draw. No
  * code may tell an object from its restored copy (`core/interpreter/recovery.ts`), because only some partitions restore
  * what the round has stored.
  */
 import { inferKeys, type KeyAnalysis } from "../../analysis/keys/inferKeys.ts";
 import { keyScopeOf, type KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { names } from "../../analysis/quote.ts";
-import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import { divisionsOf, isKeyless, type Division } from "../../analysis/replication/divideState.ts";
 import { checkReplicated, type ReplicationCheck } from "../../analysis/replication/replicatedHandler.ts";
 import {
+  clearedFields,
   findStartingEntries,
   findDivisionBlockers,
   findSweepingTimer,
   type DivisionBlocker,
 } from "../../analysis/replication/divisionBlockers.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Partitioning, Proof, ReplicatedSend } from "../../model/component.ts";
+import type { Partitioning, Proof, ReplicatedHandler, ReplicatedSend } from "../../model/component.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { memoise, type Term } from "../../model/term.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
@@ -112,7 +129,8 @@ import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { isAllEntries } from "../../analysis/replication/entryLists.ts";
-import { isWallClock } from "../../analysis/replication/partitionedState.ts";
+import { isWallClock, shapeOf } from "../../analysis/replication/partitionedState.ts";
+import { loopsOverEntries } from "../../analysis/replication/perEntry.ts";
 
 export const partialPartitioning: PartitioningRule = {
   name: "partial partitioning",
@@ -245,6 +263,10 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const { division, checks, everywhere, keyed, scope, analysis } = prepared;
   const rest = partitionByKeys({ ...step, ...keyed }, partialPartitioning.name, scope, analysis);
   if (rest.kind === "refused") return undefined;
+  const ofLoops = positionsOfLoopState(prepared, rest.outcome);
+  const positions = { ...ofLoops, ...rest.outcome.positions };
+  const areTogether = (a: string, b: string): boolean =>
+    Object.hasOwn(ofLoops, a) || Object.hasOwn(ofLoops, b) || haveSameOwners(rest.policies, a, b);
   const sealed = everywhere.flatMap((one) => one.sealed);
   const seals = sealed.flatMap((send) => checkSealing(step.protocol, send));
   const placed = findPlacementBlockers(step, division);
@@ -258,11 +280,7 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
   const divided: readonly DivisionBlocker[] =
     starts.length > 0 || isOpaque
       ? starts
-      : [
-          ...findDivisionBlockers(division, rest.outcome.positions, (a, b) => haveSameOwners(rest.policies, a, b)),
-          ...starting.blockers,
-          ...placed,
-        ];
+      : [...findDivisionBlockers(division, positions, areTogether), ...starting.blockers, ...placed];
   // Inexact code is reported once, and only if nothing more definite is wrong.
   const blockers = checks.flatMap((one) =>
     timers.length > 0 || one.handler.trigger.kind === "start" ? [] : one.blockers,
@@ -278,18 +296,14 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
       refuseSealing(step, blocker),
     ),
   ];
-  const handlers = Object.fromEntries(
-    everywhere.map(({ handler: { name, body }, sends }) => [
-      name,
-      { sends, ...(body?.inputs?.some(isWallClock) === true && { readsClock: true }) },
-    ]),
-  );
+  const handlers = Object.fromEntries(everywhere.map((check) => [check.handler.name, describeRound(division, check)]));
   return {
     refusals,
     isNearMiss: looksIntended(division, checks),
     proof: prove(step, division, rest.proof, everywhere),
     outcome: {
       ...rest.outcome,
+      positions,
       replication: {
         coordinator: "coordinator",
         fields: [...division.replicas],
@@ -297,6 +311,38 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
         ...(starting.injected.length > 0 && { startsEmpty: starting.injected }),
       },
     },
+  };
+}
+
+/**
+ * Partitions the fields that no keyed handler uses, such as a set of running retries. An iteration uses them under the
+ * key of its entry, which is the routing key unless a function maps it to one.
+ */
+function positionsOfLoopState(
+  { division: { state, others }, everywhere }: Prepared,
+  { positions, owners, unknownOwners }: Partitioning,
+): Partitioning["positions"] {
+  if ((owners ?? unknownOwners) !== undefined || Object.values(positions).some(({ length }) => length > 1)) return {};
+  const fieldsOf = (handler: Handler): readonly string[] => stateFields(inferFootprint(state.role, handler));
+  const taken = others.flatMap(fieldsOf);
+  const used = everywhere.filter(({ isPerEntry }) => isPerEntry).flatMap(({ handler }) => fieldsOf(handler));
+  const isKeyedField = (field: string): boolean => ["map", "set"].includes(shapeOf(state.role, field)?.kind ?? "");
+  const own = used.filter((field) => state.fields.has(field) && !taken.includes(field) && isKeyedField(field));
+  return Object.fromEntries(own.map((field) => [field, [0]]));
+}
+
+function describeRound(
+  division: Division,
+  { handler, sends, isPerEntry }: Prepared["checks"][number],
+): ReplicatedHandler {
+  const clears = clearedFields(division, handler);
+  // An iteration may resume the continuation of another handler, which then reads the clock within the round.
+  const readsClock = isPerEntry ?? handler.body?.inputs?.some(isWallClock) === true;
+  return {
+    sends,
+    ...(readsClock && { readsClock }),
+    ...(isPerEntry && { isPerEntry }),
+    ...(clears.length > 0 && { clears }),
   };
 }
 
@@ -318,7 +364,8 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
   if (everywhere.some(({ blockers }) => blockers.some(({ reason }) => reason.kind === "timer"))) return false;
   if (replicas.size === 0 && checks.every(({ blockers }) => blockers.length === 0)) return true;
   return everywhere.some(
-    ({ handler, sealed, blockers }) =>
+    ({ handler, sealed, blockers, isPerEntry }) =>
+      isPerEntry === true ||
       sealed.length > 0 ||
       // A loop that updates its current entry is legal, so a single blocker lies inside it.
       (blockers.length === 1 &&
@@ -366,7 +413,7 @@ function findPlacementBlockers(step: PartitioningStep, { replicated, state }: Di
     const { name } = handler;
     const isFragment = step.fragments.some((fragment) => fragment.name === name);
     const forwards = step.forwarding?.includes(name) === true;
-    const timer = findSweepingTimer(handler, state);
+    const timer = loopsOverEntries(handler, state) ? undefined : findSweepingTimer(handler, state);
     const ordered = orderedSends(step.protocol, step.role, name);
     return [
       ...(isFragment || forwards ? [{ kind: "forwards", handler, span: handler.nameSpan } as const] : []),
@@ -405,6 +452,12 @@ function prove(
       ...everywhere.flatMap(({ handler, sends }) =>
         Object.entries(sends).map(([message, send]) => sendFact(handler, message, send)),
       ),
+      ...everywhere
+        .filter(({ isPerEntry }) => isPerEntry)
+        .map(
+          ({ handler }) =>
+            `Each iteration of \`${handler.name}\` uses only its own entry, so its timers, requests and continuations belong to that key.`,
+        ),
       ...keyed.facts,
       ...(readers.length === 0 || fields.length === 0
         ? []
@@ -419,6 +472,8 @@ function replicationFact({ role }: PartitioningStep, handler: Handler, replicas:
   const writes = inferFootprint(role, handler).accesses.filter(
     ({ cell, write }) => write !== undefined && replicas.has(cell.field),
   );
+  if (handler.trigger.kind === "recover")
+    return `A coordinator logs each run of \`${handler.name}\`, so that every partition applies it once, even across a second crash.`;
   const changed = [...new Set(writes.map(({ cell }) => cell.field))];
   const why = changed.length === 0 ? "uses a whole collection" : `writes ${names(changed)}`;
   return `\`${handler.name}\` ${why}, so a coordinator pauses all partitions and runs it on each, in one global order.`;

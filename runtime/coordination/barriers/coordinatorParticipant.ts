@@ -54,7 +54,7 @@ export class CoordinatorParticipant implements Participant {
     this.methods = new Map<string, Method>([
       ...inputs.map(({ name: handler }): [string, Method] => [handler, this.#input(handler)]),
       [coordinationHandler("vote", name), (payload) => this.#vote(payload as Vote)],
-      [release, () => this.#broadcast(release, encodePayload({ round: this.decided }), undefined)],
+      [release, () => this.#release(release)],
     ]);
     const isDurable = durable.length > 0;
     this.own = isDurable ? this.#written.states : [];
@@ -110,6 +110,11 @@ export class CoordinatorParticipant implements Participant {
     ];
   }
 
+  #release(handler: string): void {
+    const release: Release = { round: this.decided, recoveries: this.#context.recoveries().length };
+    this.#broadcast(handler, encodePayload(release), undefined);
+  }
+
   #checkSettled(): void {
     const done = this.#onSettled;
     if (done === undefined) return;
@@ -135,7 +140,10 @@ export class CoordinatorParticipant implements Participant {
         ask,
       };
       const round = this.#coordinator.begin(input);
-      this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
+      // The release has told the partitions to stay frozen for a recovery handler.
+      if (this.#context.role.timers.get(handler)?.trigger.kind === "recover")
+        for (const { partition } of this.voters) this.#vote({ round, partition });
+      else this.#broadcast(coordinationHandler("prepare", this.#component), encodePayload({ round }), round);
     };
   }
 
@@ -174,6 +182,12 @@ export class CoordinatorParticipant implements Participant {
       this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
     }
   }
+}
+
+export interface Release {
+  readonly round: number;
+  /** The number of rounds that follow without a prepare, one for each recovery handler. */
+  readonly recoveries: number;
 }
 
 export interface Vote {

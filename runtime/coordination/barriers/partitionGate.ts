@@ -82,8 +82,13 @@ export class PartitionGate<M> {
     if (this.#open > 0) this.#open--;
   }
 
-  /** Records that the coordinator has retransmitted all decisions of earlier incarnations. */
-  release(): void {
+  /**
+   * Records that the coordinator has retransmitted all decisions of earlier incarnations.
+   *
+   * @param rounds The number of commits for which the partition stays frozen.
+   */
+  release(rounds = 0): void {
+    this.#open += rounds;
     this.#released = true;
   }
 

@@ -9,9 +9,10 @@ import type { ReplicatedSend } from "../../kernel/routing/routingTable.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
 import type { CoordinationContext, Participant, Sending } from "../../kernel/parts/participant.ts";
-import type { Vote } from "./coordinatorParticipant.ts";
+import type { Release, Vote } from "./coordinatorParticipant.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
+import { containerOf } from "../../kernel/state/forgetting/entryIndex.ts";
 
 interface Running {
   readonly round: number;
@@ -61,7 +62,7 @@ export class PartitionParticipant implements Participant {
           this.#clock = (payload as { clock: number }).clock;
         },
       ],
-      [coordinationHandler("release", name), (payload) => this.#release(payload as { round: number })],
+      [coordinationHandler("release", name), (payload) => this.#release(payload as Release)],
     ]);
   }
 
@@ -97,8 +98,11 @@ export class PartitionParticipant implements Participant {
       try {
         return method.apply(this, args);
       } finally {
-        // The round took effect before the crash, in which the original has lost its timers.
-        if (isRepeat) dropTimers();
+        // The round took effect before the crash, in which the original has lost its volatile state.
+        if (isRepeat) {
+          dropTimers();
+          for (const field of handler.replicated?.clears ?? []) empty(this, field);
+        }
       }
     };
   }
@@ -121,6 +125,7 @@ export class PartitionParticipant implements Participant {
     const running = this.#running;
     if (running === undefined || this.#partitions === 1) return SEND_WHOLE;
     const { handler, round } = running;
+    if (handler.replicated?.perEntry === true) return SEND_WHOLE;
     const { partition } = this.#context.instance;
     if (send === undefined) return { leaves: partition === 0 };
     if (send === "each") return SEND_WHOLE;
@@ -156,8 +161,8 @@ export class PartitionParticipant implements Participant {
    * Serves only at the coordinator's round. At any other, the replicated fields could differ from those of the other
    * partitions.
    */
-  #release({ round }: { readonly round: number }): void {
-    if (this.#last === round) this.gate.release();
+  #release({ round, recoveries }: Release): void {
+    if (this.#last === round) this.gate.release(recoveries);
     else {
       this.#context.onDisagreement(
         `has applied ${String(this.#last)} rounds, but its coordinator has decided ${String(round)}`,
@@ -178,6 +183,13 @@ export class PartitionParticipant implements Participant {
       this.#writtenRound = this.#last;
     },
   };
+}
+
+function empty(instance: object, field: string): void {
+  const value = field.split(".").reduce((holder, name) => Reflect.get(holder, name) as object, instance);
+  const collection = containerOf(value) as object;
+  if (collection instanceof Map || collection instanceof Set) collection.clear();
+  else for (const name of Object.keys(collection)) Reflect.deleteProperty(collection, name);
 }
 
 function arrivalOf({ handler, round, stamp }: Incoming): Arrival {

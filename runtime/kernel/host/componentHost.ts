@@ -126,6 +126,7 @@ export class ComponentHost {
   readonly #outbox: HostOutbox;
   readonly #activations: Activations;
   readonly #journals = new Journals();
+  #recovers: boolean | undefined;
   #oneShots: OneShotTimers | undefined;
   readonly #durability: ActivationLog | undefined;
   readonly #ownership: OwnershipCheck | undefined;
@@ -297,6 +298,7 @@ export class ComponentHost {
    * @param recovers True if the node has run before, which the log of one instance may not show.
    */
   start(recovers = this.recovered): void {
+    this.#recovers = recovers;
     this.startTimers();
     for (const handler of this.#startHandlers(recovers)) this.fire(handler);
   }
@@ -579,13 +581,21 @@ export class ComponentHost {
     const setClock = (reading: number): void => this.#scope.inputs.adopt(reading);
     const context = { instance, role, incarnation, find, forward, run, onDecided, readClock, setClock };
     const awaitLog = (): void => this.#durability?.dependencies.touchAll();
-    const dropTimers = (): void => this.#oneShots?.rollback();
+    const dropTimers = (): void => {
+      this.#continuations?.abandon();
+      this.#oneShots?.rollback();
+    };
+    const recoveries = (): readonly string[] =>
+      (this.#recovers ?? this.recovered) ? handlersFor(this.#routes, "recover") : [];
     const onDisagreement = (problem: string): void => {
       const error = new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem));
       if (this.#options.onCrash === undefined) throw error;
       this.#options.onCrash(error);
     };
-    return parts.coordination?.createParticipant({ ...context, awaitLog, dropTimers, onDisagreement }, component);
+    return parts.coordination?.createParticipant(
+      { ...context, awaitLog, dropTimers, recoveries, onDisagreement },
+      component,
+    );
   }
 
   /** @param mayAsk True if the instance may receive replies, which can arrive in fragments. */

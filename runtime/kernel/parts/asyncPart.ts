@@ -53,6 +53,8 @@ export interface Scheduler {
   ring(key: string): void;
   /** Runs the queued reactions, and those that they queue. */
   drain(): void;
+  /** Drains the reactions, and cancels the alarms of the running activation, as a crash after it would. */
+  abandon(): void;
   /** Decides what outlives the activation. Call it after {@link drain}, and before the membrane concludes. */
   conclude(): void;
   /**

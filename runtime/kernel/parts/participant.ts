@@ -22,7 +22,9 @@ export interface CoordinationContext {
   readonly run: (handler: string, method: Method) => void;
   /** Holds the messages of the running activation until all earlier writes of the instance are stable. */
   readonly awaitLog: () => void;
-  /** Discards the changes that the running activation has made to one-shot timers. */
+  /** Lists the recovery handlers that the instance runs in this incarnation. */
+  readonly recoveries: () => readonly string[];
+  /** Runs the reactions of the running activation, and discards the timers and the deadlines that it has set. */
   readonly dropTimers: () => void;
   readonly onDecided: () => void;
   /** Stops the process, because its log does not belong with that of a sibling. */

@@ -106,6 +106,10 @@ export interface ReplicatedRoute {
   readonly sends?: { readonly [message: string]: ReplicatedSend };
   /** The coordinator reads `Date.now()` when it decides the round, and every partition sees that reading. */
   readonly readsClock?: boolean;
+  /** The handler acts only for single entries, so every partition sends all of its own messages and replies. */
+  readonly perEntry?: boolean;
+  /** The volatile collections that a partition empties after it has repeated a round of an earlier incarnation. */
+  readonly clears?: readonly string[];
 }
 
 /**

@@ -11,8 +11,10 @@ export interface InputValues {
   readonly random: number;
   readonly uuid: string;
   readonly bytes: Uint8Array;
-  /** Identifies a timer, a request or a suspended activation among those of all incarnations of an instance. */
+  /** Identifies a timer or a request among those of all incarnations of an instance. */
   readonly name: string;
+  /** Identifies a suspended activation for an observer. */
+  readonly origin: string;
 }
 
 export type InputKind = keyof InputValues;
@@ -51,6 +53,7 @@ export function machineInputs(): InputSource {
     uuid: () => randomUUID(),
     bytes: (size) => randomBytes(size),
     name: () => (prefix ??= randomBytes(6).toString("base64url")) + (names++).toString(36),
+    origin: () => sources.name(0),
   };
   return { draw: (kind, size) => sources[kind](size), discard: () => undefined };
 }
@@ -88,8 +91,8 @@ export class Inputs {
     return (this.#elapsed ??= this.#source.draw("elapsed", 0));
   }
 
-  name(): string {
-    return this.#source.draw("name", 0);
+  name(kind: "name" | "origin" = "name"): string {
+    return this.#source.draw(kind, 0);
   }
 
   /** Makes a random draw, and repeats it until `accepts` holds. Only the last is recorded. */

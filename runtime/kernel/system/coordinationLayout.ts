@@ -8,7 +8,7 @@ import { coordinationHandler, type CoordinationKind } from "../wire/reservedHand
 export type SealedColumns = ReadonlyMap<string, readonly SealedColumn[]>;
 
 /** The deployment of a handler that every partition runs. */
-export interface DeployedReplication {
+export interface DeployedReplication extends Pick<ReplicatedRoute, "perEntry" | "clears"> {
   /** The index, within the role, of the component whose partitions run the handler. */
   readonly component: number;
   /** The send mode of each message, by `Role.handler`. The first partition sends unlisted messages. */
@@ -58,7 +58,7 @@ export function replicationOf(
   const names = Object.keys(routes.components);
   const coordinator = names.indexOf(routes.components[component]?.coordinator ?? "");
   const { sends = {}, readsClock = false } = replicated;
-  return { component: names.indexOf(component), coordinator, sends, readsClock };
+  return { ...replicated, component: names.indexOf(component), coordinator, sends, readsClock };
 }
 
 /**

@@ -156,6 +156,31 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ main: { by: "id", into: 2 } }`,
   },
+  "a loop that continues for each entry": {
+    rule: "partial partitioning",
+    members: `
+      @Durable() private readonly jobs = new Map<string, { client: string; tries: number }>();
+      «@Durable()¦» private readonly marks = new Map<string, number>();
+      @On() add(m: { id: string }, from: Ref<Client>): void {
+        if (!this.jobs.has(m.id)) this.jobs.set(m.id, { client: from.id, tries: 0 });
+        this.marks.set(m.id, (this.marks.get(m.id) ?? 0) + 1);
+        from.told({ id: m.id, value: (this.jobs.get(m.id)?.tries ?? 0) * 100 + (this.marks.get(m.id) ?? 0) });
+      }
+      «@OnRecover()¦@Every(50)» async resume(): Promise<void> {
+        let n = «0¦0¦Date.now()¦this.jobs.size»;
+        for (const [id, job] of «this.jobs¦[...this.jobs]¦[...this.jobs].filter(([, one]) => one.tries < 2)¦[...this.jobs].slice(1)») {
+          «job.tries++;¦¦if (job.tries++ > 0) continue;¦if (job.tries > 0) break;¦this.marks.set(id, 7);¦if (this.marks.get(id) === 1) this.jobs.delete(id);»
+          «void¦void¦void¦await» this.run(«id¦id¦id¦job.client», «n¦job.tries¦Math.random()¦n++»);
+        }
+      }
+      private async run(id: string, value: number): Promise<void> {
+        «await new Promise((resolve) => setTimeout(resolve, 5));¦await null;¦»
+        const job = this.jobs.get(id)!;
+        «job.tries += 2;¦¦this.marks.delete(id);¦this.jobs.delete(id);»
+        this.clients.at(job.client).told({ id, value });
+      }`,
+    plan: `{ main: { by: "id", into: 2 } }`,
+  },
   "durable state on both sides": {
     rule: "logged forwards",
     members: `

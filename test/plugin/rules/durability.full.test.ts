@@ -287,17 +287,8 @@ describe("recovery", () => {
     ],
     [
       "may throw",
-      "for (const id of this.records.keys()) this.clients.at(id).count({ n: this.records.get(id)!.tries });",
+      "for (const id of this.records.keys()) this.clients.at(id).count({ n: this.marks.get(id)!.length });",
     ],
-    [
-      "tests the clock",
-      "for (const [id, { tries }] of this.records) if (tries < Date.now()) this.timers.due.set(1, id);",
-    ],
-    [
-      "lets the clock decide whether a timer is set",
-      "for (const [id, { tries }] of this.records) this.timers.due.set(1 / (tries - Date.now()), id);",
-    ],
-    ["starts callbacks", "for (const id of this.records.keys()) setTimeout(() => this.cache.delete(id), 1);"],
     ["clears", "this.cache.clear();"],
     ["touches unpartitioned state", 'this.list.push("back");'],
     [
@@ -309,23 +300,44 @@ describe("recovery", () => {
     expect(codes).toEqual(["RVN318"]);
   });
 
+  it.each([
+    [
+      "looks up its own key",
+      "for (const id of this.records.keys()) this.clients.at(id).count({ n: this.records.get(id)!.tries });",
+    ],
+    [
+      "tests the clock",
+      "for (const [id, { tries }] of this.records) if (tries < Date.now()) this.timers.due.set(1, id);",
+    ],
+    [
+      "lets the clock decide whether a timer is set",
+      "for (const [id, { tries }] of this.records) this.timers.due.set(1 / (tries - Date.now()), id);",
+    ],
+    ["starts callbacks", "for (const id of this.records.keys()) setTimeout(() => this.cache.delete(id), 1);"],
+  ])("runs as a round when it %s", (_, body) => {
+    const applied = partitioned(`@OnRecover() back(): void { ${body} }`);
+    expect(codesOf(applied)).toEqual([]);
+    expect(applied.rewrite.roles[0]?.components[0]?.partitioning?.replication?.handlers).toHaveProperty("back");
+  });
+
   it("may read another field if both are partitioned by the same function of the key", () => {
     const body = `@On() put(m: { id: string }): void { this.records.set(m.id, { client: "", tries: 0 }); }
       @On() mark(m: { id: string }): void { this.marks.set(m.id, ""); }
       @On() lose(m: { id: string }): void { this.cache.set(m.id, ""); }
       @OnRecover() back(): void { for (const id of this.records.keys()) if (!this.marks.has(id)) for (const c of this.clients) c.ok({ id }); }
       @After("due") due(): void {} @After("tick") tick(): void {}`;
-    const codesBy = (by: string): readonly string[] =>
-      codesOf(applySource(store(body), `plan(Store, { main: { by: ${by}, into: 3 } })`));
-    expect(codesBy("(m) => m.id.slice(0, 1)")).toEqual([]);
-    expect(codesBy('{ put: (m) => m.id.slice(0, 1), mark: "id" }')).not.toEqual([]);
+    const partitioningBy = (by: string) =>
+      applySource(store(body), `plan(Store, { main: { by: ${by}, into: 3 } })`).rewrite.roles[0]?.components[0]
+        ?.partitioning;
+    expect(partitioningBy("(m) => m.id.slice(0, 1)")?.positions).toMatchObject({ records: [0], marks: [0] });
+    expect(partitioningBy('{ put: (m) => m.id.slice(0, 1), mark: "id" }')?.replication?.fields).toEqual(["marks"]);
   });
 
-  it("may not write durable state, because a crash could interrupt recovery between partitions", () => {
+  it("needs a coordinator to write durable state, because a crash could interrupt recovery between partitions", () => {
     const body = `@On() put(m: { id: string }): void { this.marks.set(m.id, ""); } @After("due") due(): void {} @After("tick") tick(): void {}
       @OnRecover() back(): void { for (const id of this.marks.keys()) this.marks.set(id, "back"); }`;
     const applied = applySource(store(body), 'plan(Store, { main: { by: "id", into: 2 } })');
-    expect(refused(applied)).toEqual(['RVN318 this.marks.set(id, "back")']);
+    expect(applied.rewrite.roles[0]?.components[0]?.partitioning?.replication?.handlers).toHaveProperty("back");
   });
 
   it("belongs to the component of the state that it uses", () => {

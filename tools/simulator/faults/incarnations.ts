@@ -65,8 +65,7 @@ export class Incarnations {
 
   /**
    * Tests whether an instance's log holds all effects of its fragments, so that losing a record undoes its fragment.
-   * The fields of a coordinated component are either all durable or all volatile, and those at the ends of a
-   * logged channel are all durable.
+   * The fields at the ends of a logged channel are all durable.
    */
   isFullyLogged(instance: DeployedInstance): boolean {
     return this.#fullyLogged.has(instance);
@@ -116,7 +115,7 @@ function isCoordinated({ table }: Deployment): (instance: DeployedInstance) => b
 
 function logsEverything(deployment: Deployment, instance: DeployedInstance): boolean {
   const { table, roles } = deployment;
-  const { durable = [] } = table.roles[instance.role]?.components[instance.component] ?? {};
+  const { durable = [], state = {} } = table.roles[instance.role]?.components[instance.component] ?? {};
   const timers = [...(roles.get(instance.role)?.timers.values() ?? [])];
   const setsTimers = timers.some(
     ({ component, trigger }) => component === instance.component && trigger.kind === "after",
@@ -124,5 +123,6 @@ function logsEverything(deployment: Deployment, instance: DeployedInstance): boo
   const isLogged = Object.entries(table.roles[instance.role]?.components ?? {}).some(
     ([name, { logsForwardsTo }]) => logsForwardsTo !== undefined && [name, logsForwardsTo].includes(instance.component),
   );
-  return isLogged || (isCoordinated(deployment)(instance) && durable.length > 0 && !setsTimers);
+  const isMixed = Object.keys(state).some((path) => !durable.includes(path.replace(/\..*/s, "")));
+  return isLogged || (isCoordinated(deployment)(instance) && durable.length > 0 && !setsTimers && !isMixed);
 }

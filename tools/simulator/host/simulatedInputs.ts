@@ -8,6 +8,8 @@ import type { Choose, InputKind, InputSource, InputValues } from "../../../runti
 export interface RecordedInput {
   readonly kind: InputKind;
   readonly value: InputValues[InputKind];
+  /** The cell that the activation accessed last. A replay prefers the input that follows the same cell. */
+  readonly after?: string | undefined;
 }
 
 /** The time at which every run begins: 2024-01-01. */
@@ -34,7 +36,10 @@ export class SimulatedInputs implements InputSource {
   #construction: { readonly seed: string; readonly counts: Map<InputKind, number> | undefined } | undefined;
 
   /** @param choose Undefined in a replay, whose own values must differ from all recorded ones. */
-  constructor(choose: Choose | undefined) {
+  constructor(
+    choose: Choose | undefined,
+    private readonly lastCell: () => string | undefined = () => undefined,
+  ) {
     this.#choose = choose ?? (() => 0);
     this.#prefix = choose === undefined ? "new " : "";
   }
@@ -68,10 +73,12 @@ export class SimulatedInputs implements InputSource {
 
   draw<Kind extends InputKind>(kind: Kind, size: number): InputValues[Kind] {
     if (this.#construction !== undefined) return this.#initial(kind, size, this.#construction) as InputValues[Kind];
-    const index = this.#replayed.findIndex((input) => input.kind === kind);
+    const after = this.lastCell();
+    const matching = this.#replayed.findIndex((input) => input.kind === kind && input.after === after);
+    const index = matching < 0 ? this.#replayed.findIndex((input) => input.kind === kind) : matching;
     const [recorded] = index < 0 ? [] : this.#replayed.splice(index, 1);
     const value = recorded?.value ?? this.#create(kind, size);
-    this.#drawn.push({ kind, value });
+    this.#drawn.push({ kind, value, after });
     return value as InputValues[Kind];
   }
 
@@ -80,7 +87,7 @@ export class SimulatedInputs implements InputSource {
   }
 
   #create(kind: InputKind, size: number): RecordedInput["value"] {
-    if (kind === "name") return `${this.#prefix}${String(++this.#names)}`;
+    if (kind === "name" || kind === "origin") return `${this.#prefix}${String(++this.#names)}`;
     if (kind !== "clock" && kind !== "elapsed") {
       this.#salt ??= this.#choose(SALTS);
       return randomValue(kind, size, `${this.#prefix}${String(this.#salt)} ${String(this.#count++)}`);
@@ -98,7 +105,7 @@ export class SimulatedInputs implements InputSource {
   ): RecordedInput["value"] {
     const count = counts?.get(kind) ?? 0;
     counts?.set(kind, count + 1);
-    if (kind === "name") return `initial ${String(counts === undefined ? ++this.#names : count)}`;
+    if (kind === "name" || kind === "origin") return `initial ${String(counts === undefined ? ++this.#names : count)}`;
     if (kind === "elapsed") return 0;
     // Two processes never start at the same instant.
     if (kind === "clock") return EPOCH - Math.floor(Number(randomValue("random", 0, seed)) * 1000);

@@ -36,6 +36,10 @@ export class Recorder {
     this.#push(instance, cell, kind, value);
   }
 
+  get lastCell(): string | undefined {
+    return this.#accesses.at(-1)?.cell.name;
+  }
+
   /** Removes and returns the accesses recorded since the previous call. */
   take(): Access[] {
     const accesses = this.#accesses;

@@ -22,6 +22,7 @@
  *    interrupted it before it logged anything. In that case the same crash loses the original's record.
  */
 import {
+  CONTINUATIONS,
   decodePayload,
   type DeployedNode,
   type Deployment,
@@ -39,7 +40,7 @@ import {
   type Step,
 } from "../../simulator/index.ts";
 import { KnownValues } from "../knownValues.ts";
-import { isAboveRoutingKey, isCoordinator, ownFragments, replicationOf } from "../replication.ts";
+import { isAboveRoutingKey, isCoordinator, isPerEntry, ownFragments, replicationOf } from "../replication.ts";
 
 /** The durable writes of one activation in the original. */
 interface DurableWrites {
@@ -62,6 +63,8 @@ export class DurableHistory {
   readonly #dependencies = new Map<DeployedNode, Map<string, ReadonlySet<Activation>>>();
   /** The known cell values, in the node's current incarnation. */
   readonly #known = new Map<DeployedNode, KnownValues>();
+  /** The cells that each stand for all continuations of one loop over entries, whatever their keys. */
+  readonly #loops = new Set<Cell>();
 
   /**
    * @param isStrict True if each activation must log exactly the writes that it logs in the original. Otherwise another
@@ -157,10 +160,13 @@ export class DurableHistory {
 
   /** Omits a keyed activation's accesses to the containers and the promises that each partition creates for itself. */
   #withoutLocalContainers(activation: Activation, step: Step): Step {
+    for (const { cell } of isPerEntry(this.#rewritten, activation) ? step.accesses : [])
+      if (cell.field === CONTINUATIONS) this.#loops.add(cell);
     if (replicationOf(this.#rewritten, activation) !== undefined) return step;
     const accesses = step.accesses.filter(
       (access) =>
         access.cell.field !== INITIAL_PROMISES &&
+        !this.#loops.has(access.cell) &&
         !activation.fragments.some(({ instance }) => isAboveRoutingKey(this.#rewritten, { ...access, instance })),
     );
     return { ...step, accesses };

@@ -2,7 +2,7 @@
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import { changesOf, type Access, type Activation, type Cell, type Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { isAboveRoutingKey, isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
+import { isAboveRoutingKey, isReplicatedCell, isPartition, isPerEntry, replicationOf } from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
@@ -31,7 +31,8 @@ export function compareActivation(
   const failed = activation.fragments.find(({ failure }) => failure !== undefined);
   // The fragment that would have thrown may be the one that was lost.
   const mayHaveLostFailure = failed === undefined && activation.lostForwards > 0;
-  if ((failed === undefined) !== (original.failure === undefined) && !mayHaveLostFailure) {
+  const failsAlone = (failed === undefined) !== (original.failure === undefined);
+  if (failsAlone && !mayHaveLostFailure && !continuesLoop(deployment, activation, original)) {
     return { kind: "crash", at: failed?.instance, error: (failed?.failure ?? original.failure)?.error };
   }
   const difference = compareMessages(activation, original, sealed);
@@ -40,6 +41,16 @@ export function compareActivation(
   return (
     (isExplained ? undefined : difference) ??
     compareReads(deployment, activation, { ...original, accesses }, (cell) => unspecified.has(activation, cell))
+  );
+}
+
+/**
+ * After `await Promise.all(iterations)`, the original reports only the first rejection as unhandled, and each partition
+ * its own first. No other node can tell.
+ */
+function continuesLoop(deployment: Deployment, { node }: Activation, { accesses }: Step): boolean {
+  return accesses.some(
+    ({ continuationOf: handler }) => handler !== undefined && isPerEntry(deployment, { node, handler }),
   );
 }
 

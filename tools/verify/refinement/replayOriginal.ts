@@ -64,10 +64,12 @@ import {
 import type { StoredByOriginal } from "../durability/durableAtQuiescence.ts";
 import type { SealedMessages } from "./sealedMessages.ts";
 import { StartHandlers } from "./startHandlers.ts";
+import { isPerEntry } from "../replication.ts";
 
 /** One step of a replay. */
 export type ReplayAction =
-  | { readonly kind: "activation"; readonly activation: Activation }
+  /** `inputs` replace those of the run. */
+  | { readonly kind: "activation"; readonly activation: Activation; readonly inputs?: readonly RecordedInput[] }
   | { readonly kind: "external"; readonly step: ExternalStep }
   | { readonly kind: "restart"; readonly restart: Restart }
   /** Delivers a message that is still parked in the rewritten system at quiescence. */
@@ -165,7 +167,8 @@ function perform(
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
-      const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputsOf(activation));
+      const inputs = ("inputs" in action ? action.inputs : undefined) ?? inputsOf(observer.rewritten, activation);
+      const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputs);
       const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
       const step = { ...whole, accesses };
       steps.set(activation, step);
@@ -193,10 +196,13 @@ function perform(
 
 /**
  * Lists what an activation has read from the clock and drawn. A sliced handler draws upstream, so the order is the
- * original's.
+ * original's. Only the draws of a loop over entries are matched by their cells (entryInputs.ts).
  */
-function inputsOf({ fragments, undone }: Activation): readonly RecordedInput[] {
-  return [...fragments, ...undone].sort((a, b) => a.at - b.at).flatMap(({ inputs }) => inputs);
+function inputsOf(rewritten: Deployment, activation: Activation): readonly RecordedInput[] {
+  const all = [...activation.fragments, ...activation.undone]
+    .sort((a, b) => a.at - b.at)
+    .flatMap(({ inputs }) => inputs);
+  return isPerEntry(rewritten, activation) ? all : all.map(({ kind, value }) => ({ kind, value }));
 }
 
 function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Command {

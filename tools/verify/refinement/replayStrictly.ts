@@ -10,7 +10,8 @@ import { ReplayedHistory, replayOriginal, type ReplayAction, type ReplayObserver
 import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
-import type { Evidence } from "./evidence.ts";
+import type { Evidence, ReplayEvidence } from "./evidence.ts";
+import { replayWithBestInputs } from "./entryInputs.ts";
 
 export interface StrictReplay {
   readonly problem: Problem | undefined;
@@ -27,6 +28,19 @@ export function replayStrictly(
   invariants: readonly SnapshotInvariant[],
   attempts: Evidence[],
 ): StrictReplay {
+  const { evidence, ...result } = replayWithBestInputs(run, actions, (one) =>
+    replayOnce(run, original, one, invariants),
+  );
+  attempts.push(evidence);
+  return result;
+}
+
+function replayOnce(
+  run: SimulatedRun,
+  original: Deployment,
+  actions: readonly ReplayAction[],
+  invariants: readonly SnapshotInvariant[],
+): StrictReplay & { readonly evidence: ReplayEvidence } {
   const sealed = new SealedMessages(run.deployment);
   const unspecified = new UnspecifiedOrders(sealed);
   const history = new ReplayedHistory(original, run, sealed);
@@ -63,8 +77,8 @@ export function replayStrictly(
     },
   };
   const replayed = replayOriginal(original, actions, replay);
-  attempts.push({ kind: "replay", ...replayed, problem, difference });
-  return { problem, events: history.events, violated: watch.violated };
+  const evidence = { kind: "replay", ...replayed, problem, difference } as const;
+  return { problem, events: history.events, violated: watch.violated, evidence };
 }
 
 function explainDurability(

@@ -1,7 +1,7 @@
 /** Selects the activations of a run that the original must reproduce. */
 import { coordinationKind, type Deployment } from "../../../runtime/index.ts";
 import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
-import { isCoordinator, ownFragments } from "../replication.ts";
+import { isCoordinator, ownFragments, replicationOf } from "../replication.ts";
 
 /**
  * Removes the activations that left no observable effect, because a message or forward was lost or a crash undid them.
@@ -26,8 +26,10 @@ function neverHappened(deployment: Deployment, activation: Activation): boolean 
     (one) => one.durability.held > 0 && (isCoordinator(deployment, one.instance) || isVote(one)),
   );
   if (lostForwards === 0 && undone.length === 0 && !isUndecided) return false;
-  // The original runs these handlers in every incarnation, even if their messages are lost.
-  if (cause.kind === "start" || cause.kind === "recover") return false;
+  // The original runs these handlers in every incarnation, even if their messages are lost. An undecided recovery has
+  // left its whole incarnation without effect on the component.
+  const isOnlyProposed = replicationOf(deployment, activation) && ownFragments(deployment, fragments).length === 0;
+  if (cause.kind === "start" || cause.kind === "recover") return isOnlyProposed === true;
   // A partition may have been holding its vote, which is no message of the protocol.
   return ownFragments(deployment, fragments).every((one) => isVote(one) || hasNoEffect(one));
 }

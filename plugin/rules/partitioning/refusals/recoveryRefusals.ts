@@ -1,17 +1,19 @@
-/** Refusals for a recovery handler that cannot run separately on each partition. */
+/** Refusals for a recovery or periodic handler that cannot run separately on each partition. */
 import { printReason } from "../../../model/reason.ts";
 import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/keys/recoveryBlockers.ts";
 import { verbOf } from "../../wording.ts";
 import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
 
-export function explainRecovery({ handler, span, reason }: RecoveryBlocker): Refusal {
+export function explainRecovery({ handler, span, reason }: RecoveryBlocker, isPeriodic = false): Refusal {
   const { label, consequence, help } = describe(reason);
   return {
-    code: reason.kind === "opaque" ? "RVN315" : "RVN318",
-    summary: `\`${handler}\` cannot recover each partition separately`,
+    code: reason.kind === "opaque" ? "RVN315" : isPeriodic ? "RVN334" : "RVN318",
+    summary: `\`${handler}\` cannot ${isPeriodic ? "run on" : "recover"} each partition separately`,
     span,
     label,
-    scenario: [`after a restart, every partition runs \`${handler}\` on its own entries. ${consequence}`],
+    scenario: [
+      `${isPeriodic ? "" : "after a restart, "}every partition runs \`${handler}\` on its own entries. ${consequence}`,
+    ],
     help: `${help ?? `make \`${handler}\` loop over the partitioned collections and use only the current entry in each iteration`}, or remove \`into\` from the plan.`,
   };
 }
@@ -32,7 +34,30 @@ function describe(reason: RecoveryProblem): {
       return {
         label: "this code runs later, and may combine several entries",
         consequence: "Riven cannot show that a callback uses only the entry of its own iteration.",
-        help: 'use a timer per key: declare `timers = timers<"expire">()`, call `this.timers.expire.set(ms, key)`, and move the callback to an `@After("expire")` handler',
+      };
+    case "waits":
+      return {
+        label: "the next iteration waits for this",
+        consequence:
+          "The partitions would work at the same time, whereas the original node handles one entry after another.",
+        help: "move the body of the loop to an `async` method, and call it with `void` instead of `await`",
+      };
+    case "leaves":
+      return {
+        label: "this ends the loop",
+        consequence: "Only one partition would stop, whereas the original node skips all remaining entries.",
+      };
+    case "shares":
+      return {
+        label: "the iterations share a local value here",
+        consequence: "Each partition would have its own, and would not see what the others do with theirs.",
+        help: "declare the variables and objects that an iteration uses inside the loop",
+      };
+    case "precedes":
+      return {
+        label: "this may throw or wait before a loop over the entries",
+        consequence: "The partitions might not all reach that loop, or not at the same instant.",
+        help: "move this code into an `async` method that the loop calls for each entry",
       };
     case "input":
       return {
@@ -57,6 +82,7 @@ function describe(reason: RecoveryProblem): {
         label: `this ${verbOf(reason.access)} more of \`${reason.access.cell.field}\` than the current entry of a loop`,
         consequence: `The other entries of \`${reason.access.cell.field}\` may live on another partition.`,
       };
+    case "outside":
     case "outside-loop":
       return {
         label: "this is outside any loop over partitioned entries",

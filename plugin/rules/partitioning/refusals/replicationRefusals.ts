@@ -29,6 +29,10 @@ import { verbOf } from "../../wording.ts";
 export function refuseReplication(step: PartitioningStep, division: Division, blocker: ReplicationBlocker): Diagnostic {
   const { reason, span, handler } = blocker;
   if (reason.kind === "opaque") return refuseUnclearReplication(step, division, { why: reason.why, span, handler });
+  if (reason.kind === "per-entry") {
+    const isPeriodic = findHandler(step.role, handler)?.trigger.kind === "every";
+    return refuse(step, explainRecovery({ kind: "recovery", handler, span, reason: reason.problem }, isPeriodic));
+  }
   return refuse(step, {
     ...(explainArray(division, blocker) ?? explainReplication(step, division, handler, reason)),
     span,
@@ -114,7 +118,7 @@ function explainReplication(
   step: PartitioningStep,
   division: Division,
   handler: string,
-  reason: Exclude<ReplicationProblem, { readonly kind: "opaque" }>,
+  reason: Exclude<ReplicationProblem, { readonly kind: "opaque" | "per-entry" }>,
 ): Omit<Refusal, "span"> {
   const everywhere = whyEverywhere(step, division, handler);
   switch (reason.kind) {

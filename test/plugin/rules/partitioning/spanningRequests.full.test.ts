@@ -449,12 +449,12 @@ it("recommends `@Every` for a sweep that a start handler repeats", () => {
 });
 
 describe("a request that can run on every partition is not blamed", () => {
-  it("for a recovery handler that starts callbacks", () => {
+  it("for a recovery handler that stops early", () => {
     const members = `${LIST} @Ask() drop(m: { id: string }): void { this.rooms.delete(m.id); }
-    @OnRecover() resume(): void { for (const id of this.rooms.keys()) setTimeout(() => this.rooms.delete(id), 10); }`;
+    @OnRecover() resume(): void { for (const id of this.rooms.keys()) { setTimeout(() => this.rooms.delete(id), 10); if (id === "a") break; } }`;
     const [error, ...others] = checkFixture(service("recovers", members, { durable: true })).errors;
     expect([error?.code, others]).toEqual(["RVN318", []]);
-    expect(error?.help).toContain("@After");
+    expect(error?.label).toBe("this ends the loop");
   });
 
   it("for a keyed handler that sweeps", () => {

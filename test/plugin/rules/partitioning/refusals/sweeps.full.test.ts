@@ -17,7 +17,7 @@ it("does not recommend moving a volatile field that a handler uses together with
   const members = `@Durable() private readonly records = new Map<string, number>();
     private readonly busy = new Set<string>();
     @Ask() put(m: { id: string }): void { if (!this.busy.has(m.id)) this.records.set(m.id, 1); this.busy.add(m.id); }
-    @Ask() purge(): void { this.records.clear(); }`;
+    @Ask() purge(): void { for (const id of this.busy) this.records.delete(id); }`;
   const { errors } = checkFixture(serverFixture(members, BY_ID));
   expect(errors.map(({ help }) => help)).toEqual([
     expect.stringContaining("move `purge` and its state to another role, or remove `busy`"),

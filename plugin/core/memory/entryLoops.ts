@@ -1,0 +1,150 @@
+/**
+ * Finds out whether a handler is nothing but loops over fields, whose iterations know nothing of each other.
+ *
+ * The effects of a summary cannot show that, because a value loses its dependences in a promise, a `try` or the heap.
+ * The check is therefore on what *enters* an iteration. Information enters as the result of one of the author's
+ * expressions, as a condition, or through a shared variable, and it still has its term then. What an iteration does
+ * with its own values does not matter.
+ */
+import type { Coupling, EntryLoops } from "../../model/effect.ts";
+import { loopOf } from "../../model/comprehension.ts";
+import { hasKind } from "../../model/reason.ts";
+import type { Span } from "../../model/span.ts";
+import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
+import type { Conjunct } from "../domain/guard.ts";
+import { isWithin, type Iteration } from "../domain/terms.ts";
+import type { Binding, Local, Value } from "../domain/values.ts";
+import type { Activation, Mark } from "./activation.ts";
+import { operandsOf, type Event, type LoopWatch } from "./events.ts";
+import { peek } from "./observe.ts";
+
+/** Notes the result of one of the author's expressions, or the use of a variable that continuations share. */
+export function noteUse({ loopWatch, scope, span, control }: Activation, used: Value | Binding): void {
+  if (scope !== undefined) loopWatch?.uses.push({ used, scope, span, guard: control.guard });
+}
+
+interface Pass {
+  readonly iteration: Iteration;
+  readonly start: Mark;
+  readonly span: Span;
+  /** The body reads a variable or an object that it also changes. */
+  readonly carries: boolean;
+}
+
+/** Examines the last pass of an outermost loop, before the code around it handles its exits and exceptions. */
+export function noteLoop(run: Activation, watch: LoopWatch, { iteration, start, span, carries }: Pass): void {
+  const events = run.log.since(start);
+  const uses = watch.uses.splice(0).filter(({ scope }) => isWithin(scope, iteration));
+  const source = iteration.element?.of;
+  if (source?.kind !== "read" || source.cell.keys.length > 0) return;
+  const couplings: Coupling[] = [
+    ...events.flatMap((event): readonly Coupling[] =>
+      event.kind === "wait" && event.until === undefined ? [{ kind: "waits", span: event.span }] : [],
+    ),
+    ...run.control.exits
+      .slice(start.exits)
+      .flatMap((exit): readonly Coupling[] => (exit.target ? [{ kind: "leaves", span: exit.span }] : [])),
+    ...(carries ? [{ kind: "shares", span } as const] : []),
+  ];
+  const entering = new Map<Term, Span>();
+  const enter = (terms: readonly Term[], at: Span): void => {
+    for (const term of terms) if (!entering.has(term)) entering.set(term, at);
+  };
+  for (const { used, span: at } of uses) {
+    const terms = "kind" in used ? termsOf(run, used, start) : used.born > start.born ? [] : undefined;
+    if (terms === undefined) couplings.push({ kind: "shares", span: at });
+    else enter(terms, at);
+  }
+  for (const event of events) if (event.kind === "effect") enter(operandsOf(event.action), event.span);
+  const guards = [...uses, ...events].flatMap((one) => ("guard" in one ? one.guard.conjuncts : []));
+  for (const test of new Set(guards)) if (!isIrrelevant(run, test, iteration, start)) enter([test.term], test.span);
+  const shared: { cell: Cell; span: Span }[] = [];
+  for (const [term, at] of entering) {
+    for (const part of partsOf(term, iteration)) {
+      const isOuter = !isWithin(run.terms.scopeOf(part), iteration);
+      if (part.kind === "read" && part.cell.keys[0] !== iteration.element) shared.push({ cell: part.cell, span: at });
+      if (part.kind === "opaque" && isOuter && part.input?.source !== "clock")
+        couplings.push({ kind: "shares", span: at });
+    }
+  }
+  const throws = events.flatMap((event) =>
+    event.kind === "throw" && event.isCaught !== true ? [event.site.span] : [],
+  );
+  watch.loops.push({ number: iteration.number, source, shared, throws, events, coupling: couplings[0] });
+}
+
+function partsOf(term: Term, { element }: Iteration): readonly Term[] {
+  // The outcome of a `try` depends only on its block, which is examined itself.
+  const isOwn = (one: Term): boolean =>
+    one === element || loopOf(one) === element || (one.kind === "opaque" && hasKind(one.why, "try"));
+  return termsWithin(term, (one) => (isOwn(one) ? [] : subterms(one))).filter((one) => !isOwn(one));
+}
+
+/** Returns undefined for an object from before the loop that the heap has taken over, and so describes no longer. */
+function termsOf(run: Activation, value: Value, start: Mark): readonly Term[] | undefined {
+  const isLocal = ({ stored }: Local): boolean => stored.value?.kind === "local";
+  const terms: Term[] = [];
+  const choices = new Set([value]);
+  for (const one of choices) {
+    if (one.kind !== "choice") continue;
+    terms.push(one.on);
+    choices.add(one.yes).add(one.no);
+  }
+  for (const leaf of leavesOf(run.terms, value)) {
+    if (leaf.kind === "data") terms.push(...(leaf.place?.path ?? [leaf.term]));
+    else if (leaf.object.born > start.born) continue;
+    else if (!isLocal(leaf.object) || leaf.object.cursor !== undefined) return undefined;
+    // `promises.push(…)` does not read its list, and a function reveals its variables only by running.
+    else if (leaf.object.read >= start.born && leaf.object.closure === undefined)
+      terms.push(run.probe(() => peek(run, leaf)));
+  }
+  return terms;
+}
+
+/** Recognises the order of a sorted list, and `if (this.entries.size === 0) return` before a loop over those entries. */
+function isIrrelevant(run: Activation, test: Conjunct, iteration: Iteration, start: Mark): boolean {
+  const { term, negated, ofLoop } = test;
+  if (ofLoop === true && term.kind === "pure" && term.name === ".toSorted") return true;
+  const [size, zero] = term.kind === "pure" && term.name === (negated ? "===" : ">") ? term.args : [];
+  const tested = zero === run.terms.literal(0) ? size : negated ? undefined : term;
+  const source = iteration.element?.of;
+  if (tested?.kind !== "read" || source?.kind !== "read" || start.effects > 0) return false;
+  return tested.cell.aspect === "size" && tested.cell.keys.length === 0 && tested.cell.field === source.cell.field;
+}
+
+/**
+ * Describes the loops of a handler that has just returned. The code before and between them must always reach them. The
+ * code after them may do anything that has no effect, such as `await Promise.all(started)`.
+ */
+export function describeLoops({ log: { events } }: Activation, watch: LoopWatch): EntryLoops | undefined {
+  const logged = new Set(events);
+  const all = watch.loops.filter((loop) => loop.events.some((event) => logged.has(event)));
+  const loops = all.slice(0, all.findLastIndex((loop) => loop.events.some(acts)) + 1);
+  const inside = new Set(loops.flatMap((loop) => loop.events));
+  if (inside.size === 0) return undefined;
+  const end = events.findLastIndex((event) => inside.has(event));
+  const outside = events.filter((event) => !inside.has(event));
+  // The rule examines the effects, because it knows which of them are only metrics.
+  const stray = outside.find((event) => event.kind !== "effect" && acts(event));
+  const early = events.slice(0, end).find((event) => !inside.has(event) && mayDivert(event));
+  const coupling: Coupling | undefined =
+    loops.find((loop) => loop.coupling !== undefined)?.coupling ??
+    (stray && { kind: "outside", span: stray.span }) ??
+    (early && { kind: "precedes", span: early.span });
+  return {
+    loops: loops.map(({ number, source, shared, throws }) => ({ number, source, shared, throws })),
+    unused: outside.flatMap((event) => (event.kind === "read" ? [event.access.cell] : [])),
+    listed: events.filter(({ kind }) => kind === "effect").length,
+    coupling,
+  };
+}
+
+function acts(event: Event): boolean {
+  if (event.kind === "inexact") return event.hidesAccesses === true || hasKind(event.construct.why, "stored-call");
+  return event.kind === "effect" || event.kind === "continues" || (event.kind === "touch" && event.writes);
+}
+
+function mayDivert({ kind }: Event): boolean {
+  return kind === "throw" || kind === "wait";
+}

@@ -86,6 +86,20 @@ export interface ComponentStep<R = object> {
    * @defaultValue The component is not partitioned.
    */
   readonly into?: number;
+  /**
+   * The handlers that are rare enough to pause all partitions, so that the compiler does not warn of them. With
+   * `false`, it refuses a partitioning in which a handler would borrow the state of other partitions.
+   *
+   * @defaultValue Handlers borrow where they must, with a warning.
+   */
+  readonly borrows?: readonly string[] | false;
+  /**
+   * Gives up the insertion order of the partitioned Maps and Sets. This changes what clients can observe: a listing
+   * may come in any order, and `keys().next()` no longer finds the oldest entry.
+   *
+   * @defaultValue The order is kept, or the partitioning is refused.
+   */
+  readonly order?: "any";
 }
 
 /** The components of one role. */

@@ -50,6 +50,7 @@ import {
   undeclaredFields,
   unstorableIn,
 } from "./interpreter/instances.ts";
+import { examineCopying } from "./interpreter/lending.ts";
 import { examineRecovery } from "./interpreter/recovery.ts";
 import { LoggedClasses } from "./interpreter/loggedClasses.ts";
 import { distrustSkippedState } from "./interpreter/skippedState.ts";
@@ -343,12 +344,12 @@ function payloadsWith({ payloads }: Instance, test: (part: HeapObject) => boolea
 }
 
 function describeField(
-  { world, instance, initial, createsEmpty }: Constructed,
+  { world, role, instance, initial, createsEmpty }: Constructed,
   name: string,
   type: Type,
   timers: () => readonly string[],
   isOpaque: boolean,
-): Pick<Field, "is" | "initial" | "mayStartEmpty"> {
+): Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying"> {
   const isHandle =
     type.objects.length > 0 &&
     type.objects.every(({ kind }) => kind === "handle" || kind === "function" || kind === "regexp");
@@ -370,6 +371,7 @@ function describeField(
   const mayStartEmpty = isGiven || (value.kind === "opaque" && createsEmpty(type));
   return {
     is,
+    ...(is.kind === "state" && { copying: examineCopying(type, role.span) }),
     ...(mayStartEmpty && { mayStartEmpty }),
     initial: withInherited(
       world,

@@ -123,7 +123,7 @@ export interface AnalysedRole {
   /** The traces of a summary describe no values, so they yield no regions. */
   readonly isSummary?: true;
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
-  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty">>;
+  readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying">>;
   /** The class of each helper object. */
   readonly helpers: ReadonlyMap<string, string>;
   readonly classes: readonly HeldClass[];

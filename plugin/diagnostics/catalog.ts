@@ -865,6 +865,27 @@ const entries = {
     label: "the chosen key has few values",
     help: "key the state by a column with many values.",
   },
+  RVN360: {
+    name: "cannot-borrow",
+    severity: "error",
+    group: "partitioning",
+    label: "the coordinator cannot do this with copies of the state",
+    help: "let the handler use only the state under one key.",
+  },
+  RVN361: {
+    name: "observed-insertion-order",
+    severity: "error",
+    group: "partitioning",
+    label: "this visits the entries in the order of their insertion",
+    help: 'sort the entries by their keys, or add `order: "any"` to the plan.',
+  },
+  RVN362: {
+    name: "order-given-up",
+    severity: "hint",
+    group: "partitioning",
+    label: "this no longer visits the oldest entry first",
+    help: "sort the entries if their order matters here.",
+  },
   RVN400: {
     name: "cannot-open-project",
     severity: "error",

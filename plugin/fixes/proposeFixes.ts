@@ -7,6 +7,7 @@ import { computeBefore } from "./computeBefore.ts";
 import { countSenders } from "./countSenders.ts";
 import { deduplicate } from "./deduplicate.ts";
 import { delayOutputs } from "./delayOutputs.ts";
+import { giveUpOrder } from "./giveUpOrder.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
 import { changeKey, dropPartitioning, separateField } from "./changePartitioning.ts";
@@ -39,6 +40,8 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN240: [delayOutputs],
   RVN241: [delayOutputs],
   RVN305: [nameKeys, addColumn],
+  RVN335: [giveUpOrder],
+  RVN361: [giveUpOrder],
 };
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {

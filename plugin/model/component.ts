@@ -201,6 +201,8 @@ export interface SealedColumn {
   readonly path: readonly string[];
   /** The comparator by which the sender sorted the list, as an expression without free names. */
   readonly order?: string;
+  /** The column has the order of one field's entries, which the plan has given up. */
+  readonly isConcatenated?: true;
 }
 
 /** A portion of a role that runs in its own process, or in one process per partition. */

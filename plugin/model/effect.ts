@@ -465,6 +465,10 @@ export interface HandlerBody {
   readonly inputs?: readonly InputSite[];
   /** The statements that may be inert. `dropSinks` decides, and leaves only those that are. @defaultValue none */
   readonly inert?: readonly InertStatement[];
+  /** The statements that `dropSinks` has removed from `inert`, because they write state. @defaultValue none */
+  readonly updates?: readonly InertStatement[];
+  /** Some code may run after the synchronous start, if only in a reaction within the same activation. */
+  readonly defers?: true;
   /**
    * The fields with accesses that were dropped as sinks. The run-time ownership check exempts them. @defaultValue none
    */

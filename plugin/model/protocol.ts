@@ -72,9 +72,23 @@ export interface Field {
    * belongs to an injected helper. A rule that relies on that must have the runtime check it.
    */
   readonly mayStartEmpty?: true;
+  /** Present for state. */
+  readonly copying?: Copying;
   readonly type: string;
   readonly span: Span;
   readonly nameSpan: Span;
+}
+
+/** The facts that decide whether copies can stand in for the objects in a field. */
+export interface Copying {
+  /** A noun phrase for a value that has no faithful copy, such as "a function". */
+  readonly obstacle?: string;
+  /** The deepest objects that handlers change in place: the field's own object, or those inside it. */
+  readonly mutable: "nothing" | "container" | "parts";
+  /** One of those objects may be reachable in two ways. */
+  readonly hasAliases: boolean;
+  /** Unlike a record, which lists its integer names first, such a collection can have any order. */
+  readonly isMapOrSet: boolean;
 }
 
 export type HandlerTrigger =

@@ -1,4 +1,5 @@
 /** A plan as the author wrote it, with source spans. Its names have not been resolved yet. */
+import type { Handler } from "./protocol.ts";
 import type { Span } from "./span.ts";
 import type { Term } from "./term.ts";
 
@@ -32,6 +33,10 @@ export interface RequestedComponent {
   /** If set, the other components hold their outputs until this component has applied their forwards. */
   readonly hold?: Span | undefined;
   readonly into: { readonly partitions: number; readonly span: Span } | undefined;
+  /** The handlers that are expected to pause all partitions. With `false`, no handler may borrow. */
+  readonly borrows?: readonly RequestedMove[] | false | undefined;
+  /** The place of `order: "any"`. */
+  readonly order?: Span | undefined;
   /** Refuses a partitioning that replicates state. Only the optimizer sets this, to learn why state has no key. */
   readonly forbidsReplication?: true | undefined;
 }
@@ -40,4 +45,9 @@ export interface RequestedPlan {
   readonly role: string;
   readonly span: Span;
   readonly components: readonly RequestedComponent[];
+}
+
+/** Tests whether `borrows` names a handler, or the method of which it is a variant. */
+export function mayPause({ borrows }: Pick<RequestedComponent, "borrows">, { name, variant }: Handler): boolean {
+  return (borrows || []).some(({ text }) => text === name || text === variant?.message);
 }

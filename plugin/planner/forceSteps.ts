@@ -11,6 +11,7 @@ import { captureOf } from "../analysis/slicing/captures.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Handler, type Role } from "../model/protocol.ts";
+import { forceBorrowing } from "../rules/partitioning/borrowing.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
 import {
   statefulFragments,
@@ -111,7 +112,7 @@ function sliceVerbatim(region: Region): Slice {
  * message that lacks its key goes to the first partition.
  */
 export function forcePartitioning(step: PartitioningStep): Partitioning {
-  return forceReplication(step) ?? partitionAsRequested(step);
+  return forceBorrowing(step) ?? forceReplication(step) ?? partitionAsRequested(step);
 }
 
 function partitionAsRequested(step: PartitioningStep): Partitioning {

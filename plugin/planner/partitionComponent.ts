@@ -53,6 +53,8 @@ export function partitionComponent(
     fragments,
     forwarding: [...left.map(({ handler }) => handler), ...Object.keys(draft.parks)],
     by: withLocalKeys(role, keysOf(by, forwards), draft.handlers, forwards),
+    borrows: request.borrows,
+    order: request.order,
     partitions: request.into.partitions,
     request: request.into.span,
   };

@@ -3,6 +3,7 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
+import { handlersNamed } from "../model/variants.ts";
 
 export function validateComponent(
   protocol: Protocol,
@@ -30,6 +31,11 @@ export function validateComponent(
   if (by !== undefined && into === undefined) {
     const message = `\`${name}\` has a key but no number of partitions`;
     diagnostics.push(createDiagnostic("RVN455", message, by.span, { label: "this key has no effect without `into`" }));
+  }
+  for (const { text, span } of component.borrows || []) {
+    if (handlersNamed(role, text).length > 0) continue;
+    const details = { label: "this names an unknown handler", help: `remove \`"${text}"\` from \`borrows\`.` };
+    diagnostics.push(createDiagnostic("RVN450", `\`${role.name}\` has no handler \`${text}\``, span, details));
   }
   return diagnostics;
 }

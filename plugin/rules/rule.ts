@@ -129,7 +129,7 @@ export function statelessFragments({ fragments, owned }: DecouplingStep): readon
 }
 
 /** A step that partitions a component into several instances. */
-export interface PartitioningStep {
+export interface PartitioningStep extends Pick<RequestedComponent, "borrows" | "order"> {
   readonly protocol: Protocol;
   /** The role as the component sees it: see `projectComponent`. */
   readonly role: Role;

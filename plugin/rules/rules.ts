@@ -6,6 +6,7 @@ import { forwardedRecords } from "./composition/forwardedRecords.ts";
 import { channelShapes } from "./composition/channelShapes.ts";
 import { startupDurability } from "./composition/startupDurability.ts";
 import { asymmetric } from "./decoupling/asymmetric.ts";
+import { borrowing } from "./partitioning/borrowing.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
 import { functional } from "./decoupling/functional.ts";
@@ -36,6 +37,7 @@ export const partitioningRules: readonly PartitioningRule[] = [
   coHashing,
   dependencies,
   partialPartitioning,
+  borrowing,
 ];
 
 /** Every one of these rules must hold for the components of a plan. They are checked in this order. */

@@ -1,12 +1,13 @@
 /** Warns of accepted steps that probably make the node no faster. These are estimates, and no proof depends on them. */
 import { hasFewValues } from "../analysis/keys/keyRanking.ts";
-import { names } from "../analysis/quote.ts";
+import { list, names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { columnsOf, type Component, type Rewrite } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findColumn, findHandler, findRole, type Protocol, type Role, type Handler } from "../model/protocol.ts";
-import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
+import { printLoan } from "../model/printLoan.ts";
+import { mayPause, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 import { headline, requestedAt } from "./wording.ts";
 import { sameTerm, termsWithin } from "../model/term.ts";
@@ -18,9 +19,14 @@ export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { ro
   return plan.components.flatMap((request) => {
     const component = components.find(({ name }) => name === request.name);
     if (role === undefined || component === undefined) return [];
-    return [warnOfRelay, warnOfForwardsPerReceiver, warnOfFrequentRounds, warnOfFewValues].flatMap((warn) =>
-      warn({ role, request, component, components }),
-    );
+    return [
+      warnOfRelay,
+      warnOfForwardsPerReceiver,
+      warnOfFrequentRounds,
+      warnOfLoans,
+      hintAtAnyOrder,
+      warnOfFewValues,
+    ].flatMap((warn) => warn({ role, request, component, components }));
   });
 }
 
@@ -113,6 +119,7 @@ function warnOfFrequentRounds({
     const period = (handler?.trigger.kind === "every" ? handler.trigger.milliseconds : undefined) ?? Infinity;
     const isGivenKey = request.by?.kind === "perHandler" && Object.hasOwn(request.by.keys, name);
     if (handler === undefined || (columns === undefined && !isGivenKey && period >= MIN_PERIOD_MS)) return [];
+    if (mayPause(request, handler)) return [];
     const message = headline(
       `each \`${name}\` pauses all partitions of \`${component}\``,
       "a frequent handler pauses all partitions",
@@ -130,6 +137,31 @@ function warnOfFrequentRounds({
       help: `make \`${name}\` use only the state under one key, or run it less often.`,
     });
   });
+}
+
+function warnOfLoans({ role, request, component }: Step): readonly Diagnostic[] {
+  const all = Object.entries(component.partitioning?.replication?.borrowing?.handlers ?? {});
+  const option = `borrows: [${all.map(([name]) => JSON.stringify(name)).join(", ")}]`;
+  return all.flatMap(([name, { loan, escalates, cause }]) => {
+    const handler = findHandler(role, name);
+    if (handler === undefined || mayPause(request, handler)) return [];
+    const subject = escalates === undefined ? `each \`${name}\` pauses` : `\`${name}\` may pause`;
+    const message = headline(`${subject} all partitions of \`${component.name}\``, "a handler pauses all partitions");
+    return createDiagnostic("RVN350", message, cause, {
+      label: escalates === undefined ? "no partition can do this alone" : "a message that gets here may need them all",
+      related: requestedAt(request.into?.span, "the partitioning"),
+      scenario: [`a coordinator holds back all other messages while it borrows ${list(printLoan(loan))}.`],
+      help: `if that is rare, write \`${option}\` in the plan.`,
+    });
+  });
+}
+
+function hintAtAnyOrder({ request, component }: Step): readonly Diagnostic[] {
+  return [...new Set(component.partitioning?.replication?.anyOrder)].map((span) =>
+    createDiagnostic("RVN362", "the entries may come in any order", span, {
+      related: requestedAt(request.order, "that"),
+    }),
+  );
 }
 
 /** Tests whether a column limits a range of keys, as in a truncation, and so does not name one. */

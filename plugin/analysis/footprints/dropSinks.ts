@@ -106,6 +106,7 @@ function without(body: HandlerBody, inert: readonly InertStatement[]): HandlerBo
     ...remainder(body, inert),
     inputs: (body.inputs ?? []).filter((input) => !isOnlyLogged(input)),
     inert,
+    updates: (body.inert ?? []).filter(({ writes }) => effects(writes).length > 0),
     sinks: [...new Set(fieldsOf(dropped))],
     root,
   };

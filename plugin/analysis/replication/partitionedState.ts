@@ -17,6 +17,8 @@ export interface PartitionedState {
   readonly role: Role;
   /** The fields whose entries are on different partitions, including timers with keys. */
   readonly fields: ReadonlySet<string>;
+  /** The plan gives up the order of the entries. */
+  readonly isAnyOrder?: boolean;
 }
 
 /**

@@ -48,7 +48,7 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
       ...found.others.map(({ term, path }) => (isCount(term, state) ? [{ path }] : columnsOfChoice(term, path))),
       ...found.seals.map((seal): readonly SealedColumn[] | Blocked => {
         const { column, sortBlocker } = withCurrentOrder(body, { ...reply, id: Infinity }, seal);
-        return column.order === undefined
+        return column.order === undefined && column.isConcatenated !== true
           ? { reason: { kind: "reply-order", sortBlocker }, span: faultyComparator(body, seal) ?? placeOf(seal.term) }
           : [column];
       }),

@@ -4,8 +4,8 @@
  */
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
-import type { Access, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
-import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { Access, Effect, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
+import { findStateField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
@@ -71,7 +71,7 @@ const MAP: Omit<Seal, "column" | "term"> = { isList: false, isKey: (path) => pat
 const SET: Omit<Seal, "column" | "term"> = { isList: false, isKey: (path) => path.length === 0 };
 
 function sealOf(term: Term, path: readonly string[], state: PartitionedState): Omit<Seal, "term"> | undefined {
-  const column = { path };
+  const column: SealedColumn = isOnePass(term, state) ? { path, isConcatenated: true } : { path };
   if (term.kind === "read") {
     const container = wholeField(term.cell, state);
     return container === undefined ? undefined : { column, ...container };
@@ -97,6 +97,17 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
   if (kind === "set") return { ...ordered, ...SET };
   const fields = new Set(items.flatMap(({ source }) => cellsRead(source).map(({ field }) => field)));
   return fields.size === 1 && items.every((item) => holdsKey(item, ["0"])) ? { ...ordered, ...MAP } : undefined;
+}
+
+/**
+ * Tests whether a collection follows the entries of one field that may have any order. Concatenating the fragments of
+ * `[...a.values(), ...b.values()]` would interleave the two fields.
+ */
+function isOnePass(term: Term, { role, fields, isAnyOrder }: PartitionedState): boolean {
+  const [item, second] = comprehensionOf(term)?.items ?? [];
+  const source = second === undefined && item?.sorted.length === 0 ? item.loops[0]?.of : term;
+  if (isAnyOrder !== true || source?.kind !== "read" || !isWhole(source.cell)) return false;
+  return fields.has(source.cell.field) && findStateField(role, source.cell.field)?.copying?.isMapOrSet === true;
 }
 
 const BY_TEXT = { order: "(a: string, b: string) => (a < b ? -1 : Number(a > b))", sortedBy: [] } as const;
@@ -198,6 +209,13 @@ export function withCurrentOrder(
       (isBetween(write, write.cell.keys.length > 1 ? [...listed, ...send.reads] : listed) ||
         write.iterations?.some((loop) => send.iterations?.includes(loop) === true) === true),
   );
+  // An entry that the handler itself inserts comes last in the original, and not last in its fragment.
+  const inserts = (one: Effect): boolean =>
+    one.kind === "write" &&
+    one.cell.keys.length === 1 &&
+    one.operation !== "delete" &&
+    listed.some(({ cell }) => cell.field === one.cell.field);
+  if (column.isConcatenated && effects.some(inserts)) return { ...seal, column: { path: column.path } };
   return isChanged ? { ...seal, column: { path: column.path }, sortBlocker: "changed" } : seal;
 }
 

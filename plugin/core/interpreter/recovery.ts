@@ -86,7 +86,7 @@ function isRestoredExactly({ kind, origin, flags }: HeapObject): boolean {
 }
 
 /** Lists the uses of an object, and of the clones that keep its aliases, that depend on more than its content. */
-function observationsOf(object: HeapObject, field: string): readonly RestartObservation[] {
+export function observationsOf(object: HeapObject, field: string): readonly RestartObservation[] {
   const copy = `an object in ${field}, which a restart replaces by a copy`;
   const clones = [...(object.clones ?? [])].map(([clone, span]) => ({ parts: partsOfClone(clone), span }));
   const revealing = clones.filter(({ parts }) =>
@@ -108,7 +108,7 @@ function partsOfClone(clone: HeapObject): readonly HeapObject[] {
   return [...parts];
 }
 
-function lostContent(object: HeapObject, field: string, role: Span): OpaqueConstruct | undefined {
+export function lostContent(object: HeapObject, field: string, role: Span): OpaqueConstruct | undefined {
   const { testedAt, refusedAt, viewedAt, namedAt } = object.witnesses;
   if (testedAt !== undefined && object.flags.has("borrowed") && object.kind === "record")
     return {

@@ -1,5 +1,6 @@
 /** Turns the events of an activation into the model's effects, reads and throw sites, and into a trace. */
 import {
+  CONTINUATION,
   printEffect,
   type Access,
   type Condition,
@@ -101,6 +102,7 @@ export function resultsOf(run: Activation): Analysed {
     ...(continues && { continues, timedWrites: timedWrites(run) }),
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
     ...(run.entryLoops && run.budget.left >= 0 && { entryLoops: run.entryLoops }),
+    ...(defers(events) && { defers: true }),
     ...(staleCheck && { staleCheck }),
     ...(run.isSummary && mayHideStaleCheck(run) && { mayHideWarning: true }),
     ...(untracked.length > 0 && { untracked }),
@@ -115,6 +117,15 @@ export function resultsOf(run: Activation): Analysed {
     inexact: constructsOf(events, "inexact"),
     trace: traceOf(events, traced),
   };
+}
+
+/** Tests for a promise or an `await`, other than the one by which a reply obtains the handler's result. */
+function defers(events: readonly Event[]): boolean {
+  const constructs = events.flatMap((event) => (event.kind === "inexact" ? [event] : []));
+  return constructs.some(
+    ({ construct, sequential }, i) =>
+      construct.why === CONTINUATION && sequential !== "async" && constructs[i - 1]?.sequential !== "reply",
+  );
 }
 
 /** Tests whether an effect may have happened at a point that has this guard, and comes after `after` effects. */

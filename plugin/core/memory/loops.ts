@@ -230,7 +230,7 @@ function finish(
     loop.over !== undefined &&
     exits.length === 0 &&
     events.every((event) => event.kind !== "inexact" || event.sequential !== undefined);
-  const counts = isComplete ? countsOf(run, start, pass, events) : [];
+  const counts = isComplete ? [...countsOf(run, start, pass, events), ...extremesOf(run, start, pass, events)] : [];
   carried.widenVariables(run, () => terms.opaque("a loop", inputs), run.scope);
   for (const [binding, count] of counts) run.assign(binding, count, false);
 
@@ -319,6 +319,33 @@ function countsOf(
       ? terms.pure(INCREMENTED, [initial.term, sums.reduce(plus)])
       : sums.reduce(plus, initial.term);
     return [[binding, run.data(total, primitive(NUMBER))] as const];
+  });
+}
+
+/** Describes each number that a loop without exits changes only by `least = Math.min(least, x)`, or by `Math.max`. */
+function extremesOf(
+  run: Activation,
+  start: Mark,
+  { iteration, pending }: Pass,
+  events: readonly Event[],
+): readonly (readonly [Binding, Value])[] {
+  const { terms } = run;
+  const assignments = run.log.since(start).filter((event) => event.kind === "assign");
+  const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
+  return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
+    const initial = run.phase === "handler" && binding.born < start.born ? binding.value : undefined;
+    if (initial?.kind !== "data" || !isPrimitive(initial) || (initial.bits & ~NUMBER) !== 0) return [];
+    const [widening, step, other] = assignments.filter((event) => event.binding === binding);
+    if (widening?.value.kind !== "data" || events.includes(widening) || step?.value.kind !== "data" || other) return [];
+    const [before, after] = [widening.value.term, step.value.term];
+    if (after.kind !== "pure" || !["Math.min", "Math.max"].includes(after.name)) return [];
+    const [operand, second] = after.args.filter((arg) => arg !== before);
+    if (!after.args.includes(before) || operand === undefined || second || isCarried(operand)) return [];
+    const conjuncts = beyond(terms, step.guard, start.guard);
+    if (conjuncts.some((test) => (test.iteration ?? iteration) !== iteration || isCarried(test.term))) return [];
+    const item = terms.pure("when", [operand, ...conjuncts.map((test) => termOfConjunct(terms, test))]);
+    const all = terms.pure("...", [terms.pure("array", [initial.term, item])]);
+    return [[binding, run.data(terms.pure(after.name, [all]), primitive(NUMBER))] as const];
   });
 }
 

@@ -31,6 +31,7 @@ import {
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { indented } from "../text/objects.ts";
 import type { KeyCode } from "./keyCode.ts";
+import { printBorrows } from "./loanRoutes.ts";
 import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
@@ -103,7 +104,10 @@ function printRole(
   const membersIn = (component: Component): ReadonlySet<string> => members.get(component) ?? new Set();
   const sharesOf = (component: Component): readonly string[] => [
     ...[(component.partitioning && keyCode(component.partitioning)) ?? []].flat().map((code) => `keyCode: "${code}"`),
-    ...(checksOwnership ? printShares(role, component, components, names, membersIn) : []),
+    // The ownership check is what makes a handler escalate.
+    ...(checksOwnership || component.partitioning?.replication?.borrowing
+      ? printShares(role, component, components, names, membersIn)
+      : []),
     ...printSinks(role, component, components),
     ...components
       .filter(({ forwards }) => forwards.some(({ from, logged }) => from === component.name && logged === true))
@@ -127,7 +131,7 @@ function printRole(
     ...printProperty(
       "      ",
       "timers",
-      components.flatMap((component) => printTimers(role, component)),
+      components.flatMap((component) => printTimers(role, component, names)),
     ),
     "    },",
   ];
@@ -206,11 +210,15 @@ function breakArrow(property: string): string {
   return `${property.slice(0, end)}\n ${property.slice(end)}`;
 }
 
-function printTimers(role: Role, component: Component): readonly string[] {
+function printTimers(role: Role, component: Component, names: RoutingNames): readonly string[] {
   return component.handlers
     .filter((name) => findHandler(role, name)?.trigger.kind !== "message")
     .flatMap((name) =>
-      printEntry(name, [`component: ${JSON.stringify(component.name)}`, ...printReplicated(component, name)]),
+      printEntry(name, [
+        `component: ${JSON.stringify(component.name)}`,
+        ...printReplicated(component, name),
+        ...printBorrows(component, name, names),
+      ]),
     );
 }
 
@@ -225,6 +233,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
       ...printDraw(lookUp(component.partitioning?.draws, name), names),
       ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
       ...printReplicated(component, name),
+      ...printBorrows(component, name, names),
     ]);
   });
   const forwarded = shapesOf(role, component).flatMap((shape) => {

@@ -10,7 +10,7 @@ import { printObject } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
-/** Prints `owners: { log: (keys: readonly [number]) => keys[0] }`, or nothing if no durable field is partitioned. */
+/** Prints `owners: { log: (keys: readonly [number]) => keys[0] }` for the durable and the borrowed fields. */
 export function printOwners(
   role: Role,
   { partitioning }: Component,
@@ -18,7 +18,9 @@ export function printOwners(
   names: RoutingNames,
 ): readonly string[] {
   if (partitioning === undefined) return [];
-  const owners = durable.flatMap((field) => {
+  const loans = Object.values(partitioning.replication?.borrowing?.handlers ?? {});
+  const borrowed = role.fields.filter(({ name }) => loans.some(({ loan }) => Object.hasOwn(loan, name)));
+  const owners = [...new Set([...durable, ...borrowed])].flatMap((field) => {
     const owner = ownerOf(field, partitioning);
     if (owner === undefined || owner.length === 0) return [];
     return [`${printTableKey(field.name)}: ${printOwner(role, partitioning, field, owner, names)}`];

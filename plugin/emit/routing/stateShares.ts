@@ -56,7 +56,7 @@ export function printShares(
     `state: ${state.length === 0 ? "{}" : printObject(state)}`,
     ...(role.mayDiffer ? [`mayDiffer: [${role.mayDiffer.map((name) => JSON.stringify(name)).join(", ")}]`] : []),
     ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),
-    ...printExceptions("iterates", findIterated(role, component)),
+    ...printExceptions("iterates", [...findIterated(role, component), ...findPruned(role, component)]),
     ...printExceptions("unchecked", findUnchecked(role, component, isPrivate)),
   ];
 }
@@ -75,7 +75,8 @@ export function printSinks(role: Role, component: Component, components: readonl
 }
 
 function printShare(role: Role, partitioning: Partitioning | undefined, name: string, names: RoutingNames): string {
-  if (partitioning === undefined) return '"whole"';
+  const { lent = [], merges = {} } = partitioning?.replication?.borrowing ?? {};
+  if (partitioning === undefined || lent.includes(name) || Object.hasOwn(merges, name)) return '"whole"';
   const positions = lookUp(partitioning.positions, name);
   const field = findStateField(role, name);
   if (positions === undefined || field === undefined) return '"first"';
@@ -122,6 +123,19 @@ function findIterated(role: Role, component: Component): Exceptions {
     ]);
 }
 
+/** Lists the second indexes from which a keyed handler removes its partition's empty groups. */
+function findPruned(role: Role, component: Component): Exceptions {
+  const { positions, keys = {}, replication } = component.partitioning ?? {};
+  return handlersOf(role, component)
+    .filter(({ name }) => replication?.borrowing !== undefined && Object.hasOwn(keys, name))
+    .map((handler) => [
+      handler.name,
+      inferFootprint(role, handler).accesses.flatMap(({ cell: { field, aspect } }) =>
+        aspect === "size" && lookUp(positions, field)?.[0] === 1 ? field : [],
+      ),
+    ]);
+}
+
 /**
  * Lists the fields whose accesses the analysis dropped as sinks. An opaque handler of an unpartitioned component may
  * also write the configuration that no other component has.
@@ -132,8 +146,13 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
     role.fields.filter(({ name, is }) => is.kind === "configuration" && isPrivate(name)).map(({ name }) => name);
   return [
     ...handlersOf(role, component).map((handler) => {
+      // An exemption would keep the handler from escalating.
+      const { loan = {} } = lookUp(component.partitioning?.replication?.borrowing?.handlers, handler.name) ?? {};
       const isFree = component.partitioning === undefined && isOpaque(role, handler);
-      return [handler.name, [...sinksOf(handler), ...(isFree ? writable() : [])]] as const;
+      return [
+        handler.name,
+        [...sinksOf(handler).filter((field) => !Object.hasOwn(loan, field)), ...(isFree ? writable() : [])],
+      ] as const;
     }),
     ...[...new Set(component.forwards.map(({ name }) => name))].map((name) => {
       const callers = component.forwards.filter((one) => one.name === name);

@@ -15,7 +15,7 @@ const EMPTY_PLAN = {
   help: "add a component, or remove the plan.",
 };
 
-const STEP_PROPERTIES = ["moves", "by", "into", "hold"];
+const STEP_PROPERTIES = ["moves", "by", "into", "hold", "borrows", "order"];
 
 /** A component's name becomes part of a file name and of a class name. */
 const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
@@ -52,6 +52,8 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
   let moves: RequestedComponent["moves"];
   let by: RequestedComponent["by"];
   let into: RequestedComponent["into"];
+  let borrows: RequestedComponent["borrows"];
+  let order: RequestedComponent["order"];
   let hold: RequestedComponent["hold"];
   const properties = propertiesOf(value, `component \`${name}\``, report) ?? [];
   for (const property of properties) {
@@ -64,6 +66,12 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
         break;
       case "into":
         into = readInto(property.value, root, report);
+        break;
+      case "borrows":
+        borrows = readBorrows(property.value, root, report);
+        break;
+      case "order":
+        order = readOrder(property.value, root, report);
         break;
       case "hold":
         hold = readHold(property.value, root, report);
@@ -81,7 +89,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
     }
   }
   const span = spanOf(withoutAssertions(value), root);
-  return { name, nameSpan: spanOf(nameNode, root), span, moves, by, hold, into };
+  return { name, nameSpan: spanOf(nameNode, root), span, moves, by, hold, into, borrows, order };
 }
 
 function readMoves(value: Expression, component: string, root: string, report: Report): readonly RequestedMove[] {
@@ -152,6 +160,29 @@ function readHold(value: Expression, root: string, report: Report): RequestedCom
     return undefined;
   }
   return literal.value ? spanOf(value, root) : undefined;
+}
+
+function readBorrows(value: Expression, root: string, report: Report): RequestedComponent["borrows"] {
+  const literal = literalOf(value);
+  const given = literal.kind === "literal" ? literal.value : undefined;
+  if (given === false) return false;
+  if (Array.isArray(given) && given.every((name) => typeof name === "string"))
+    return given.map((text) => ({ text, span: spanOf(value, root) }));
+  report("RVN410", "`borrows` must be a list of handlers, or `false`", value, {
+    label: "expected string literals in an array",
+    help: 'write a list such as `["transfer"]`.',
+  });
+  return undefined;
+}
+
+function readOrder(value: Expression, root: string, report: Report): RequestedComponent["order"] {
+  const literal = literalOf(value);
+  if (literal.kind === "literal" && literal.value === "any") return spanOf(value, root);
+  report("RVN410", '`order` must be `"any"`', value, {
+    label: "unknown order",
+    help: 'write `order: "any"`, or remove `order`.',
+  });
+  return undefined;
 }
 
 function checkNames(properties: readonly NamedValue[], role: string, report: Report): void {

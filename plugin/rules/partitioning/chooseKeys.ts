@@ -348,7 +348,7 @@ function anyKey(handler: Handler, isUsable: (key: RouteTerm) => boolean = () => 
 }
 
 /** Returns the routing key that the plan requests for a handler, if any. */
-function requestedFor({ by, role }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
+export function requestedFor({ by, role }: PartitioningStep, name: string): readonly RouteTerm[] | undefined {
   if (by === undefined) return undefined;
   if (by.kind !== "everywhere") return lookUp(by.keys, name);
   // TypeScript checks such a key for the intersection of the payloads, which may be narrower than one of them.

@@ -121,6 +121,7 @@ import {
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, ReplicatedHandler, ReplicatedSend } from "../../model/component.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
 import { memoise, type Term } from "../../model/term.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { orderedSends } from "../decoupling/refusals/separatedFifo.ts";
@@ -203,7 +204,7 @@ function refuseUnreplicable(step: PartitioningStep): readonly Diagnostic[] | und
   return decided.kind === "refused" ? decided.refusals : undefined;
 }
 
-interface Attempt {
+export interface Attempt {
   readonly refusals: readonly Diagnostic[];
   /** True if the author probably intended partial partitioning, so that its refusals are the most useful ones. */
   readonly isNearMiss: boolean;
@@ -237,8 +238,11 @@ const preparations = memoise((_: Protocol) => memoise((__: Role) => new Map<stri
 /** Prepares each division at most once for a component, because a search tries many keys with the same code. */
 function preparedDivisions(step: PartitioningStep): Preparations {
   const known = preparations(step.protocol)(step.role);
-  const id = JSON.stringify([step.handlers, step.fragments.map(({ name, handler }) => [name, handler])]);
-  const prepared = memoise((division: Division) => prepareDivision(step, division));
+  const isAnyOrder = step.order !== undefined;
+  const id = JSON.stringify([isAnyOrder, step.handlers, step.fragments.map(({ name, handler }) => [name, handler])]);
+  const prepared = memoise((division: Division) =>
+    prepareDivision(step, { ...division, state: { ...division.state, isAnyOrder } }),
+  );
   const found = known.get(id) ?? divisionsOf(step.role, step.handlers).map((division) => () => prepared(division));
   known.set(id, found);
   return found;
@@ -256,6 +260,18 @@ function prepareDivision(step: PartitioningStep, division: Division): Prepared |
   const { role, handlers } = withoutReplicas(step, division, keyed);
   const scope = keyScopeOf(step);
   return { division, checks, everywhere, keyed: { role, handlers }, scope, analysis: inferKeys(role, handlers, scope) };
+}
+
+/** Decides a division that another rule has chosen. `keyed` has the code that the partitions run under a key. */
+export function partitionAround(
+  step: PartitioningStep,
+  division: Division,
+  keyed: Prepared["keyed"],
+): Attempt | undefined {
+  const checks = division.replicated.map((handler) => ({ handler, ...checkReplicated(handler, division.state) }));
+  const scope = keyScopeOf(step);
+  const analysis = inferKeys(keyed.role, keyed.handlers, scope);
+  return tryDivision(step, { division, checks, everywhere: checks, keyed, scope, analysis });
 }
 
 /** Returns undefined if the remaining state cannot be partitioned by keys either. */
@@ -297,6 +313,7 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
     ),
   ];
   const handlers = Object.fromEntries(everywhere.map((check) => [check.handler.name, describeRound(division, check)]));
+  const anyOrder = everywhere.flatMap((check) => concatenatedReads(division, check));
   return {
     refusals,
     isNearMiss: looksIntended(division, checks),
@@ -308,6 +325,7 @@ function tryDivision(step: PartitioningStep, prepared: Prepared): Attempt | unde
         coordinator: "coordinator",
         fields: [...division.replicas],
         handlers,
+        ...(anyOrder.length > 0 && { anyOrder }),
         ...(starting.injected.length > 0 && { startsEmpty: starting.injected }),
       },
     },
@@ -346,6 +364,15 @@ function describeRound(
   };
 }
 
+/** Lists the scans of a handler that sends entries in the order of their partitions. */
+function concatenatedReads({ state }: Division, { handler, sends }: Prepared["checks"][number]): readonly Span[] {
+  const columns = Object.values(sends).flatMap((send) => (send.kind === "sealed" ? send.columns : []));
+  if (!columns.some(({ isConcatenated }) => isConcatenated)) return [];
+  return inferFootprint(state.role, handler)
+    .accesses.filter(({ cell }) => isAllEntries({ kind: "read", cell }, state))
+    .map(({ span }) => span);
+}
+
 function isKeyed({ blockers }: ReplicationCheck): boolean {
   return blockers.some(({ reason }) => reason.kind === "keyed");
 }
@@ -380,7 +407,7 @@ function looksIntended({ replicas, state }: Division, checks: Prepared["checks"]
 }
 
 /** Replicas are constant between two replicated activations, so keyed handlers can treat them as configuration. */
-function withoutReplicas(
+export function withoutReplicas(
   step: PartitioningStep,
   { replicas }: Division,
   handlers: readonly Handler[],

@@ -11,6 +11,8 @@
  *   entries up by key or sorts them itself, also after storing them (analysis/replication/sealConsumers.ts). An
  *   external receiver observes the iteration order of lists, maps, sets and records alike, so it receives only
  *   collections that were built from such a sorted list.
+ * - With `order: "any"`, one pass over one field needs no sort. The merge concatenates the fragments, which gives the
+ *   original's list once the original has arranged that field by partition.
  * - A merge that sorts again compares the values that the sender compared: no write lies between the sort and the reads
  *   of the elements.
  * - A sort compares only values that every element has: columns of the message, or the listed entry and its required
@@ -59,7 +61,7 @@ export function checkSealing(protocol: Protocol, send: SealedSend): readonly Sea
 }
 
 function checkSeal(protocol: Protocol, send: SealedSend, seal: Seal, receiver: string): SealBlocker | undefined {
-  if (seal.column.order !== undefined) return undefined;
+  if (seal.column.order !== undefined || seal.column.isConcatenated) return undefined;
   const role = findRole(protocol, receiver);
   const handlers = receiversOf(protocol, undefined, send.effect).filter((handler) => handler.role === receiver);
   if (role === undefined || role.external || handlers.length === 0) return { send, seal, receiver, seen: undefined };

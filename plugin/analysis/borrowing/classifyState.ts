@@ -1,0 +1,51 @@
+/** Decides, for given routes, where each field is kept, and which accesses no partition can make alone. */
+import type { Merge } from "../../model/component.ts";
+import { findTimer, type Handler } from "../../model/protocol.ts";
+import { inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
+import { isOwn, type Routing } from "./assignRoutes.ts";
+import { findMerge, writesTo } from "./mergedNumbers.ts";
+import { hasGroups, usesAsIndex } from "./secondIndex.ts";
+
+export interface Classification extends Routing {
+  /** The handlers, apart from the timers that share no state with messages. */
+  readonly handlers: readonly Handler[];
+  readonly merges: ReadonlyMap<string, Merge>;
+  readonly indexes: ReadonlySet<string>;
+  /** The fields that are not divided in any way. Each is replicated, or only lent. */
+  readonly undivided: ReadonlySet<string>;
+  /** The handlers that have *stray* accesses, which need all partitions, with those accesses. */
+  readonly strays: ReadonlyMap<Handler, readonly StateAccess[]>;
+}
+
+export function classifyState(routing: Routing, handlers: readonly Handler[]): Classification {
+  const { problem, routes, partitioned } = routing;
+  const { role } = problem;
+  const accessesOf = (handler: Handler): readonly StateAccess[] => inferFootprint(role, handler).accesses;
+  const fields = new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))));
+  const others = [...fields].filter((field) => !partitioned.has(field) && findTimer(role, field) === undefined);
+  const keyed = handlers.filter((handler) => accessesOf(handler).some((access) => isOwn(routing, access)));
+  const merges = new Map(
+    others.flatMap((field) => [findMerge(role, field, keyed) ?? []].flat().map((merge) => [field, merge] as const)),
+  );
+  const isIndex = (field: string): boolean =>
+    hasGroups(role, field) &&
+    keyed.some((handler) => writesTo(handler, field).length > 0) &&
+    handlers.every((handler) => {
+      if (!keyed.includes(handler)) return usesAsIndex(role, handler, field, undefined);
+      const [route, second] = routes.get(handler.name) ?? [];
+      const isUsed = accessesOf(handler).some(({ cell }) => cell.field === field);
+      return !isUsed || (route !== undefined && second === undefined && usesAsIndex(role, handler, field, route));
+    });
+  const indexes = new Set(others.filter(isIndex));
+  const undivided = new Set(others.filter((field) => !merges.has(field) && !indexes.has(field)));
+  const isStray = (handler: Handler, access: StateAccess): boolean => {
+    const { field } = access.cell;
+    if (partitioned.has(field)) return !isOwn(routing, access);
+    if (undivided.has(field)) return access.write !== undefined;
+    return (merges.has(field) || indexes.has(field)) && !keyed.includes(handler);
+  };
+  const strays = handlers
+    .map((handler) => [handler, accessesOf(handler).filter((access) => isStray(handler, access))] as const)
+    .filter(([, accesses]) => accesses.length > 0);
+  return { ...routing, handlers, merges, indexes, undivided, strays: new Map(strays) };
+}

@@ -1,0 +1,88 @@
+/** Describes the paths on which a keyed handler makes its stray accesses. */
+import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
+import { sequentially } from "../../model/exact.ts";
+import type { Handler } from "../../model/protocol.ts";
+import { hasKind } from "../../model/reason.ts";
+import { cellsRead, dependsOnAnything, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
+
+/** Estimates whether a handler does all of its work on paths that escalate. No proof depends on this. */
+export function alwaysEscalates({ effects, sequence }: HandlerBody, strays: readonly StateAccess[]): boolean {
+  const readsStray = (term: Term): boolean =>
+    termsWithin(term, evaluatedParts).some((one) => one.kind === "read" && isAmong(one.cell, strays));
+  const changes = strayWrites(effects, strays).filter((write) => !mayKeepValue(write));
+  const first = [sequence?.reply?.value, ...effects.map(({ guard }) => guard[0]?.term)];
+  if (first.some((term) => term !== undefined && readsStray(term))) return true;
+  if (changes.some(({ guard }) => guard.length === 0)) return true;
+  const own = effects.filter((one) => one.kind === "write" && !isAmong(one.cell, strays));
+  const work = own.length > 0 ? own : effects.filter(({ kind }) => kind === "send");
+  const escalates = (effect: Effect): boolean =>
+    termsOf(effect).some(readsStray) || changes.some((write) => accompanies(write, effect));
+  return work.length > 0 && work.every(escalates);
+}
+
+/** Estimates whether an insertion lies on a path that escalates anyway, as it does behind a limit on the size. */
+export function escalatesAnyway({ effects }: HandlerBody, write: WriteEffect, strays: readonly StateAccess[]): boolean {
+  return (
+    write.reads.some(({ cell }) => isAmong(cell, strays)) ||
+    strayWrites(effects, strays).some((stray) => !mayKeepValue(stray) && accompanies(stray, write))
+  );
+}
+
+/**
+ * Tests whether the ownership check stops a handler before it has changed anything.
+ *
+ * @param triggers The accesses that may escalate.
+ */
+export function escalatesBeforeWriting(
+  handler: Handler,
+  triggers: readonly StateAccess[],
+  partitioned: ReadonlySet<string>,
+): boolean {
+  const { body } = handler;
+  if (body === undefined || "why" in sequentially(handler) || (body.sinks ?? []).length > 0) return false;
+  if (!body.inexact.every(({ why }) => hasKind(why, "reply"))) return false;
+  const writes = body.effects.filter((one) => one.kind === "write");
+  // An assignment to a replica either escalates or changes nothing.
+  const isAssignment = ({ cell, operation }: WriteEffect): boolean =>
+    cell.keys.length === 0 && operation !== "clear" && isAmong(cell, triggers);
+  const first = writes.find((write) => !isAssignment(write));
+  const isEarly = (position: number, iterations: readonly number[] = []): boolean =>
+    first === undefined || (position <= first.id && iterations.length === 0);
+  return triggers.every(({ cell }) => {
+    const write = writes.find((one) => one.cell === cell);
+    if (write !== undefined)
+      return (isAssignment(write) || partitioned.has(cell.field)) && isEarly(write.id, write.iterations);
+    // A footprint lists only the first of the equal reads of one expression.
+    return body.reads
+      .filter((read) => read.cell.field === cell.field && triggers.some(({ span }) => span.start === read.span.start))
+      .every(({ after = Infinity, iterations }) => isEarly(after, iterations));
+  });
+}
+
+function isAmong(cell: Cell, accesses: readonly StateAccess[]): boolean {
+  return accesses.some((access) => access.cell === cell);
+}
+
+function strayWrites(effects: readonly Effect[], strays: readonly StateAccess[]): readonly WriteEffect[] {
+  return effects.filter((one) => one.kind === "write").filter(({ cell }) => isAmong(cell, strays));
+}
+
+function evaluatedParts(term: Term): readonly Term[] {
+  const isLazy = term.kind === "pure" && ["&&", "||", "??", "?:"].includes(term.name);
+  return isLazy ? term.args.slice(0, 1) : subterms(term);
+}
+
+/** Tests whether a write happens whenever an effect does. */
+function accompanies(write: WriteEffect, { guard }: Effect): boolean {
+  return write.guard.every(({ term, negated }) => guard.some((one) => one.term === term && one.negated === negated));
+}
+
+/** Recognises `if (b >= this.promised) this.promised = b` and `this.promised = Math.max(this.promised, b)`. */
+function mayKeepValue({ operation, cell, value, guard }: WriteEffect): boolean {
+  if (operation !== "set" || cell.keys.length > 0 || value === undefined || dependsOnAnything(value)) return false;
+  if (value.kind === "pure" && ["Math.max", "Math.min", "?:", "??", "||"].includes(value.name))
+    return value.args.some((arg) => arg.kind === "read" && arg.cell.field === cell.field);
+  const isCompared = guard.some(({ term }) => cellsRead(term).some(({ keys }) => keys.length === 0));
+  return isCompared && (value.kind === "payload" || value.kind === "sender" || value.kind === "literal");
+}

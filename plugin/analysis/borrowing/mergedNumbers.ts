@@ -1,0 +1,86 @@
+/** Finds the numbers that keyed handlers only add to, raise or lower, so that each partition can keep a share. */
+import type { Merge } from "../../model/component.ts";
+import type { HandlerBody, WriteEffect } from "../../model/effect.ts";
+import { sequentially } from "../../model/exact.ts";
+import { findColumn, findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { cellsRead, type Term } from "../../model/term.ts";
+import { hasOnlyOwnWrites, shapeOf } from "../replication/partitionedState.ts";
+
+/** Returns the one way in which these handlers update a number, provided that they never observe it. */
+export function findMerge(role: Role, field: string, keyed: readonly Handler[]): Merge | undefined {
+  const shape = shapeOf(role, field);
+  const initial = findStateField(role, field)?.initial;
+  const isNumber = shape?.kind === "scalar" && shape.gives === "number" && shape.optional !== true;
+  if (!isNumber || !hasOnlyOwnWrites(shape) || initial === undefined) return undefined;
+  if (keyed.some(({ body }) => body === undefined || observes(body, field))) return undefined;
+  const updatesIn = (handlers: readonly Handler[]) =>
+    handlers.flatMap((handler) => writesTo(handler, field).map((write) => ({ write, as: updateOf(handler, write) })));
+  const [update, ...others] = new Set(updatesIn(keyed).map(({ as }) => as));
+  if (others.length > 0) return undefined;
+  const resets = updatesIn(role.handlers).filter(({ as }) => as !== update);
+  const startsAt = (test: (value: number) => boolean): boolean =>
+    isNumberLiteral(initial, test) &&
+    resets.every(({ write }) => write.operation === "set" && isNumberLiteral(write.value, test));
+  // Sums of fractions depend on their order: (0.1 + 0.2) + 0.3 is not 0.1 + (0.2 + 0.3).
+  if (update === "sum") return startsAt(isSmallInteger) ? "sum" : undefined;
+  // From below zero, `if (x > this.high)` keeps the first of 0 and -0.
+  if (update === "if greater") return startsAt((value) => value > 0 || Object.is(value, 0)) ? "max" : undefined;
+  return update;
+}
+
+export function writesTo({ body }: Handler, field: string): readonly WriteEffect[] {
+  return (body?.effects ?? []).filter((one) => one.kind === "write").filter(({ cell }) => cell.field === field);
+}
+
+/** Tests for a read other than the only one in a statement that does nothing but write the field once. */
+function observes({ reads, effects, updates = [] }: HandlerBody, field: string): boolean {
+  const consumed = updates.flatMap((statement) => {
+    const [write, second] = effects.filter(({ id }) => statement.writes.includes(id));
+    const [read, again] = statement.reads.filter(({ cell }) => cell.field === field);
+    const isUpdate = write?.kind === "write" && write.operation === "set" && write.cell.field === field;
+    return isUpdate && second === undefined && again === undefined ? (read ?? []) : [];
+  });
+  return reads.some((read) => read.cell.field === field && !consumed.includes(read));
+}
+
+function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | undefined {
+  const { operation, value, cell, guard } = write;
+  if (value === undefined) return undefined;
+  if (operation === "increment") return isCount(handler, value) ? "sum" : undefined;
+  const isOld = (term: Term | undefined): boolean => term?.kind === "read" && term.cell.field === cell.field;
+  const mentions = (term: Term): boolean => cellsRead(term).some(({ field }) => field === cell.field);
+  const [test, ...moreTests] = guard.filter(({ term }) => mentions(term));
+  if (test !== undefined) {
+    if (moreTests.length > 0 || test.negated || test.term.kind !== "pure" || mentions(value)) return undefined;
+    const { name, args } = test.term;
+    const [low, high] = name === "<" ? args : name === ">" ? args.toReversed() : [];
+    return isOld(low) && high === value && !("why" in sequentially(handler)) ? "if greater" : undefined;
+  }
+  if (value.kind !== "pure" || value.args.length !== 2 || !value.args.some(isOld)) return undefined;
+  const operand = value.args.find((arg) => !mentions(arg));
+  if (operand === undefined) return undefined;
+  if (value.name === "Math.max") return "max";
+  if (value.name === "Math.min") return "min";
+  const isSum = value.name === "+" || (value.name === "-" && isOld(value.args[0]));
+  return isSum && isCount(handler, operand) ? "sum" : undefined;
+}
+
+/** Tests for an integer that is so small that no feasible number of additions loses precision. */
+function isCount(handler: Handler, term: Term): boolean {
+  if (term.kind === "read") return term.cell.aspect === "size";
+  if (term.kind !== "pure") return isNumberLiteral(term, isSmallInteger);
+  const [subject] = term.args;
+  if (term.name === ".length" && subject?.kind === "payload") {
+    const column = findColumn(handler, subject.path);
+    return column?.gives === "string" || column?.collection?.kind === "array";
+  }
+  return ["+", "-", "?:"].includes(term.name) && term.args.slice(-2).every((arg) => isCount(handler, arg));
+}
+
+function isSmallInteger(value: number): boolean {
+  return Number.isInteger(value) && Math.abs(value) <= 2 ** 16 && !Object.is(value, -0);
+}
+
+function isNumberLiteral(term: Term | undefined, test: (value: number) => boolean): boolean {
+  return term?.kind === "literal" && typeof term.value === "number" && test(term.value);
+}

@@ -1,0 +1,145 @@
+/** Decides whether the outcome of a handler may depend on the order in which it finds the entries of a collection. */
+import { comprehensionOf, loopOf, sortOf, TOTAL_SIZE, type Item } from "../../model/comprehension.ts";
+import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
+import { sequentially } from "../../model/exact.ts";
+import type { Handler } from "../../model/protocol.ts";
+import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
+import { primitiveOfTerm } from "../dependencies/primitives.ts";
+import { termsOf } from "../footprints/inferFootprints.ts";
+import { isOwnKey } from "../replication/entryLists.ts";
+import { isEmpty, type PartitionedState } from "../replication/partitionedState.ts";
+import { isText, sortOrder } from "../replication/totalOrder.ts";
+import { writesTo } from "./mergedNumbers.ts";
+
+/** The collections whose order is in question: those `depth` keys below a field. */
+export interface Scanned {
+  readonly field: string;
+  readonly depth: number;
+  readonly state: PartitionedState;
+}
+
+export function isScan({ field, keys, aspect }: Cell, scanned: Scanned): boolean {
+  return field === scanned.field && keys.length <= scanned.depth && aspect === "order";
+}
+
+export function observesOrder(handler: Handler, scanned: Scanned): boolean {
+  const exact = sequentially(handler);
+  if ("why" in exact || exact.body === undefined) return true;
+  const { body } = exact;
+  const sees = dependenceOn(scanned);
+  const reply = body.sequence?.reply;
+  // An exception ends a loop at whichever entry comes first, and its text may list the entries.
+  const throwsInOrder = body.throws.some(
+    ({ guard, causes, unless }) =>
+      guard === undefined ||
+      [...guard.map(({ term }) => term), ...(causes ?? []), ...(unless ? [unless] : [])].some(sees) ||
+      (reply?.rejectionReads ?? (causes === undefined && unless === undefined ? body.reads : [])).some(({ cell }) =>
+        isScan(cell, scanned),
+      ),
+  );
+  const isLoop = ({ term, ofLoop, negated }: Condition): boolean =>
+    ofLoop === true && !negated && isSource(term, scanned);
+  const actsInOrder = (effect: Effect): boolean => {
+    const [loop, inner] = effect.guard.filter(isLoop);
+    if (termsOf({ ...effect, guard: effect.guard.filter((one) => !isLoop(one)) }).some(sees)) return true;
+    return inner !== undefined || (loop !== undefined && !commutes(body, effect, loop.term, scanned));
+  };
+  // Each draw inside a loop goes to whichever entry is next.
+  const draws = body.inputs?.some(({ source }) => source === "random") === true;
+  return draws || throwsInOrder || (reply !== undefined && sees(reply.value)) || body.effects.some(actsInOrder);
+}
+
+function isSource(term: Term, scanned: Scanned): boolean {
+  return term.kind === "read" && isScan(term.cell, scanned);
+}
+
+/** Tests whether the iterations of a loop over `source` may perform an effect in any order. */
+function commutes({ reads, effects }: HandlerBody, effect: Effect, source: Term, scanned: Scanned): boolean {
+  // The network may reorder the messages anyway.
+  if (effect.kind !== "write") return effect.kind === "send";
+  const { field, keys } = effect.cell;
+  const isInLoop = (one: { readonly cell: Cell; readonly iterations?: readonly number[] }): boolean =>
+    one.cell.field === field && one.iterations?.some((loop) => effect.iterations?.includes(loop)) === true;
+  const read = reads.filter(isInLoop);
+  const written = effects.filter((one) => one.kind === "write").filter(isInLoop);
+  const isOwn = ({ cell }: { readonly cell: Cell }): boolean => {
+    const key = cell.keys[field === scanned.field ? scanned.depth : 0];
+    return key !== undefined && isKeyIn(key, source, scanned);
+  };
+  // An insertion would pass the order on to the other field.
+  const insertsElsewhere = field !== scanned.field && keys.length === 1 && effect.operation !== "delete";
+  if (read.every(isOwn) && written.every(isOwn)) return !insertsElsewhere;
+  return field !== scanned.field && read.length === 0 && written.every(({ operation }) => operation === "delete");
+}
+
+function isKeyIn(term: Term, source: Term, { state }: Scanned): boolean {
+  return (term.kind === "element" && term.of === source) || isOwnKey(term, source, state);
+}
+
+/** The functions whose result is the same for each permutation of the list that is their only argument. */
+const SYMMETRIC: ReadonlySet<string> = new Set([".length", TOTAL_SIZE]);
+
+/** Returns a test of whether a value depends on the order. The current entry of an enclosing loop does not. */
+function dependenceOn(scanned: Scanned): (term: Term) => boolean {
+  const inItem = ({ element, conditions, loops, sorted }: Item): boolean =>
+    [element, ...conditions].some(sees) ||
+    sorted.some(inElements) ||
+    loops.some(({ of }) => !isSource(of, scanned) && sees(of));
+  const inElements = (list: Term): boolean => {
+    const built = comprehensionOf(sortOf(list)?.list ?? list);
+    return built?.kind === "array" ? built.items.some(inItem) : sees(list);
+  };
+  const isInSortedOrder = ({ sorted, loops }: Item): boolean => sorted.length === 1 && loops.length === 1;
+  const inFunction = (term: Extract<Term, { readonly kind: "pure" }>): boolean => {
+    const { name, args } = term;
+    const [first, second] = args;
+    if (first === undefined) return false;
+    const loop = loopOf(term);
+    if (loop !== undefined) return sees(loop.of);
+    if (SYMMETRIC.has(name)) return inElements(first);
+    if (name === "Math.max" || name === "Math.min")
+      return args.some((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args.some(inElements) : sees(arg)));
+    if (name === ".some" && isSource(first, scanned)) return second === undefined || sees(second);
+    if (isTotallySorted(term, scanned)) return inElements(first);
+    const items = comprehensionOf(term)?.items;
+    if (items?.every(isInSortedOrder) === true) return items.some((item) => inItem(item) || item.sorted.some(sees));
+    return args.some(sees);
+  };
+  const sees = memoise((term): boolean => {
+    if (term.kind === "pure") return inFunction(term);
+    if (term.kind === "element") return !isSource(term.of, scanned) && sees(term.of);
+    if (term.kind !== "opaque") return isSource(term, scanned) || subterms(term).some(sees);
+    if (term.inputs === undefined) return term.input === undefined;
+    return cellsRead(term).some((cell) => isScan(cell, scanned)) || term.inputs.some(sees);
+  });
+  return sees;
+}
+
+/** Tests for a sort in which only equal elements tie. */
+function isTotallySorted(term: Term, scanned: Scanned): boolean {
+  const sort = sortOf(term);
+  const list = sort && comprehensionOf(sort.list);
+  if (sort === undefined || list?.kind !== "array") return false;
+  const isString = ({ element }: Item): boolean => isText(scanned.state, element) || isTextKey(element, scanned);
+  if (sort.comparison === undefined && list.items.every(isString)) return true;
+  const [loop, ...others] = list.items.flatMap(({ loops }) => loops);
+  if (loop === undefined || others.length > 0 || list.items.length > 1) return false;
+  return sortOrder(scanned.state, sort, (column) => isOwnKey(column, loop.of, scanned.state)) !== undefined;
+}
+
+/** Tests for an inner key of a second index into which handlers put only strings. */
+function isTextKey(term: Term, scanned: Scanned): boolean {
+  if (scanned.depth !== 1 || term.kind !== "element" || !isSource(term.of, scanned)) return false;
+  return scanned.state.role.handlers.every((handler) =>
+    writesTo(handler, scanned.field).every(({ operation, cell: { keys }, value }) => {
+      const isString = (key: Term): boolean => primitiveOfTerm(handler, key) === "string";
+      const holdsStrings = (set: Term): boolean => {
+        if (set.kind === "read") return set.cell.field === scanned.field && set.cell.keys.length === 1;
+        if (set.kind === "pure" && ["??", "||", "?:"].includes(set.name)) return set.args.slice(-2).every(holdsStrings);
+        return isEmpty(set) || comprehensionOf(set)?.items.every(({ element }) => isString(element)) === true;
+      };
+      if (operation === "delete" || operation === "clear") return true;
+      return keys[1] === undefined ? value !== undefined && holdsStrings(value) : isString(keys[1]);
+    }),
+  );
+}

@@ -1,0 +1,30 @@
+/** Finds what happens to the objects in a field when a loan replaces them by copies. */
+import type { Copying } from "../../model/protocol.ts";
+import type { Span } from "../../model/span.ts";
+import { isWritten, reachable, type HeapObject } from "../domain/heap.ts";
+import type { Type } from "../domain/types.ts";
+import { unencodable } from "../memory/observe.ts";
+import { latticeOf } from "./fields.ts";
+import { lostContent, observationsOf } from "./recovery.ts";
+
+/** @param role Stands for a use whose place is unknown. */
+export function examineCopying({ objects }: Type, role: Span): Copying {
+  const all = [...reachable(objects)];
+  const parts = objects.flatMap((one) => [one.elements, ...one.properties.values()]).flatMap((type) => type.objects);
+  const obstacle = all.map((object) => findObstacle(object, role)).find((one) => one !== undefined);
+  const mutable = all.filter((object) => isWritten(object));
+  const hasMutableParts = [...reachable(parts)].some((object) => isWritten(object));
+  return {
+    ...(obstacle !== undefined && { obstacle }),
+    mutable: hasMutableParts ? "parts" : mutable.length > 0 ? "container" : "nothing",
+    hasAliases: mutable.some(({ flags }) => flags.has("shared")),
+    isMapOrSet: objects.length > 0 && objects.every(({ kind }) => kind === "map" || kind === "set"),
+  };
+}
+
+function findObstacle(object: HeapObject, role: Span): string | undefined {
+  if (typeof object.prototype === "object" || latticeOf(object) !== undefined) return "an instance of a class";
+  if (observationsOf(object, "").some(({ isSuspected }) => isSuspected !== true))
+    return "an object whose identity matters";
+  return unencodable(object) ?? (lostContent(object, "", role) && "an object that a copy would not reproduce");
+}

@@ -1,0 +1,13 @@
+import type { BorrowingHandler, LoanKey } from "./component.ts";
+
+/** Describes each field of a loan for a sentence, as in "`rows[m.from, m.to]`". */
+export function printLoan(loan: BorrowingHandler["loan"]): readonly string[] {
+  return Object.entries(loan).map(([field, extent]) => {
+    if (extent === "whole") return `\`${field}\``;
+    return extent === "on demand" ? `what it uses of \`${field}\`` : `\`${field}[${extent.map(printKey).join(", ")}]\``;
+  });
+}
+
+function printKey({ list, path }: LoanKey): string {
+  return [list === undefined ? "m" : `m.${list.join(".")}[*]`, ...path].join(".");
+}

@@ -1,0 +1,139 @@
+/** Chooses how each handler with a stray access runs. borrowing.ts has the precondition and the argument. */
+import { isOwn } from "../../analysis/borrowing/assignRoutes.ts";
+import type { Classification } from "../../analysis/borrowing/classifyState.ts";
+import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";
+import { escalatesAnyway, escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
+import { writesTo } from "../../analysis/borrowing/mergedNumbers.ts";
+import { isScan, observesOrder } from "../../analysis/borrowing/observedOrder.ts";
+import { inferFootprint, stateFields, type StateAccess } from "../../analysis/footprints/inferFootprints.ts";
+import type { Division } from "../../analysis/replication/divideState.ts";
+import { isEmpty, type PartitionedState } from "../../analysis/replication/partitionedState.ts";
+import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
+import { findSealAround } from "../../analysis/replication/seals.ts";
+import type { Borrowing, RoutingKey } from "../../model/component.ts";
+import type { WriteEffect } from "../../model/effect.ts";
+import { findStateField, type Handler } from "../../model/protocol.ts";
+import type { PartitioningStep } from "../rule.ts";
+import { checkSealing } from "./sealing.ts";
+
+export interface Borrower {
+  readonly handler: Handler;
+  readonly strays: readonly StateAccess[];
+  readonly escalates: boolean;
+  /** The first element of the list that holds the handler's keys, if the handler is routed by that. */
+  readonly route: RoutingKey | undefined;
+}
+
+export interface Arrangement extends Classification, Pick<Borrowing, "lent" | "ordered"> {
+  readonly borrowers: readonly Borrower[];
+  /** The component without its borrowers. */
+  readonly division: Division;
+  /** The reads of loans that may observe an order which the partitions do not keep. */
+  readonly scans: readonly StateAccess[];
+}
+
+export function arrangeLoans(step: PartitioningStep, classified: Classification): Arrangement {
+  const { role } = step;
+  const { problem, partitioned, undivided, indexes, strays } = classified;
+  const state: PartitionedState = { role, fields: partitioned, isAnyOrder: step.order !== undefined };
+  const replicated = [...strays.keys()].filter((handler) => runsInPlace(step, classified, state, handler));
+  const borrowers = [...strays]
+    .filter(([handler]) => !replicated.includes(handler))
+    .map(([handler, accesses]) => borrowerOf(step, classified, handler, accesses));
+  const all = [...problem.handlers.values()];
+  const onPartitions = all.filter((handler) => !borrowers.some((one) => one.handler === handler && !one.escalates));
+  const used = onPartitions.flatMap((handler) => stateFields(inferFootprint(role, handler)));
+  const scans = borrowers.flatMap(({ handler }) =>
+    [...partitioned, ...indexes].flatMap((field) => {
+      const scanned = { field, depth: indexes.has(field) ? 1 : 0, state };
+      const found = inferFootprint(role, handler).accesses.filter(({ cell }) => isScan(cell, scanned));
+      return found.length > 0 && observesOrder(handler, scanned) ? found : [];
+    }),
+  );
+  const insertsInLoans = (handler: Handler, field: string): boolean => {
+    const own = borrowers.find((one) => one.handler === handler)?.strays;
+    return insertions(handler, field).every((one) => own && handler.body && escalatesAnyway(handler.body, one, own));
+  };
+  const ordered = [...partitioned].filter(
+    (field) =>
+      step.order === undefined &&
+      scans.some(({ cell }) => cell.field === field) &&
+      findStateField(role, field)?.copying?.isMapOrSet === true &&
+      onPartitions.every((handler) => insertsInLoans(handler, field)),
+  );
+  const replicas = new Set([...undivided].filter((field) => used.includes(field)));
+  return {
+    ...classified,
+    borrowers,
+    division: { replicas, state, replicated, others: all.filter((handler) => !strays.has(handler)) },
+    lent: [...undivided].filter((field) => !replicas.has(field)),
+    ordered,
+    scans: scans.filter(({ cell }) => !ordered.includes(cell.field)),
+  };
+}
+
+/** Tests whether every partition can run a handler on its own entries, which copies nothing. */
+function runsInPlace(
+  { protocol, role }: PartitioningStep,
+  { merges, indexes }: Classification,
+  state: PartitionedState,
+  handler: Handler,
+): boolean {
+  if (stateFields(inferFootprint(role, handler)).some((field) => merges.has(field) || indexes.has(field))) return false;
+  const { blockers, sealed } = checkReplicated(handler, state);
+  return blockers.length === 0 && sealed.every((send) => checkSealing(protocol, send).length === 0);
+}
+
+function borrowerOf(
+  step: PartitioningStep,
+  classified: Classification,
+  handler: Handler,
+  strays: readonly StateAccess[],
+): Borrower {
+  const { accesses } = inferFootprint(step.role, handler);
+  const canStartAgain =
+    handler.body?.defers !== true && !accesses.some((one) => classified.problem.drawn.includes(one));
+  const hasKey = accesses.some((access) => isOwn(classified, access));
+  const route = canStartAgain && !hasKey ? routeByList(step, classified, handler, strays) : undefined;
+  return { handler, strays, escalates: canStartAgain && (hasKey || route !== undefined), route };
+}
+
+/** A batch often has one element. Any route is safe, because the ownership check stops a batch that has others. */
+function routeByList(
+  { protocol }: PartitioningStep,
+  { partitioned }: Classification,
+  handler: Handler,
+  strays: readonly StateAccess[],
+): RoutingKey | undefined {
+  const keys = strays.map(({ cell }) =>
+    partitioned.has(cell.field) && cell.keys[0] !== undefined ? loanKeyOf(handler, cell.keys[0]) : undefined,
+  );
+  const [first] = keys;
+  if (first?.list === undefined || keys.some((key) => JSON.stringify(key) !== JSON.stringify(first))) return undefined;
+  const path = [...first.list, "0", ...first.path];
+  return findSealAround(protocol, handler, path) === undefined ? [{ kind: "column", path }] : undefined;
+}
+
+function insertions(handler: Handler, field: string): readonly WriteEffect[] {
+  return writesTo(handler, field).filter(({ cell: { keys }, operation, value }) =>
+    keys.length === 0
+      ? value !== undefined && !isEmpty(value)
+      : keys.length === 1 && operation !== "delete" && operation !== "clear",
+  );
+}
+
+export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] {
+  const { problem, borrowers, ordered, partitioned } = arranged;
+  return Object.fromEntries(
+    borrowers.map(({ handler, strays, escalates }) => {
+      const inserted = ordered.flatMap((field) => insertions(handler, field)).map(({ cell }) => cell);
+      const inserting = inferFootprint(problem.role, handler).accesses.filter(({ cell }) => inserted.includes(cell));
+      const isEarly = escalatesBeforeWriting(handler, [...strays, ...inserting], partitioned);
+      const described = { loan: deriveLoan(arranged, handler), cause: strays[0]?.span ?? handler.nameSpan };
+      return [
+        handler.name,
+        escalates ? { ...described, escalates: isEarly ? "before writing" : "anywhere" } : described,
+      ];
+    }),
+  );
+}

@@ -1,0 +1,206 @@
+/**
+ * Borrowing runs a rare handler unchanged and once, on the coordinator, with copies of the state that it needs.
+ * Escalation decides that for each activation of a keyed handler.
+ *
+ * Precondition. Each field is partitioned by its first key, replicated, only lent, or divided into *shares*: a number
+ * that keyed handlers update without observing it (analysis/borrowing/mergedNumbers.ts), or a second index
+ * (secondIndex.ts). An access is *stray* if it writes a replica, uses an entry that is not its message's, or uses
+ * shares outside a keyed handler. A handler with a stray access is replicated if it can be, and otherwise borrows.
+ * - Without the stray accesses of the borrowing handlers, the component satisfies partial partitioning.
+ * - A borrowing handler handles a message or is periodic. It may be a summary, but it is not opaque, sliced or `@Fifo`,
+ *   sends to no `@Fifo` handler, uses no timer or journal, and ends within its activation.
+ * - An escalating handler also runs nothing after its synchronous start, and the ownership check can compute the owner
+ *   of each entry that it uses.
+ * - No code can tell a lent object from its copy (core/interpreter/lending.ts). If a loan may replace a mutable object,
+ *   neither a second path nor a continuation refers to that object, because they would keep the old one.
+ * - No loan observes the order of partitioned entries (observedOrder.ts), unless only loans insert them, or the plan
+ *   gives that order up. The borrowed partitioned fields start empty.
+ * - Either all state is durable or none is.
+ *
+ * Mechanism. A loan is a round of the barrier that overlaps no other. Each partition freezes and votes with its copies.
+ * The coordinator runs the handler and logs the changed entries, and each partition stores its own and resumes. An
+ * escalating handler first runs on the partition of its key. If the ownership check stops it, that attempt is undone.
+ *
+ * For a borrowing activation a, τ(a) is the instant at which the coordinator ran it, when every partition is frozen.
+ * An abandoned attempt writes and sends nothing, so it is a delay of the message. An attempt that completes has used
+ * only the entries of its partition and has changed no replica, so it is a keyed activation of partial partitioning.
+ * - Conflict order. A keyed activation ran either before its partition voted, so that the copy has its writes, or after
+ *   the commit, so that it observes those of a. Rounds run in sequence. Two updates of shares observe nothing and
+ *   commute, so they do not conflict, and their merge is the original's value at τ(a).
+ * - Causal order. The message of a arrived before τ(a), and its sends leave afterwards. A consumer on a frozen partition
+ *   waits for the commit.
+ * - External order. No output leaves before τ(a). A later request finds each partition either frozen or up to date.
+ * - Channel order. A borrowing handler neither receives nor sends an ordered message, and a frozen partition keeps its
+ *   queue in order.
+ *
+ * Crashes. The partitions never give up their entries, so an undecided loan is a lost message. A decided one is repeated
+ * from its changed entries, as a round of partial partitioning is from its input.
+ *
+ * A plan that pauses all partitions for each request is safe, but useless. The rule therefore leaves it refused, unless
+ * `borrows` names the handlers in question.
+ */
+import { assignRoutes, firstKeys, isOwn, type Routes } from "../../analysis/borrowing/assignRoutes.ts";
+import { classifyState, type Classification } from "../../analysis/borrowing/classifyState.ts";
+import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
+import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
+import { inferKeys } from "../../analysis/keys/inferKeys.ts";
+import { keyProblem } from "../../analysis/keys/keyProblem.ts";
+import { findRoutingProblem, isRouteTerm, toKeySegment } from "../../analysis/keys/keyTerms.ts";
+import { list, names } from "../../analysis/quote.ts";
+import type { Division } from "../../analysis/replication/divideState.ts";
+import { findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
+import type { Borrowing, Partitioning, Proof } from "../../model/component.ts";
+import { lookUp } from "../../model/lookUp.ts";
+import { printLoan } from "../../model/printLoan.ts";
+import type { Handler } from "../../model/protocol.ts";
+import type { PartitioningRule, PartitioningStep } from "../rule.ts";
+import { arrangeLoans, describeBorrowers, type Arrangement } from "./arrangeLoans.ts";
+import { requestedFor } from "./chooseKeys.ts";
+import { partitionAround, withoutReplicas, type Attempt } from "./partialPartitioning.ts";
+import { refuseLoans, refuseOrder, refuseUseless } from "./refusals/loanRefusals.ts";
+import { refuseDivision } from "./refusals/replicationRefusals.ts";
+
+export const borrowing: PartitioningRule = {
+  name: "borrowing",
+  mechanism:
+    "For a message that no partition can handle alone, a coordinator pauses all partitions, runs the handler on copies of their state, and returns the changes.",
+  concerns: ({ role, handlers, fragments, borrows }) =>
+    borrows !== false &&
+    fragments.length === 0 &&
+    role.handlers.every((one) => !handlers.includes(one.name) || inferFootprint(role, one).opaque.length === 0),
+  decide: (step) => {
+    const found = attempt(step);
+    if (found === undefined) return { kind: "refused", refusals: [] };
+    const { refusals, isNearMiss, proof, outcome } = found;
+    if (refusals.length === 0) return { kind: "proved", proof, outcome };
+    return { kind: "refused", refusals: isNearMiss ? refusals : [], nearMiss: isNearMiss };
+  },
+};
+
+/** Returns the outcome of a near miss, as if it had been accepted. Only tests of the verifier use this. */
+export function forceBorrowing(step: PartitioningStep): Partitioning | undefined {
+  const found = borrowing.concerns(step) ? attempt(step) : undefined;
+  return found?.isNearMiss === true ? found.outcome : undefined;
+}
+
+function attempt(step: PartitioningStep): Attempt | undefined {
+  const classified = classify(step);
+  const arranged = classified && arrangeLoans(step, classified);
+  if (arranged === undefined || arranged.borrowers.length === 0) return undefined;
+  const { division, borrowers, indexes, merges, lent, ordered } = arranged;
+  const rest = partitionAround(step, division, keyedPart(step, arranged));
+  const replication = rest?.outcome.replication;
+  if (rest === undefined || replication === undefined || !keepsRoutes(arranged, rest.outcome)) return undefined;
+  const state = { ...division.state, fields: new Set([...division.state.fields, ...indexes]) };
+  const lending: Division = { ...division, state, replicated: borrowers.map(({ handler }) => handler), others: [] };
+  const starting = findStartingEntries(lending);
+  const obstacles = [
+    ...refuseLoans(step, arranged, rest.outcome),
+    ...rest.refusals,
+    ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
+    ...refuseUseless(step, arranged),
+  ];
+  const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merges), ordered };
+  const startsEmpty = [...new Set([...(replication.startsEmpty ?? []), ...starting.injected])];
+  const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
+  const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
+  return {
+    refusals: obstacles.length > 0 ? obstacles : refuseOrder(step, arranged),
+    isNearMiss: obstacles.length === 0 || step.borrows !== undefined,
+    proof: prove(step, arranged, loans, rest.proof),
+    outcome: {
+      ...rest.outcome,
+      keys: { ...rest.outcome.keys, ...Object.fromEntries(byLists) },
+      positions: { ...rest.outcome.positions, ...Object.fromEntries([...indexes].map((field) => [field, [1]])) },
+      replication: {
+        ...replication,
+        borrowing: loans,
+        ...(startsEmpty.length > 0 && { startsEmpty }),
+        ...(step.order !== undefined && anyOrder.length > 0 && { anyOrder }),
+      },
+    },
+  };
+}
+
+/** Classifies the component by the requested keys, or else by those that keep the most handlers on one partition. */
+function classify(step: PartitioningStep): Classification | undefined {
+  const problem = keyProblem(step.role, step.handlers, keyScopeOf(step));
+  const { pinned } = inferKeys(step.role, step.handlers);
+  const handlers = [...problem.handlers.values()].filter(({ name }) => !pinned.includes(name));
+  const messages = handlers.filter(({ trigger }) => trigger.kind === "message");
+  const requested = messages.flatMap((handler) => {
+    const route = requestedFor(step, handler.name);
+    return route?.every((key) => !findRoutingProblem(handler, key)) === true ? [[handler.name, route] as const] : [];
+  });
+  const seeds: readonly Routes[] =
+    step.by === undefined
+      ? messages.flatMap((handler) => firstKeys(problem, handler).map((key) => new Map([[handler.name, [key]]])))
+      : [new Map(requested)];
+  const isFree = ({ name, trigger }: Handler): boolean => trigger.kind === "after" || !requestedFor(step, name);
+  // Of the seeds that partition the same fields, the last is kept: it gives no key to a handler that uses two.
+  const routings = seeds
+    .map((seed) => assignRoutes(problem, seed, isFree))
+    .sort((a, b) => b.routes.size - a.routes.size);
+  const distinct = new Map(routings.map((one) => [JSON.stringify([...one.partitioned].sort()), one]));
+  const score = ({ routes, strays }: Classification): number =>
+    messages.filter((handler) => routes.has(handler.name) && !strays.has(handler)).length;
+  return [...distinct.values()]
+    .filter(({ partitioned }) => partitioned.size > 0)
+    .map((routing) => classifyState(routing, handlers))
+    .sort((a, b) => score(b) - score(a))[0];
+}
+
+/** Returns what the partitions run under a key. Of an escalating handler, only the accesses under that key remain. */
+function keyedPart(step: PartitioningStep, arranged: Arrangement): PartitioningStep {
+  const { division, borrowers, undivided, merges, indexes } = arranged;
+  const escalating = borrowers.filter(({ escalates, route }) => escalates && !route).map(({ handler }) => handler);
+  const handlers = step.role.handlers.map((handler): Handler => {
+    if (!escalating.includes(handler) || handler.body === undefined) return handler;
+    const reads = inferFootprint(step.role, handler).accesses.filter((access) => isOwn(arranged, access));
+    return { ...handler, body: { ...handler.body, effects: [], reads } };
+  });
+  const replicas = new Set([...undivided, ...merges.keys(), ...indexes]);
+  const kept = [...division.others, ...escalating];
+  return withoutReplicas({ ...step, role: { ...step.role, handlers } }, { ...division, replicas }, kept);
+}
+
+/** Tests whether the proof of the keyed part has chosen the places, and the keys of an index, that were guessed. */
+function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): boolean {
+  const { problem, partitioned, indexes, routes, handlers, borrowers } = arranged;
+  const indexing = handlers
+    .filter((handler) => !borrowers.some((one) => one.handler === handler && !one.escalates))
+    .filter((handler) => stateFields(inferFootprint(problem.role, handler)).some((field) => indexes.has(field)));
+  return (
+    [...partitioned].every((field) => lookUp(positions, field)?.every((position) => position === 0)) &&
+    indexing.every(({ name }) => {
+      const guessed = (routes.get(name) ?? []).filter(isRouteTerm).map(toKeySegment);
+      return JSON.stringify(guessed) === JSON.stringify(lookUp(keys, name));
+    })
+  );
+}
+
+const MERGED = { sum: "add integers to", max: "raise", min: "lower" } as const;
+
+function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, rest: Proof): Proof {
+  const { merges, indexes, ordered, lent } = arranged;
+  return {
+    rule: borrowing.name,
+    statement: `The partitions of \`${step.component}\` lend their state to a coordinator where ${names(Object.keys(loans.handlers), "or")} needs more than one of them.`,
+    facts: [
+      ...Object.entries(loans.handlers).map(([name, { loan, escalates }]) =>
+        escalates === undefined
+          ? `\`${name}\` pauses all partitions, and borrows ${list(printLoan(loan))}.`
+          : `\`${name}\` runs on one partition. If it changes a replica or needs another partition, it starts again, and borrows ${list(printLoan(loan))}.`,
+      ),
+      ...[...merges].map(
+        ([field, merge]) => `Keyed handlers only ${MERGED[merge]} \`${field}\`, so each partition keeps a share.`,
+      ),
+      ...[...indexes].map(
+        (field) => `The inner key of \`${field}\` is the routing key, so each partition indexes its own entries.`,
+      ),
+      ...ordered.map((field) => `Only loans insert into \`${field}\`, so the coordinator knows the order of its keys.`),
+      ...lent.map((field) => `Only loans use \`${field}\`, which the first partition stores.`),
+      ...rest.facts,
+    ],
+  };
+}

@@ -1,0 +1,155 @@
+/** Checks the conditions that borrowing.ts puts on loans, and words their refusals. */
+import { firstKeys } from "../../../analysis/borrowing/assignRoutes.ts";
+import { alwaysEscalates } from "../../../analysis/borrowing/escalation.ts";
+import { inferFootprint, stateFields, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Partitioning } from "../../../model/component.ts";
+import { findStateField, type Handler } from "../../../model/protocol.ts";
+import { mayPause } from "../../../model/requestedPlan.ts";
+import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
+import type { PartitioningStep } from "../../rule.ts";
+import type { Arrangement, Borrower } from "../arrangeLoans.ts";
+import { refuse, type Refusal } from "./refusal.ts";
+
+type Obstacle = Pick<Refusal, "span" | "label" | "help"> & { readonly because: string };
+
+/** Returns the first obstacle of each borrower. */
+export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed: Partitioning): readonly Diagnostic[] {
+  return arranged.borrowers.flatMap(({ handler }) => {
+    const inAccess = (access: StateAccess): Obstacle | undefined =>
+      findUncopyable(step, arranged, keyed, access) ?? findStaleReference(step, arranged, access);
+    const obstacle =
+      findMisplaced(step, handler) ??
+      inferFootprint(step.role, handler).accesses.map(inAccess).find(Boolean) ??
+      findMixedDurability(step, arranged);
+    if (obstacle === undefined) return [];
+    const summary = `\`${handler.name}\` cannot borrow the state that it needs`;
+    return refuse(step, { ...obstacle, code: "RVN360", summary, scenario: [obstacle.because] });
+  });
+}
+
+function findMisplaced(step: PartitioningStep, handler: Handler): Obstacle | undefined {
+  const { name, nameSpan, trigger, body } = handler;
+  const help = `let \`${name}\` use only the state under one key, and give the rest a message of its own.`;
+  if ((trigger.kind !== "message" && trigger.kind !== "every") || step.forwarding?.includes(name) === true) {
+    const because = "the coordinator runs only whole handlers of messages and of periodic timers.";
+    return { span: nameSpan, label: "this handler must run on a partition", because, help };
+  }
+  const ordered = isFifo(handler) ? nameSpan : orderedSends(step.protocol, step.role, name)[0]?.span;
+  if (ordered !== undefined) {
+    const because = "a message of a partition could overtake one that passes through the coordinator.";
+    return { span: ordered, label: "this relies on `@Fifo` order", because, help };
+  }
+  const lasting = body?.continues ?? body?.effects.find(({ kind }) => kind === "timer" || kind === "append")?.span;
+  const because = "a loan ends with its activation, and the coordinator keeps no timer, request or journal.";
+  return lasting && { span: lasting, label: "this outlasts the activation", because, help };
+}
+
+function findUncopyable(
+  { role }: PartitioningStep,
+  { partitioned }: Arrangement,
+  { unknownOwners = [] }: Partitioning,
+  { cell: { field }, span, isDrawn }: StateAccess,
+): Obstacle | undefined {
+  const copying = findStateField(role, field)?.copying;
+  const held = isDrawn ? "a value that the constructor has drawn" : copying === undefined ? "timers" : copying.obstacle;
+  if (held !== undefined)
+    return {
+      span,
+      label: `\`${field}\` may hold ${held}`,
+      because: "the handler would run in another process, on copies.",
+      help: "keep such values in a field that this handler does not use.",
+    };
+  if (!unknownOwners.includes(field) && !(partitioned.has(field) && shapeOf(role, field)?.kind === "array"))
+    return undefined;
+  return {
+    span,
+    label: `the coordinator cannot assemble and divide \`${field}\``,
+    because: "it must compute the partition of each entry from the entry's key alone.",
+    help: `make \`${field}\` a \`Map\` whose keys contain the routing key.`,
+  };
+}
+
+/** Finds a reference that would keep an object after the loan has replaced it. A removal replaces nothing. */
+function findStaleReference(
+  { role }: PartitioningStep,
+  { partitioned, handlers }: Arrangement,
+  { cell: { field, keys }, span, write }: StateAccess,
+): Obstacle | undefined {
+  const { hasAliases, mutable } = findStateField(role, field)?.copying ?? {};
+  const isEntry = partitioned.has(field) && (keys.length > 0 || write === "clear");
+  const isRemoval = isEntry && (keys.length === 0 || (keys.length === 1 && write === "delete"));
+  if (write === undefined || isRemoval) return undefined;
+  if (hasAliases === true)
+    return {
+      span,
+      label: `a mutable object in \`${field}\` may be reachable in two ways`,
+      because: "the loan would replace the object by a copy, and a later change would reach only one of the two.",
+      help: "store a copy of the object, or its key.",
+    };
+  const holder = handlers.find(
+    (one) => one.body?.continues !== undefined && stateFields(inferFootprint(role, one)).includes(field),
+  );
+  if (holder === undefined || mutable === "nothing" || (mutable === "container" && isEntry)) return undefined;
+  return {
+    span,
+    label: `\`${holder.name}\` may hold an object of \`${field}\` while it waits`,
+    because: `the loan would replace the object by a copy, and \`${holder.name}\` would continue with the old one.`,
+    help: `replace the objects in \`${field}\` instead of changing them.`,
+  };
+}
+
+function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangement): Obstacle | undefined {
+  const used = handlers.flatMap((handler) => stateFields(inferFootprint(role, handler)));
+  const fields = role.fields.filter(({ name }) => used.includes(name));
+  const volatile = fields.find(({ durable }) => !durable);
+  if (volatile === undefined || !fields.some(({ durable }) => durable)) return undefined;
+  return {
+    span: volatile.nameSpan,
+    label: "this field is volatile, whereas others are durable",
+    because: "a loan that is repeated after a crash could restore what the original has lost.",
+    help: "make all state of the component durable, or move the volatile state to another component.",
+  };
+}
+
+export function refuseOrder(step: PartitioningStep, { scans, partitioned }: Arrangement): readonly Diagnostic[] {
+  return scans.flatMap(({ handler, cell: { field }, span }) => {
+    const canGiveUp = partitioned.has(field) && findStateField(step.role, field)?.copying?.isMapOrSet === true;
+    if (canGiveUp && step.order !== undefined) return [];
+    return refuse(step, {
+      code: "RVN361",
+      summary: `\`${handler}\` may observe the order of \`${field}\``,
+      span,
+      label: "this visits the entries in the order of their insertion",
+      scenario: ["two partitions each insert an entry, and neither knows which was first."],
+      help: canGiveUp
+        ? `sort the entries by their keys, or add \`order: "any"\` to \`${step.component}\` if any order will do.`
+        : 'sort the entries by their keys. `order: "any"` covers only a field that is itself a `Map` or a `Set`.',
+    });
+  });
+}
+
+/** Refuses the handlers that look like the requests for one key, but would pause all partitions each time. */
+export function refuseUseless(step: PartitioningStep, arranged: Arrangement): readonly Diagnostic[] {
+  const { problem, partitioned, routes, borrowers } = arranged;
+  const isUseless = ({ handler, strays, escalates, route }: Borrower): boolean => {
+    if (escalates) return route === undefined && handler.body !== undefined && alwaysEscalates(handler.body, strays);
+    const { length } = firstKeys(problem, handler, partitioned);
+    const draws = problem.drawn.some((access) => access.handler === handler.name);
+    return draws || length === 1 || (length > 1 && routes.has(handler.name));
+  };
+  return borrowers
+    .filter((one) => !mayPause(step, one.handler) && isUseless(one))
+    .map(({ handler: { name, nameSpan }, strays }) =>
+      refuse(step, {
+        code: "RVN360",
+        summary: `each \`${name}\` would pause all partitions`,
+        span: strays[0]?.span ?? nameSpan,
+        label: "no partition can do this alone",
+        scenario: [`\`${name}\` concerns one key, so it may be frequent, and the node would then get slower.`],
+        help: `add \`"${name}"\` to \`borrows\` if it is rare.`,
+      }),
+    );
+}

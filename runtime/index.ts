@@ -63,6 +63,9 @@ export {
 export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
 export { BackPressure } from "./network/relay/backPressure.ts";
 export { Relay } from "./network/relay/relay.ts";
+export { clone } from "./kernel/state/plainView.ts";
+export { mergeShares, shareOf } from "./kernel/routing/shares.ts";
+export { ORDER_PREFIX } from "./kernel/state/runtimeState.ts";
 export { ownerOf } from "./kernel/routing/ownerOf.ts";
 export { partitionOf } from "./kernel/routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./kernel/routing/roleHandlers.ts";
@@ -178,7 +181,7 @@ export type { Acknowledgement, Stamp } from "./kernel/wire/stamp.ts";
 export { messageOf } from "./kernel/routing/variants.ts";
 
 export { isDate } from "./kernel/wire/codec/dates.ts";
-export { memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
+export { locateField, memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
 export { NodeReference, sendPayload } from "./kernel/system/references.ts";
 export { shareContainers, walkReferences } from "./kernel/state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage/processFile.ts";

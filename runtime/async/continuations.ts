@@ -117,6 +117,10 @@ export class Continuations {
     return this.#scope.isRunning;
   }
 
+  get isSuspended(): boolean {
+    return this.#ran.some(({ pending }) => pending > 1);
+  }
+
   /** The origin of the running code. */
   get origin(): Origin {
     if (this.#origin !== undefined) return this.#origin;

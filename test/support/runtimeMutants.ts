@@ -13,6 +13,8 @@ import {
   SEGMENT_HEAD,
   type Stamp,
 } from "../../runtime/index.ts";
+import { PartitionParticipant } from "../../runtime/coordination/barriers/partitionParticipant.ts";
+import { OutputGate } from "../../runtime/durable/durability/outputGate.ts";
 import { isReliable } from "../../tools/simulator/forwards.ts";
 import type { SimulatedClock } from "../../tools/simulator/host/simulatedClock.ts";
 import type { SimulatedStorage } from "../../tools/simulator/host/simulatedStorage.ts";
@@ -362,6 +364,118 @@ function mutateCommits(
       },
     };
   };
+}
+
+// Loans
+
+/** Lets a frozen partition lend again at once, as it answers an ordinary prepare. Both loans are for `borrowing`. */
+export function overlapsLoans(borrowing: string): Mutant {
+  return (context) => {
+    const affected = new Set<number | undefined>();
+    const gates = patchGates((gate) => {
+      const admit = gate.admit.bind(gate);
+      gate.admit = (message) => {
+        const { handler, round = 0 } = message;
+        const isSecond = coordinationKind(handler) === "lend" && affected.has(round) && affected.has(round - 1);
+        if (!isSecond || gate.queued.length > 0) return admit(message);
+        gate.release(1);
+        return { now: true };
+      };
+    });
+    return {
+      ...gates(context),
+      transmit(arrival, next) {
+        const { content } = arrival.packet;
+        if (content.kind === "forward" && content.activation.handler === borrowing)
+          affected.add(content.outgoing.round);
+        next(arrival);
+      },
+    };
+  };
+}
+
+/** Lets a partition handle the messages of `served` while it lends to the handler `borrowing`. */
+export function servesWhileLending(borrowing: string, served: string): Mutant {
+  return () => {
+    const lending = new Set<DeployedInstance>();
+    return {
+      transmit(arrival, next) {
+        const { content, origin } = arrival.packet;
+        if (content.kind === "forward" && coordinationKind(content.outgoing.handler) === "vote") {
+          if (content.activation.handler === borrowing) lending.add(origin);
+          else lending.delete(origin);
+        }
+        next(arrival);
+      },
+      accept: ({ destination }, message, next) =>
+        lending.has(destination) && message.handler === served ? [message] : next(),
+    };
+  };
+}
+
+/** Releases the selected messages of a round before the records that they depend on are stable. */
+export function leavesBeforeSync(kind: "vote" | "commit" | "reply"): Mutant {
+  const isEarly = ({ handler }: Outgoing): boolean => (coordinationKind(handler) ?? "reply") === kind;
+  return () => ({
+    execute({ instance }, next) {
+      if (kind === "reply" && instance.component !== "coordinator") return next();
+      const pass = Reflect.get(OutputGate.prototype, "pass");
+      OutputGate.prototype.pass = function (position, messages, activation) {
+        pass.call(this, 0, messages.filter(isEarly), activation);
+        pass.call(
+          this,
+          position,
+          messages.filter((message) => !isEarly(message)),
+          activation,
+        );
+      };
+      try {
+        return next();
+      } finally {
+        OutputGate.prototype.pass = pass;
+      }
+    },
+  });
+}
+
+/** Acknowledges the commit of a loan before its record is stable. */
+export const acknowledgesBeforeSync = patchHosts((host) => {
+  const deliver = host.deliver.bind(host);
+  host.deliver = (message) => {
+    const result = deliver(message);
+    if (coordinationKind(message.handler) === "commit") host.channels?.applied(message, host.counters.activations);
+    return result;
+  };
+});
+
+/** A restarted coordinator repeats no decision. */
+export const forgetsDecisions = patchHosts(({ coordination }) => {
+  if (coordination !== undefined) override(coordination, { repeats: [] });
+});
+
+/** A restarted partition applies the repeated commit of a loan although it has stored that round. */
+export const appliesLoansTwice = patchHosts(({ coordination }) => {
+  if (!(coordination instanceof PartitionParticipant)) return;
+  const begin = coordination.begin.bind(coordination);
+  coordination.begin = (message, method) => {
+    const chosen = begin(message, method);
+    return coordinationKind(message.handler) === "commit" ? method : chosen;
+  };
+});
+
+/** A restarted partition handles messages before the coordinator has repeated its decisions. */
+export const servesBeforeRepeat = patchGates((gate, { incarnation }) => {
+  const admit = gate.admit.bind(gate);
+  gate.admit = (message) =>
+    incarnation > 0 && !gate.isReleased && message.stamp === undefined && !gate.isEscalating
+      ? { now: true }
+      : admit(message);
+});
+
+function patchGates(patch: (gate: PartitionParticipant["gate"], process: BootingProcess) => void): Mutant {
+  return patchHosts(({ coordination }, process) => {
+    if (coordination instanceof PartitionParticipant) patch(coordination.gate, process);
+  });
 }
 
 // Routing

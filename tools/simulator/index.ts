@@ -22,7 +22,7 @@ export { NO_CHANNELS, NO_COORDINATION, NO_FAULTS, type DurableFields, type Step 
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
 export type { RecordedInput } from "./host/simulatedInputs.ts";
-export { changesOf, isContainer, withoutSinks } from "./trace/access.ts";
+export { changesOf, isInFields, isContainer, withoutSinks } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
 export type {
   Activation,

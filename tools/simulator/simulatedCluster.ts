@@ -15,14 +15,15 @@ import {
   senderName,
   ALL_PARTS,
 } from "../../runtime/index.ts";
-import { changesOf, type Access } from "./trace/access.ts";
+import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
+import { permute, permutableOrders } from "./keyOrders.ts";
 import { Recorder } from "./trace/recorder.ts";
 import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
 import { HostCallError } from "./host/hostCalls.ts";
 import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
-import type { DurableFields, Step } from "./trace/run.ts";
+import type { DurableFields, KeyOrders, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
 import { simulatePort } from "../workload/simulatePort.ts";
 
@@ -127,19 +128,25 @@ export class SimulatedCluster<Owner> {
     this.#failure = undefined;
     storage.owner = owner;
     const before = storage.length;
-    const sentBefore = current.host.counters.sent;
+    const { counters } = current.host;
+    const { sent: sentBefore, activations, abandoned, rounds } = counters;
+    const isRound = command.kind === "deliver" && command.incoming.round !== undefined;
+    const orders = isRound ? permutableOrders(this.#deployment, current.host) : undefined;
     if (command.kind === "expire") this.#expire(instance, current.clock, command.timer);
     const firing = this.#recorder.take();
     const returned = this.#interceptor.execute({ instance, storage }, () => {
       this.#command = command;
       const result = execute(current.host, command);
       this.#command = undefined;
-      current.owners.set(current.host.counters.activations, owner);
+      for (let ordinal = activations + 1; ordinal <= counters.activations; ordinal++)
+        current.owners.set(ordinal, owner);
       return result;
     });
     this.#running = undefined;
     if (!this.#waitsForSync) storage.notifyWaiters(storage.length);
-    const accesses = this.#recorder.take();
+    const isAbandoned = counters.abandoned > abandoned;
+    const recorded = this.#recorder.take();
+    const accesses = isAbandoned ? [] : withoutIdleWrites(recorded, this.#deployment, instance, handlerOf(command));
     const failure = this.#failure as Step["failure"];
     if (isRunaway(failure?.error)) accesses.length = Math.min(accesses.length, RUNAWAY_ACCESSES);
     if (failure?.error instanceof HostCallError)
@@ -155,13 +162,20 @@ export class SimulatedCluster<Owner> {
       sent,
       held: current.host.counters.sent - sentBefore - sent.length,
       deadLetters: this.#deadLetters,
-      inputs: this.#inputs.drawn,
+      inputs: isAbandoned ? [] : this.#inputs.drawn,
+      outcome: isAbandoned ? "abandoned" : counters.rounds > rounds ? "decided" : undefined,
+      orders,
       returned,
       failure,
       position: positionOf(kept, durable, wroteRecord ? storage.length : undefined, hasChanges),
       wroteRecord,
       appended: records.flatMap((record) => (record.kind === "changes" ? record.journals : [])),
     };
+  }
+
+  /** Reorders some collections of an instance between two steps. */
+  permute(instance: DeployedInstance, orders: KeyOrders): void {
+    permute(this.#slotOf(instance).current.host, orders);
   }
 
   storageOf(instance: DeployedInstance): SimulatedStorage<Owner | undefined> {

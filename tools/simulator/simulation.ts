@@ -402,8 +402,11 @@ class Simulation {
       sent: [],
       inputs: step.inputs,
       failure: step.failure,
+      outcome: step.outcome,
+      orders: step.orders,
       durability: this.#ledger.open(step),
     };
+    if (coordinationKind(handler) === "escalate") this.#rounds.noteBegun(instance);
     this.#oneShots.noteStep(activation, step);
     work.fragment = fragment;
     activation.fragments.push(fragment);

@@ -7,7 +7,7 @@ import type {
   ReplicatedRoute,
   SealedColumn,
 } from "../../runtime/index.ts";
-import type { Access, Activation, Fragment } from "../simulator/index.ts";
+import { isInFields, type Access, type Activation, type Fragment } from "../simulator/index.ts";
 
 /** Returns the route of a replicated activation, which runs on every partition, or undefined for any other. */
 export function replicationOf(
@@ -21,6 +21,24 @@ export function replicationOf(
 /** Tests whether the iterations of a replicated activation are separate handlers of their keys. */
 export function isPerEntry(deployment: Deployment, activation: Pick<Activation, "node" | "handler">): boolean {
   return replicationOf(deployment, activation)?.perEntry === true;
+}
+
+/** Tests whether an activation borrows, always or because it has escalated. */
+export function isLoan({ table }: Deployment, { node, handler, fragments }: Activation): boolean {
+  const routes = table.roles[node.role];
+  if (routes?.handlers[handler]?.escalates !== undefined)
+    return fragments.some(({ outcome }) => outcome === "abandoned");
+  return (routes?.handlers[handler] ?? routes?.timers[handler])?.borrows !== undefined;
+}
+
+/** Tests whether an activation is a round of the barrier, and so has a fragment on every partition. */
+export function isRound(deployment: Deployment, activation: Activation): boolean {
+  return replicationOf(deployment, activation) !== undefined || isLoan(deployment, activation);
+}
+
+/** Returns the fragment in which the coordinator decided a round, unless a crash has lost the decision. */
+export function decisionOf({ fragments }: Activation): Fragment | undefined {
+  return fragments.find(({ outcome, durability }) => outcome === "decided" && !durability.lost);
 }
 
 /** Returns the columns of a message that the runtime merges from the outputs of all partitions. */
@@ -43,13 +61,15 @@ export function isPartitionedState(deployment: Deployment, { cell, instance }: A
 /**
  * Tests whether an access is to a container that lies above the routing key, such as a row of a `Tally` that is
  * partitioned by source. Each partition creates its own copy of the container, so only the entries in it are cells of
- * the original.
+ * the original. A partition's share of a number is no such cell either.
  */
 export function isAboveRoutingKey(deployment: Deployment, { cell, instance }: Access): boolean {
+  const { merges, state } = routeOf(deployment, instance) ?? {};
+  if (merges !== undefined && isInFields(cell, Object.keys(merges))) return true;
   let depth = 0;
   for (let container = cell.parent; container !== undefined; container = container.parent) depth += 1;
   if (cell.aspect !== "value" || depth === 0) return false;
-  const share = routeOf(deployment, instance)?.state?.[cell.field];
+  const share = state?.[cell.field];
   return typeof share === "object" && share.at.some((position) => position >= depth);
 }
 
@@ -93,6 +113,6 @@ export function ownFragments(deployment: Deployment, fragments: readonly Fragmen
   return fragments.filter(({ instance }) => !isCoordinator(deployment, instance));
 }
 
-function routeOf({ table }: Deployment, { role, component }: DeployedInstance): ComponentRoute | undefined {
+export function routeOf({ table }: Deployment, { role, component }: DeployedInstance): ComponentRoute | undefined {
   return table.roles[role]?.components[component];
 }

@@ -6,13 +6,16 @@ import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message
 import type { RuntimeState, WrittenInput } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
-import type { CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
+import type { BorrowingHost, CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { Borrower } from "../loans/borrower.ts";
+import type { Escalation, LoanVote } from "../loans/messages.ts";
 import { Coordinator, type Decided } from "./coordinator.ts";
 import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { WrittenEntries } from "./writtenEntries.ts";
 
-/** A message to a replicated handler, or the firing of a replicated timer, whose payload is `undefined`. */
+/** A message, the firing of a timer, whose payload is `undefined`, or the commits of a loan. */
 interface Input {
   readonly handler: string;
   readonly from: DeployedNode;
@@ -34,6 +37,7 @@ export class CoordinatorParticipant implements Participant {
   /** The name of the coordinated component. */
   readonly #component: string;
   readonly #written = new WrittenEntries<WrittenInput>("#decisions", "#round");
+  readonly #borrower: Borrower | undefined;
   #coordinator: Coordinator<Input>;
   #decisions: Decisions<Input>;
   #repeats: readonly number[] = [];
@@ -44,8 +48,15 @@ export class CoordinatorParticipant implements Participant {
   constructor(context: CoordinationContext, component: number) {
     const { role, instance } = context;
     this.#context = context;
-    const { name, durable } = role.components[component] ?? fail(instance, "the coordinated component does not exist");
+    const coordinated = role.components[component] ?? fail(instance, "the coordinated component does not exist");
+    const { name, durable, loans } = coordinated;
     this.#component = name;
+    if (loans.size > 0) {
+      this.#borrower = new Borrower(context, coordinated, {
+        ask: (kind, request) => this.#broadcast(coordinationHandler(kind, name), encodePayload(request), request.round),
+        decide: (round, commits) => this.#decideLoan(round, commits),
+      });
+    }
     this.voters = role.instances.get(instance.id)?.[component] ?? [];
     this.#coordinator = new Coordinator(this.voters.length);
     this.#decisions = new Decisions(this.voters.length);
@@ -53,11 +64,13 @@ export class CoordinatorParticipant implements Participant {
     const release = coordinationHandler("release", name);
     this.methods = new Map<string, Method>([
       ...inputs.map(({ name: handler }): [string, Method] => [handler, this.#input(handler)]),
-      [coordinationHandler("vote", name), (payload) => this.#vote(payload as Vote)],
+      ...[...loans.keys()].map((handler): [string, Method] => [handler, this.#input(handler)]),
+      [coordinationHandler("escalate", name), this.#escalated()],
+      [coordinationHandler("vote", name), (payload) => this.#vote(payload as Vote | LoanVote)],
       [release, () => this.#release(release)],
     ]);
     const isDurable = durable.length > 0;
-    this.own = isDurable ? this.#written.states : [];
+    this.own = isDurable ? [...this.#written.states, ...(this.#borrower?.orders.values() ?? [])] : [];
     this.startHandlers = isDurable ? [release] : [];
   }
 
@@ -67,6 +80,10 @@ export class CoordinatorParticipant implements Participant {
 
   get repeats(): readonly number[] {
     return this.#repeats;
+  }
+
+  attach(host: BorrowingHost): void {
+    this.#borrower?.attach(host);
   }
 
   recover(): void {
@@ -90,7 +107,8 @@ export class CoordinatorParticipant implements Participant {
   }
 
   acknowledged({ handler, round, destination }: Outgoing): void {
-    if (round === undefined || this.own.length === 0 || coordinationKind(handler) !== undefined) return;
+    const isCommit = (coordinationKind(handler) ?? "commit") === "commit";
+    if (round === undefined || this.own.length === 0 || !isCommit) return;
     for (const dropped of this.#decisions.acknowledge(destination.partition, round)) this.#written.drop(dropped);
     this.#checkSettled();
   }
@@ -106,6 +124,7 @@ export class CoordinatorParticipant implements Participant {
       this.#decisions.describe(describeInput),
       this.#written.describe(),
       this.#repeats,
+      this.#borrower?.describe(),
       this.#onSettled !== undefined,
     ];
   }
@@ -126,10 +145,23 @@ export class CoordinatorParticipant implements Participant {
   }
 
   begin({ handler, ask }: Incoming, method: Method): Method {
+    if (coordinationKind(handler) === "escalate") return this.#escalated(ask);
     return ask === undefined || coordinationKind(handler) !== undefined ? method : this.#input(handler, ask);
   }
 
-  #input(handler: string, ask?: ReplyAddress): Method {
+  end({ round }: Incoming): void {
+    if (round !== undefined) this.#borrower?.proceed(round);
+  }
+
+  #escalated(ask?: ReplyAddress): Method {
+    return (escalation, from) => {
+      const { handler, payload, partition } = escalation as Escalation;
+      this.#input(handler, ask, partition).call(this, payload, from);
+    };
+  }
+
+  /** @param waiting The partition that has escalated the message. */
+  #input(handler: string, ask?: ReplyAddress, waiting?: number): Method {
     return (payload, from) => {
       if (this.#onSettled !== undefined) return;
       const sender = from === undefined ? this.#context.instance.node : NodeReference.targetOf(from).node;
@@ -140,6 +172,8 @@ export class CoordinatorParticipant implements Participant {
         ask,
       };
       const round = this.#coordinator.begin(input);
+      const isLoan = this.#context.role.handlers.get(handler)?.replicated === undefined;
+      if (isLoan) return this.#borrower?.begin(round, input, waiting);
       // The release has told the partitions to stay frozen for a recovery handler.
       if (this.#context.role.timers.get(handler)?.trigger.kind === "recover")
         for (const { partition } of this.voters) this.#vote({ round, partition });
@@ -147,9 +181,23 @@ export class CoordinatorParticipant implements Participant {
     };
   }
 
-  #vote({ round, partition }: Vote): void {
-    const decided = this.#coordinator.vote(round, partition);
-    if (decided === undefined) return;
+  #vote(vote: Vote | LoanVote): void {
+    if ("lent" in vote) return this.#borrower?.vote(vote);
+    const decided = this.#coordinator.vote(vote.round, vote.partition);
+    if (decided !== undefined) this.#decide(decided);
+  }
+
+  #decideLoan(round: number, commits: readonly Uint8Array[]): void {
+    for (const { partition } of this.voters) this.#coordinator.vote(round, partition);
+    const handler = coordinationHandler("commit", this.#component);
+    this.#decide({
+      round,
+      input: { handler, from: this.#context.instance.node, payload: encodePayload(commits).slice() },
+    });
+  }
+
+  #decide(decided: Decided<Input>): void {
+    const { round } = decided;
     const { handler, from, payload } = decided.input;
     const readsClock = this.#context.role.handlers.get(handler)?.replicated?.readsClock === true;
     const clock = readsClock ? this.#context.readClock() : undefined;
@@ -178,8 +226,10 @@ export class CoordinatorParticipant implements Participant {
     from: DeployedNode = this.#context.instance.node,
     ask?: ReplyAddress,
   ): void {
+    const commits = coordinationKind(handler) === "commit" ? (decodePayload(payload) as Uint8Array[]) : undefined;
     for (const destination of this.voters) {
-      this.#context.forward({ destination, handler, from, payload, internal: true, round, ...(ask && { ask }) });
+      const own = commits?.[destination.partition] ?? payload;
+      this.#context.forward({ destination, handler, from, payload: own, internal: true, round, ...(ask && { ask }) });
     }
   }
 }

@@ -4,6 +4,10 @@
  *
  * A frozen partition answers a further prepare immediately if its queue is empty, so that rounds overlap. Otherwise the
  * prepare joins the queue, so that a stream of replicated messages cannot starve other messages.
+ *
+ * A loan overlaps no other round, because it would lend entries that an earlier commit has yet to change. A partition
+ * that has escalated a message admits only rounds until that of the message is over. Many messages with a new ballot
+ * thus need one loan.
  */
 
 import type { Description } from "../../kernel/wire/description.ts";
@@ -14,6 +18,8 @@ const STOPPED_LIMIT = 65_536;
 export type Arrival =
   /** A request to vote. */
   | "prepare"
+  /** A request to vote with copies of the state. */
+  | "loan"
   /** A commit from the coordinator, or its release after a start. */
   | "order"
   /** A forward, which is delivered at least once and must not be dropped here. */
@@ -25,6 +31,8 @@ export interface PartitionGateOptions<M> {
   readonly kindOf: (message: M) => Arrival;
   /** Freezes the partition from the start until {@link PartitionGate.release}. */
   readonly stopped: boolean;
+  /** True if a message may escalate. Queued messages then leave one at a time. */
+  readonly escalates?: boolean;
   readonly limit?: number;
 }
 
@@ -35,16 +43,22 @@ export class PartitionGate<M> {
   /** The number of admitted prepares whose commits have not been applied. */
   #open = 0;
   #released: boolean;
+  /** True while the open round is a loan. */
+  #isLending = false;
+  readonly #escalates: boolean;
+  /** True from an escalation until the commit of its loan. */
+  isEscalating = false;
 
-  constructor({ kindOf, stopped, limit = STOPPED_LIMIT }: PartitionGateOptions<M>) {
+  constructor({ kindOf, stopped, escalates = false, limit = STOPPED_LIMIT }: PartitionGateOptions<M>) {
     this.#kindOf = kindOf;
     this.#limit = limit;
+    this.#escalates = escalates;
     this.#released = !stopped;
   }
 
   /** True while the partition handles only its coordinator's messages. */
   get isStopped(): boolean {
-    return this.#open > 0 || !this.#released;
+    return this.#open > 0 || !this.#released || this.isEscalating;
   }
 
   /** False while the coordinator may still repeat the decisions of earlier incarnations. */
@@ -69,8 +83,8 @@ export class PartitionGate<M> {
   ): { readonly now: boolean; readonly dropped?: M | undefined } {
     const kind = this.#kindOf(message);
     if (kind === "order") return { now: true };
-    if (this.#queue.length === 0 && (kind === "prepare" ? this.#released : !this.isStopped)) {
-      if (kind === "prepare") this.#open++;
+    if (isRound(kind) ? this.#mayVote(kind) : this.#queue.length === 0 && !this.isStopped) {
+      this.#enter(kind);
       return { now: true };
     }
     this.#queue.push(keep(message));
@@ -80,6 +94,7 @@ export class PartitionGate<M> {
   /** Records that the commit of a round was handled. */
   applied(): void {
     if (this.#open > 0) this.#open--;
+    this.#isLending = false;
   }
 
   /**
@@ -94,19 +109,44 @@ export class PartitionGate<M> {
 
   /** Dequeues the messages that may now be handled, up to and including the next prepare. */
   takeReady(): readonly M[] {
-    if (this.isStopped || this.#queue.length === 0) return [];
-    const next = this.#queue.findIndex((message) => this.#kindOf(message) === "prepare");
-    const ready = this.#queue.splice(0, next < 0 ? this.#queue.length : next + 1);
-    if (next >= 0) this.#open++;
+    if (this.#open > 0 || !this.#released || this.#queue.length === 0) return [];
+    const ready = this.#dequeue();
+    const last = ready.at(-1);
+    if (last !== undefined) this.#enter(this.#kindOf(last));
     return ready;
   }
 
   describe(describeMessage: (message: M) => string): Description {
-    return [this.#queue.map(describeMessage), this.#open, this.#released];
+    return [this.#queue.map(describeMessage), this.#open, this.#released, this.#isLending, this.isEscalating];
+  }
+
+  #dequeue(): readonly M[] {
+    if (this.#escalates && !this.isEscalating) return [this.#queue.shift() as M];
+    const next = this.#findRound();
+    if (this.isEscalating) return next < 0 ? [] : this.#queue.splice(next, 1);
+    return this.#queue.splice(0, next < 0 ? this.#queue.length : next + 1);
+  }
+
+  #findRound(): number {
+    return this.#queue.findIndex((message) => isRound(this.#kindOf(message)));
+  }
+
+  #mayVote(kind: Arrival): boolean {
+    if (!this.#released || this.#isLending || (kind === "loan" && this.#open > 0)) return false;
+    return this.isEscalating ? this.#open === 0 && this.#findRound() < 0 : this.#queue.length === 0;
+  }
+
+  #enter(kind: Arrival): void {
+    if (isRound(kind)) this.#open++;
+    if (kind === "loan") this.#isLending = true;
   }
 
   #dropOldest(): M | undefined {
     const oldest = this.#queue.findIndex((message) => this.#kindOf(message) === "message");
     return oldest < 0 ? undefined : this.#queue.splice(oldest, 1)[0];
   }
+}
+
+function isRound(kind: Arrival): boolean {
+  return kind === "prepare" || kind === "loan";
 }

@@ -10,6 +10,8 @@ import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
 import type { CoordinationContext, Participant, Sending } from "../../kernel/parts/participant.ts";
 import type { Release, Vote } from "./coordinatorParticipant.ts";
+import { Lender } from "../loans/lender.ts";
+import type { Escalation, LoanCommit, LoanRequest, LoanVote } from "../loans/messages.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { containerOf } from "../../kernel/state/forgetting/entryIndex.ts";
@@ -35,6 +37,7 @@ export class PartitionParticipant implements Participant {
   readonly decided = 0;
   readonly #context: CoordinationContext;
   readonly #partitions: number;
+  readonly #coordinator: DeployedInstance;
   /** The last applied round. It is logged in the same record as that round's writes. */
   readonly #round = new FieldSlot("#round", 0);
   #writtenRound = 0;
@@ -44,18 +47,19 @@ export class PartitionParticipant implements Participant {
 
   /** @param coordinator The index of the coordinator's component within the role. */
   constructor(context: CoordinationContext, component: DeployedComponent, coordinator: number) {
-    const { name, durable, partitions } = component;
+    const { name, durable, partitions, loans } = component;
     const { role, instance } = context;
     const destination = role.instances.get(instance.id)?.[coordinator]?.[0];
     if (destination === undefined) throw new Error(`${printInstance(instance)} has no coordinator.`);
     this.#context = context;
     this.#partitions = partitions;
+    this.#coordinator = destination;
     const isDurable = durable.length > 0;
-    this.gate = new PartitionGate({ kindOf: arrivalOf, stopped: isDurable });
+    this.gate = new PartitionGate({ kindOf: arrivalOf, stopped: isDurable, escalates: loans.size > 0 });
     this.own = isDurable ? [this.#ownRound] : [];
-    const vote = coordinationHandler("vote", name);
     this.methods = new Map<string, Method>([
-      [coordinationHandler("prepare", name), (payload) => this.#vote(payload as { round: number }, vote, destination)],
+      [coordinationHandler("prepare", name), (payload) => this.#vote((payload as { round: number }).round)],
+      ...(loans.size > 0 ? this.#loanMethods(new Lender(context, component)) : []),
       [
         coordinationHandler("clock", name),
         (payload) => {
@@ -107,10 +111,27 @@ export class PartitionParticipant implements Participant {
     };
   }
 
-  end(message: Incoming): void {
+  end(message: Incoming, hasFailed: boolean): void {
     if (message.round === undefined || this.#replicatedHandler(message) === undefined) return;
+    const { instance, crash } = this.#context;
     this.#running = undefined;
-    this.gate.applied();
+    if (hasFailed && coordinationKind(message.handler) === "commit")
+      crash(new Error(`${printInstance(instance)} has stopped, because it cannot store the changes of a loan.`));
+    else this.gate.applied();
+  }
+
+  escalate({ handler, from: sender, payload, ask }: Incoming): void {
+    const { instance, find, forward, run } = this.#context;
+    const message = {
+      destination: this.#coordinator,
+      handler: coordinationHandler("escalate", instance.component),
+      from: find(sender) ?? instance.node,
+      payload: encodePayload({ handler, payload, partition: instance.partition } satisfies Escalation),
+      internal: true,
+      ...(ask && { ask }),
+    };
+    this.gate.isEscalating = true;
+    run(message.handler, () => forward(message));
   }
 
   sendingOf(role: string, message: string): Sending {
@@ -149,11 +170,31 @@ export class PartitionParticipant implements Participant {
     return deployed?.replicated === undefined ? undefined : deployed;
   }
 
-  #vote({ round }: { readonly round: number }, handler: string, destination: DeployedInstance): void {
+  #loanMethods(lender: Lender): readonly (readonly [string, Method])[] {
+    const { gate } = this;
+    const { component } = this.#context.instance;
+    const vote = this.#vote.bind(this);
+    function lend(this: object, payload: unknown): void {
+      const { round, extents } = payload as LoanRequest;
+      vote(round, lender.lend(this, extents));
+    }
+    function commit(this: object, payload: unknown): void {
+      lender.apply(this, payload as LoanCommit);
+      if ((payload as LoanCommit).endsEscalation) gate.isEscalating = false;
+    }
+    return [
+      [coordinationHandler("lend", component), lend],
+      [coordinationHandler("widen", component), lend],
+      [coordinationHandler("commit", component), commit],
+    ];
+  }
+
+  #vote(round: number, lent?: LoanVote["lent"]): void {
     const { instance, forward, awaitLog } = this.#context;
+    const [destination, handler] = [this.#coordinator, coordinationHandler("vote", instance.component)];
     // A round that is repeated after a crash must find the entries that it found the first time.
     awaitLog();
-    const vote: Vote = { round, partition: instance.partition };
+    const vote: Vote | LoanVote = { round, partition: instance.partition, ...(lent !== undefined && { lent }) };
     forward({ destination, handler, from: instance.node, payload: encodePayload(vote), internal: true, round });
   }
 
@@ -195,6 +236,7 @@ function empty(instance: object, field: string): void {
 function arrivalOf({ handler, round, stamp }: Incoming): Arrival {
   const kind = coordinationKind(handler);
   if (kind === "prepare") return "prepare";
+  if (kind === "lend") return "loan";
   if (kind !== undefined || round !== undefined) return "order";
   return stamp === undefined ? "message" : "forward";
 }

@@ -134,7 +134,12 @@ export class HostChannels implements Channels {
     if (woken.length > 0) this.#woken = [];
     if (gate === undefined || (woken.length === 0 && gate.queued.length === 0)) return woken;
     const passing = woken.filter((message) => this.#passesGate(message));
-    return [...passing, ...gate.takeReady().filter((message) => this.#hasEntryOrPark(message))];
+    if (passing.length > 0) return passing;
+    for (let ready = gate.takeReady(); ready.length > 0; ready = gate.takeReady()) {
+      const unparked = ready.filter((message) => this.#hasEntryOrPark(message));
+      if (unparked.length > 0) return unparked;
+    }
+    return [];
   }
 
   takeAcknowledgements(): readonly Acknowledgement[] {

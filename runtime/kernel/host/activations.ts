@@ -8,6 +8,7 @@
 import { NATIVE_PROMISE, type Scheduler, type Thenable } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
+import type { LoanSteps } from "../parts/participant.ts";
 import type { HostScope } from "../scope/hostScope.ts";
 import { OutcomeUnknown, type Outcome, type Request } from "../system/replies.ts";
 import type { DrawTest } from "../scope/drawnKeys.ts";
@@ -37,7 +38,12 @@ export interface Entry {
   readonly drawTest?: DrawTest | undefined;
   /** True for the handler of a one-shot timer. */
   readonly isOneShot?: boolean;
+  /** Present when a coordinator runs a borrowing handler. */
+  readonly loan?: LoanSteps;
 }
+
+/** The result of an activation that had no effect, and whose message must run again with a loan, or a wider one. */
+export const ABANDONED = new Error("The activation was abandoned.");
 
 /** The parts of a host that an activation commits or rolls back. */
 export interface ActivationParts {
@@ -109,21 +115,25 @@ export class Activations {
     scope.enter(entry);
     try {
       const { guard } = options;
+      entry.loan?.prepare();
       result =
         guard === undefined
           ? this.#start(entry, method, from, argument, request)
           : guard(() => this.#start(entry, method, from, argument, request));
-      if (continuations?.isUsed === true) this.#drain(continuations);
+      if (continuations?.isUsed === true && !this.#isAbandoned(entry)) this.#drain(continuations);
       hasEnded = true;
       if (isServer && restoreBuiltIns()) this.#refuseReplacedBuiltIn(entry);
       membrane.conclude();
       const violation = this.#parts.ownership?.violation;
       if (violation !== undefined) throw violation; // The handler caught it.
-      outbox.close();
       if (outbox.fault !== undefined) throw outbox.fault;
+      if (entry.loan?.isAbandoned() === true) throw ABANDONED;
+      entry.loan?.conclude(continuations?.isSuspended === true);
+      outbox.close();
       durability?.prepare();
     } catch (error) {
       scope.leave();
+      if (this.#isAbandoned(entry)) return this.#abandon();
       this.#abort(entry.name, error, !membrane.canUndo || (hasEnded && continuations?.hasResumed === true), request);
       return undefined;
     }
@@ -293,6 +303,25 @@ export class Activations {
       else durability.release([rejection], activations);
     }
     this.fail(handler, error, true, request?.address !== undefined);
+  }
+
+  /** A continuation of an earlier activation cannot be undone, so a violation stays one once that has run. */
+  #isAbandoned({ loan, scope }: Entry): boolean {
+    if (loan !== undefined) return loan.isAbandoned();
+    const { ownership, continuations } = this.#parts;
+    const field = ownership?.violation?.access.field;
+    return field !== undefined && scope?.escalatesAt.includes(field) === true && continuations?.hasResumed !== true;
+  }
+
+  #abandon(): Error {
+    const { ownership, durability, counters } = this.#parts;
+    restoreBuiltIns();
+    this.#failures.length = 0;
+    this.#undo();
+    durability?.rollback();
+    if (ownership !== undefined) ownership.violation = undefined;
+    counters.abandoned++;
+    return ABANDONED;
   }
 
   #undo(): void {

@@ -12,9 +12,9 @@ import { HostScope } from "../scope/hostScope.ts";
 import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
 import { requireSameInitialState } from "../system/initialState.ts";
 import { decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { Activations, type Entry } from "./activations.ts";
+import { ABANDONED, Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
-import type { Participant } from "../parts/participant.ts";
+import type { LoanInput, LoanSteps, Participant } from "../parts/participant.ts";
 import { coordinationKind, resumptionOf } from "../wire/reservedHandlers.ts";
 import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import {
@@ -51,6 +51,8 @@ import type { OwnershipError } from "./ownershipError.ts";
 import { protectBuiltIns } from "./builtIns.ts";
 import { NodeReference, References } from "../system/references.ts";
 import { parseRequest, printRequest, type Outcome } from "../system/replies.ts";
+import { locateField } from "../routing/fieldPaths.ts";
+import { shareOf } from "../routing/shares.ts";
 import { messageOf } from "../routing/variants.ts";
 import { InitialTimers } from "../scope/initialTimers.ts";
 import { machineInputs } from "../scope/inputs.ts";
@@ -168,6 +170,7 @@ export class ComponentHost {
     const initial = new InitialTimers(role, instance);
     const { object, forwardsTo } = this.#constructObject(initial);
     const startsContinuations = continuations?.isUsed === true;
+    this.#constructCoordinated(initial);
     this.timers = this.#listPeriodicTimers(initial);
     this.startTimers = continuations?.postponeTimers() ?? noop;
     for (const error of continuations?.commit() ?? []) throw error;
@@ -232,15 +235,17 @@ export class ComponentHost {
     const request = ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return this.#activations.run(handler, handler.method, from, incoming.payload, request);
     const running = coordination?.begin?.(incoming, handler.method) ?? handler.method;
+    const { failures } = this.counters;
     const result = this.#activations.run(handler, running, from, incoming.payload, request);
     if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
-    coordination?.end?.(incoming);
+    if (result === ABANDONED) coordination?.escalate?.(incoming);
+    coordination?.end?.(incoming, this.counters.failures > failures);
     if (incoming.stamp !== undefined) {
       this.#fence();
       this.#applied(channels, incoming);
     }
     channels.wake(incoming);
-    return result;
+    return result === ABANDONED ? undefined : result;
   }
 
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
@@ -370,9 +375,11 @@ export class ComponentHost {
 
   #createOwnershipCheck(): OwnershipCheck | undefined {
     const { deployment, instance, comparesRoutingKeys } = this.#options;
-    const { role, route } = this.#routes;
+    const { role, route, deployed } = this.#routes;
     const routes = deployment.table.roles[role.name];
-    const isChecked = route?.state !== undefined && deployment.system.checkOwnership !== false;
+    // The check decides which messages escalate.
+    const isWanted = deployment.system.checkOwnership !== false || deployed.loans.size > 0;
+    const isChecked = route?.state !== undefined && isWanted;
     return isChecked ? routes && new OwnershipCheck(routes, role, instance, comparesRoutingKeys === true) : undefined;
   }
 
@@ -429,6 +436,10 @@ export class ComponentHost {
       },
     });
     if (route?.state !== undefined) requireSameInitialState(this.instance.node, object, route.mayDiffer ?? []);
+    for (const [field, merge] of Object.entries(route?.merges ?? {})) {
+      const place = locateField(object, field);
+      Reflect.set(...place, shareOf(merge, Reflect.get(...place), this.instance.partition));
+    }
     this.#journals.nameAfterFields(object);
     return { object, forwardsTo };
   }
@@ -480,14 +491,43 @@ export class ComponentHost {
     });
   }
 
-  #listPeriodicTimers(initial: InitialTimers): readonly HostTimer[] {
+  /** Gives a coordinator an object like those of its partitions, to learn their intervals and to run loans on. */
+  #constructCoordinated(initial: InitialTimers): void {
     const { role, deployed, triggers } = this.#routes;
     const coordinated = role.components[deployed.coordinates ?? -1];
-    // A coordinator fires the intervals of its partitions. It constructs an object like theirs, and never uses it.
-    if (coordinated !== undefined && triggers.some(({ handler }) => isInitialTimer(handler))) {
-      const component = (name: string): object => this.#references.component(name);
-      this.#construct(coordinated, initial, { component, journal: () => new Journals().create(), timers: () => ({}) });
-    }
+    if (coordinated === undefined) return;
+    if (coordinated.loans.size === 0 && !triggers.some(({ handler }) => isInitialTimer(handler))) return;
+    const object = this.#construct(coordinated, initial, {
+      component: (name) => this.#references.component(name),
+      journal: () => new Journals().create(),
+      timers: () => ({}),
+    });
+    const methods = new Map(this.#findMethods(object, [...coordinated.loans.keys()], initial));
+    this.coordination?.attach?.({
+      object,
+      run: (input, steps) => this.#runLoan(input, steps, (methods.get(input.handler) ?? noop).bind(object)),
+    });
+  }
+
+  #runLoan({ handler: name, from: sender, payload, ask: address }: LoanInput, loan: LoanSteps, method: Method): void {
+    const route = this.#routes.role.handlers.get(name);
+    const from = route && this.#references.find(sender);
+    const request = route?.ask && from && { ask: route.ask, asker: NodeReference.targetOf(from), address };
+    const decode = this.#outbox.decoderOf(name, false);
+    const entry = { name, message: route?.message ?? name, decode, scope: undefined, loan };
+    this.#activations.run(entry, takingPayload(method, route?.parameters), from, payload, request);
+  }
+
+  #findMethods(object: object, names: readonly string[], initial: InitialTimers): (readonly [string, Method])[] {
+    const declared = names.filter((name) => !isInitialTimer(name));
+    return [
+      ...findMethods(object, this.instance, declared, this.#options.deployment.table),
+      ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
+    ];
+  }
+
+  #listPeriodicTimers(initial: InitialTimers): readonly HostTimer[] {
+    const { triggers } = this.#routes;
     return triggers.flatMap(({ handler, trigger }) => {
       const period = isInitialTimer(handler) ? initial.intervals.get(handler) : trigger.kind === "every" && trigger;
       return this.instance.partition === 0 && period ? [{ handler, milliseconds: period.milliseconds }] : [];
@@ -515,9 +555,13 @@ export class ComponentHost {
     checkEmpty(instance, fields(), this.#routes.route?.startsEmpty ?? []);
     // An earlier version may have stored frozen payloads that this one changes.
     const thaws = [...this.#routes.role.handlers.values()].some(({ shapes }) => shapes.reading.isWritable);
-    const recovered = this.#durability?.recover(initialTrimmer(deployment.table, instance), thaws) ?? false;
+    const trim = initialTrimmer(deployment.table, instance);
+    const recovered = this.#durability?.recover(trim, thaws) ?? false;
     const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
     if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
+    // Every partition has run the same initialiser, but must lend only its own entries.
+    if (this.#routes.deployed.loans.size > 0)
+      for (const { name, value } of fields()) if (!this.#routes.deployed.durable.includes(name)) trim?.(name, value);
     this.#ownership?.protect(fields());
     this.coordination?.recover?.();
     return recovered;
@@ -529,12 +573,7 @@ export class ComponentHost {
     const routed = [...handlers.map(({ name }) => name), ...triggers.map(({ handler }) => handler)];
     if (role.issuesOperations) routed.push(requestMethodOf(role.roleClass));
     const names = deployed.coordinates === undefined ? routed : [];
-    const declared = names.filter((name) => !isInitialTimer(name));
-    const methods = [
-      ...findMethods(object, this.instance, declared, table),
-      ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
-      ...(this.coordination?.methods ?? []),
-    ];
+    const methods = [...this.#findMethods(object, names, initial), ...(this.coordination?.methods ?? [])];
     const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
     const drawTests = drawTestsOf(table.roles[role.name], this.instance);
     const hosted = methods.map(([name, method]): HostedHandler => {
@@ -569,8 +608,9 @@ export class ComponentHost {
     const { instance, parts } = this.#options;
     const { role, component } = this.#routes;
     const incarnation = (): number => this.#options.incarnation ?? 0;
+    const refer = (address: LogicalAddress): NodeReference | undefined => this.#references.find(address);
     const find = (address: LogicalAddress): DeployedNode | undefined => {
-      const reference = this.#references.find(address);
+      const reference = refer(address);
       return reference && NodeReference.targetOf(reference).node;
     };
     const forward = this.#outbox.forward.bind(this.#outbox);
@@ -579,7 +619,7 @@ export class ComponentHost {
     const onDecided = (): unknown => this.counters.rounds++;
     const readClock = (): number => this.#scope.inputs.now();
     const setClock = (reading: number): void => this.#scope.inputs.adopt(reading);
-    const context = { instance, role, incarnation, find, forward, run, onDecided, readClock, setClock };
+    const context = { instance, role, incarnation, find, refer, forward, run, onDecided, readClock, setClock };
     const awaitLog = (): void => this.#durability?.dependencies.touchAll();
     const dropTimers = (): void => {
       this.#continuations?.abandon();
@@ -587,13 +627,14 @@ export class ComponentHost {
     };
     const recoveries = (): readonly string[] =>
       (this.#recovers ?? this.recovered) ? handlersFor(this.#routes, "recover") : [];
-    const onDisagreement = (problem: string): void => {
-      const error = new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem));
+    const crash = (error: Error): void => {
       if (this.#options.onCrash === undefined) throw error;
       this.#options.onCrash(error);
     };
+    const onDisagreement = (problem: string): void =>
+      crash(new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem)));
     return parts.coordination?.createParticipant(
-      { ...context, awaitLog, dropTimers, recoveries, onDisagreement },
+      { ...context, awaitLog, dropTimers, recoveries, crash, onDisagreement },
       component,
     );
   }

@@ -112,6 +112,8 @@ export interface HostCounters extends ChannelCounters {
   rejected: number;
   /** Barrier rounds that this coordinator decided. */
   rounds: number;
+  /** Activations that ended without effect, because they escalated or needed a wider loan. */
+  abandoned: number;
 }
 
 export function createCounters(): HostCounters {
@@ -122,6 +124,7 @@ export function createCounters(): HostCounters {
     deadLetters: 0,
     rejected: 0,
     rounds: 0,
+    abandoned: 0,
     held: 0,
     parked: 0,
     parkedDropped: 0,

@@ -69,6 +69,9 @@ export class NodeRuntime implements Backlog {
   readonly handled = new Map<string, { activations: number; failures: number }>();
   /** Takes the requests and replies for a client that handles them itself. */
   onAsk: ((message: Incoming) => void) | undefined;
+  /** The time at which each frozen partition stopped, and the milliseconds of all earlier stops. */
+  readonly #frozenSince = new Map<ComponentHost, number>();
+  #frozenBefore = 0;
   #incarnation = 0;
   #recovers: boolean | undefined;
   /** The number of lines of each kind in the current minute. */
@@ -185,6 +188,11 @@ export class NodeRuntime implements Backlog {
       for (const name of Object.keys(total) as (keyof HostCounters)[]) total[name] += counters[name];
     }
     return total;
+  }
+
+  /** The time that the partitions have spent waiting for their coordinators. */
+  get frozenMilliseconds(): number {
+    return [...this.#frozenSince.values()].reduce((sum, since) => sum + performance.now() - since, this.#frozenBefore);
   }
 
   /** The number of queued messages. */
@@ -330,11 +338,22 @@ export class NodeRuntime implements Backlog {
   #deliver(host: ComponentHost, message: Incoming): void {
     let waiting: Incoming[] | undefined;
     for (let next: Incoming | undefined = message; next !== undefined; next = waiting?.pop()) {
+      this.#noteFreeze(host);
       this.#deliverTo(host, next);
+      this.#noteFreeze(host);
       if (host.coordination?.isStopped === false) this.#resume(host);
       const woken = host.channels?.takeWoken();
       if (woken !== undefined && woken.length > 0) (waiting ??= []).push(...woken.toReversed());
     }
+  }
+
+  #noteFreeze(host: ComponentHost): void {
+    const isStopped = host.coordination?.isStopped === true;
+    const since = this.#frozenSince.size === 0 ? undefined : this.#frozenSince.get(host);
+    if (isStopped && since === undefined) this.#frozenSince.set(host, performance.now());
+    if (isStopped || since === undefined) return;
+    this.#frozenBefore += performance.now() - since;
+    this.#frozenSince.delete(host);
   }
 
   /** Runs the start handlers and timers that a barrier deferred. */

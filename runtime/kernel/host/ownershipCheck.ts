@@ -19,6 +19,7 @@ import { walkReferences } from "../state/walkReferences.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { entriesOf, isContainer } from "../system/ownership.ts";
 import type { DeployedInstance } from "../wire/address.ts";
+import { coordinationKind } from "../wire/reservedHandlers.ts";
 import { isPausedInDebugger } from "./debugger.ts";
 import { OwnershipError, printKey } from "./ownershipError.ts";
 
@@ -30,14 +31,16 @@ export interface Scope {
   readonly isReplicated: boolean;
   readonly iterates: readonly string[];
   readonly unchecked: readonly string[];
+  /** The fields in which a refused access escalates the message. */
+  readonly escalatesAt: readonly string[];
 }
 
-type Rule = StateShare | "replica" | "constant" | { readonly component: string };
+type Rule = StateShare | "replica" | "lent" | "constant" | { readonly component: string };
 
 const NO_KEY = Symbol("no key");
 
 export class OwnershipCheck implements StateGuard {
-  /** The first violation. It is never reset, and outlasts any `catch` in the handler. */
+  /** The first violation. Only an escalation resets it, so it outlasts any `catch` in the handler. */
   violation: OwnershipError | undefined;
   followsReplicas = false;
   /** Changes whenever a key that was approved earlier must be checked again. */
@@ -72,6 +75,7 @@ export class OwnershipCheck implements StateGuard {
       for (const path of [...Object.keys(state), ...replicates]) this.#rules.set(path, { component });
     for (const [path, share] of Object.entries(own?.state ?? {})) this.#rules.set(path, share);
     for (const path of own?.replicates ?? []) this.#rules.set(path, "replica");
+    for (const path of own?.lent ?? []) this.#rules.set(path, "lent");
     for (const { component, trigger } of role.timers.values()) {
       if (trigger.kind !== "after") continue;
       const rule = component === instance.component ? (lookUp(own?.timers, trigger.timer) ?? "whole") : { component };
@@ -88,17 +92,25 @@ export class OwnershipCheck implements StateGuard {
     // use both.
     const related = own?.continues === undefined ? [message] : Object.values(handlers);
     const hasSecondKey = related.some((one) => one?.draws !== undefined && one.component === message?.component);
+    const escalates = message?.escalates !== undefined;
+    // The runtime's own handlers lend the state, and apply the changes of loans.
+    const isRuntime = coordinationKind(handler) !== undefined;
     return {
       handler,
-      key: hasSecondKey ? undefined : message?.key,
+      escalatesAt: escalates ? Object.keys(message.borrows ?? {}) : [],
+      key: hasSecondKey || escalates ? undefined : message?.key,
       isMessage: message !== undefined,
       isReplicated: (message ?? lookUp(timers, handler))?.replicated !== undefined,
       iterates: lookUp(own?.iterates, handler) ?? [],
-      unchecked: lookUp(own?.unchecked, handler) ?? [],
+      unchecked: isRuntime ? [...this.#rules.keys()] : (lookUp(own?.unchecked, handler) ?? []),
     };
   }
 
   needsViews(fields: readonly Field[]): boolean {
+    const undoesWrites = Object.values(this.#routes.handlers).some(
+      ({ component, escalates }) => component === this.instance.component && escalates === "anywhere",
+    );
+    if (undoesWrites) return true;
     const hasReplicatedObject = fields.some(
       ({ name, value }) => this.#rules.get(name) === "replica" && Object(value) === value,
     );
@@ -262,10 +274,15 @@ export class OwnershipCheck implements StateGuard {
         return new FirstPartitionPlace(this, path);
       case "replica":
         return new ReplicaPlace(this, path);
+      case "lent":
+        return new LentPlace(this, path);
       case "constant":
         return new ConstantPlace(this, path);
       default:
-        return "at" in rule ? new KeyedPlace(this, path, rule) : new ForeignPlace(this, path, rule.component);
+        if (!("at" in rule)) return new ForeignPlace(this, path, rule.component);
+        return this.#routes.components[this.instance.component]?.ordered?.includes(path) === true
+          ? new OrderedPlace(this, path, rule)
+          : new KeyedPlace(this, path, rule);
     }
   }
 
@@ -336,8 +353,11 @@ class SharedPlace extends UniformPlace {
 }
 
 class ReplicaPlace extends UniformPlace {
-  override write(): void {
-    if (this.check.scope.isReplicated) return;
+  override write(previous?: unknown, next?: unknown): void {
+    const { isReplicated, escalatesAt } = this.check.scope;
+    if (isReplicated) return;
+    // `this.ballot = Math.max(this.ballot, m.ballot)` escalates only when the ballot rises.
+    if (next !== undefined && Object.is(previous, next) && escalatesAt.includes(this.field)) return;
     this.check.refuse(this.field, [], `wrote to the replica of ${this.field}, but does not run on all partitions`);
   }
 
@@ -376,6 +396,12 @@ class FirstPartitionPlace extends ExclusivePlace {
     if (!scope.isMessage && !scope.isReplicated && instance.partition === 0) return;
     const did = `accessed ${this.field}, which is not partitioned by a key and belongs to the timers of the first partition`;
     this.check.refuse(this.field, [], did);
+  }
+}
+
+class LentPlace extends ExclusivePlace {
+  override write(): void {
+    this.check.refuse(this.field, [], `accessed ${this.field}, which only loans may use`);
   }
 }
 
@@ -434,7 +460,7 @@ class KeyedPlace implements Place {
    * @param areNames Says for each of those keys whether it is a property name.
    */
   constructor(
-    private readonly check: OwnershipCheck,
+    protected readonly check: OwnershipCheck,
     readonly field: string,
     private readonly share: KeyedState,
     private readonly outer: readonly unknown[] = [],
@@ -519,6 +545,13 @@ class KeyedPlace implements Place {
     } catch {
       return this.check.ownsKeyless && !keys.some((key) => typeof key === "object" && key !== null);
     }
+  }
+}
+
+/** A partitioned collection whose order the coordinator records. */
+class OrderedPlace extends KeyedPlace {
+  insert(key: unknown): void {
+    this.check.refuse(this.field, [key], `inserted ${printEntry(this.field, [key])}, which only a loan may do`);
   }
 }
 

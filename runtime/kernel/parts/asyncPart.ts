@@ -49,6 +49,8 @@ export interface Scheduler {
   readonly wasSuspended: boolean;
   /** True if the running activation has run a continuation of an earlier one, which cannot be undone. */
   readonly hasResumed: boolean;
+  /** True if the running activation would leave a reaction or a timer pending. */
+  readonly isSuspended: boolean;
   /** Runs the callback of an alarm as the start of an activation. */
   ring(key: string): void;
   /** Runs the queued reactions, and those that they queue. */

@@ -2,9 +2,10 @@
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
 import type { Description } from "../wire/description.ts";
-import type { Incoming, Outgoing } from "../wire/message.ts";
+import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
+import type { NodeReference } from "../system/references.ts";
 import type { Fragment } from "../wire/fragment.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 
@@ -16,6 +17,7 @@ export interface CoordinationContext {
   readonly incarnation: () => number;
   /** Returns undefined for an address outside the system. */
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
+  readonly refer: (address: LogicalAddress) => NodeReference | undefined;
   /** Sends a forward from the running activation, by default on an ordered channel. */
   readonly forward: (message: Outgoing, channel?: InternalChannel) => void;
   /** Runs `method` as an activation. */
@@ -27,12 +29,37 @@ export interface CoordinationContext {
   /** Runs the reactions of the running activation, and discards the timers and the deadlines that it has set. */
   readonly dropTimers: () => void;
   readonly onDecided: () => void;
+  readonly crash: (error: Error) => void;
   /** Stops the process, because its log does not belong with that of a sibling. */
   readonly onDisagreement: (problem: string) => void;
   /** Returns the running activation's reading of `Date.now()`. */
   readonly readClock: () => number;
   /** Sets that reading. */
   readonly setClock: (reading: number) => void;
+}
+
+/** A message, or the firing of a periodic timer, whose handler borrows. */
+export interface LoanInput {
+  readonly handler: string;
+  readonly from: DeployedNode;
+  readonly payload: Uint8Array;
+  readonly ask?: ReplyAddress | undefined;
+}
+
+/** The steps around a borrowing handler. An error in one is a fault of its activation. */
+export interface LoanSteps {
+  prepare(): void;
+  /** True if the activation must end without any effect, not even a rejection. */
+  isAbandoned(): boolean;
+  /** @param isSuspended True if the handler has left a continuation or a timer. */
+  conclude(isSuspended: boolean): void;
+}
+
+/** A coordinator's own object of the coordinated component. */
+export interface BorrowingHost {
+  readonly object: object;
+  /** Runs a handler on that object, as an activation. */
+  run(input: LoanInput, steps: LoanSteps): void;
 }
 
 /** The way one partition treats a message that its handler sends. */
@@ -86,6 +113,10 @@ export interface Participant extends HostCoordination {
   /** True when protocol messages are relayed without being decoded. */
   readonly passesOn: boolean;
 
+  /** Is called on a coordinator before it recovers, if a handler borrows. */
+  attach?(host: BorrowingHost): void;
+  /** Passes on a message whose activation this partition has abandoned. */
+  escalate?(message: Incoming): void;
   /** Resumes from the recovered values in {@link own}. */
   recover?(): void;
   /** Returns the reason why this instance must not handle a message, if there is one. */
@@ -93,7 +124,7 @@ export interface Participant extends HostCoordination {
   /** Is called before a message is handled, and returns the method to run. */
   begin?(message: Incoming, method: Method): Method;
   /** Is called after a message was handled, even if the handler failed. */
-  end?(message: Incoming): void;
+  end?(message: Incoming, hasFailed: boolean): void;
   /** Decides how to treat a message that the running activation sends. By default the instance sends it whole. */
   sendingOf?(role: string, message: string): Sending;
   /**

@@ -17,3 +17,10 @@ export function partOf(member: unknown, field: string): unknown {
       member,
     );
 }
+
+/** Returns the object that has a field as a property, which is the instance or one of its helpers, and that property. */
+export function locateField(instance: object, field: string): readonly [holder: object, name: string] {
+  const names = field.split(".");
+  const name = names.pop() ?? field;
+  return [names.reduce((holder, outer) => Object(Reflect.get(holder, outer)) as object, instance), name];
+}

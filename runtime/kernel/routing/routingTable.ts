@@ -70,7 +70,7 @@ export interface HandlerRoute {
    * the message `borrows`. The partition handles no other message meanwhile.
    *
    * - `before writing`: no write of state precedes such an access, and no `catch`, `finally` or nested `async` function
-   *   encloses it. There is nothing to undo, so the state may stay untracked, which is faster.
+   *   encloses it. Nor is it a write inside a replica. The state may then stay untracked, which is faster.
    * - `anywhere`: the partitions track their state.
    */
   readonly escalates?: "before writing" | "anywhere";
@@ -113,11 +113,11 @@ export interface ReplicatedRoute {
 }
 
 /**
- * The state that a handler borrows, by field. It lists every mutable field that the handler may use, and no path such as
- * `rack.coats`. Each is a replica, `lent`, a merged number, or a partitioned Map, Set or record that has `owners`.
+ * The state that a handler borrows, by field or by a path such as `rack.coats`. It lists every mutable field that the
+ * handler may use. Each is a replica, `lent`, a merged number, or a partitioned Map, Set or record that has `owners`.
  *
  * The handler must end within its activation, use no timer or journal, and forward nothing. The request fails without
- * effect if the loan is too large, holds a value that no message can carry, or changes an object with a second path.
+ * effect if the loan is too large, holds a value that cannot be copied, or puts one object into several partitions.
  */
 export interface LoanRoute {
   readonly [field: string]: LoanExtent;
@@ -195,6 +195,10 @@ export interface ComponentRoute {
    * integers to one, or raises or lowers it to a bound. A loan reads, and may assign, the merged value.
    */
   readonly merges?: { readonly [field: string]: "sum" | "max" | "min" };
+  /** The classes whose instances a loan may hold, besides those that `@Durable` lists. */
+  readonly classes?: () => readonly { readonly prototype: unknown }[];
+  /** No code changes or compares an object that a loan moves, or stores under several keys, so copies of it will do. */
+  readonly copiesShared?: true;
   /** The collections in the constructor's arguments that must be empty, because every partition iterates them. */
   readonly startsEmpty?: readonly string[];
   /**

@@ -33,11 +33,14 @@ function canonicalRole(routes: RoleRoutes): unknown {
       ...(route.logged === undefined ? [] : ["logged", route.logged]),
       ...canonicalReplication(route.replicated),
       ...(route.replies === undefined ? [] : ["replies", route.replies]),
+      ...(route.borrows === undefined ? [] : [route.escalates === undefined ? "borrows" : "escalates"]),
       ...(route.rotates === true ? ["rotates"] : []),
       ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
     ]),
     sorted(routes.timers, (timer) =>
-      timer.replicated === undefined ? timer.component : [timer.component, ...canonicalReplication(timer.replicated)],
+      (timer.replicated ?? timer.borrows) === undefined
+        ? timer.component
+        : [timer.component, ...canonicalReplication(timer.replicated)],
     ),
   ];
 }

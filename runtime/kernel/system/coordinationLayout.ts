@@ -1,7 +1,15 @@
 /** Adds coordination to a role's deployment: the handlers through which coordinators and partitions communicate. */
 import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import type { DeployedComponent, DeployedHandler } from "./deployment.ts";
-import type { HandlerRoute, ReplicatedRoute, RoleRoutes, RoutingTable, SealedColumn } from "../routing/routingTable.ts";
+import type {
+  ComponentRoute,
+  HandlerRoute,
+  LoanRoute,
+  ReplicatedRoute,
+  RoleRoutes,
+  RoutingTable,
+  SealedColumn,
+} from "../routing/routingTable.ts";
 import { coordinationHandler, type CoordinationKind } from "../wire/reservedHandlers.ts";
 
 /** The columns in which a message's fragments are merged, by the `Role.handler` that sends them. */
@@ -38,7 +46,10 @@ export function findCoordinationProblem({ components, handlers, timers }: RoleRo
       return `has a component ${name} that ${coordinator} does not coordinate`;
   }
   const routes: readonly (readonly [string, HandlerRoute])[] = Object.entries({ ...timers, ...handlers });
-  for (const [name, { component, replicated, parks, internal }] of routes) {
+  for (const [name, route] of routes) {
+    const { component, replicated, parks, internal } = route;
+    const problem = findLoanProblem(route, components[component]);
+    if (problem !== undefined) return `lets ${name} ${problem}`;
     if (components[component]?.coordinates !== undefined) return `routes ${name} to a coordinator`;
     if (replicated === undefined) continue;
     if (components[component]?.coordinator === undefined)
@@ -47,6 +58,38 @@ export function findCoordinationProblem({ components, handlers, timers }: RoleRo
     if (internal === true) return `replicates ${name}, which other components forward to`;
   }
   return undefined;
+}
+
+function findLoanProblem(route: HandlerRoute, component: ComponentRoute | undefined): string | undefined {
+  const { borrows, escalates, replicated, parks, draws, internal } = route;
+  if (borrows === undefined) return escalates && "escalate without a loan";
+  if (component?.coordinator === undefined || component.state === undefined)
+    return "borrow from a component without a coordinator or a list of its state";
+  if ((replicated ?? parks ?? draws) !== undefined || internal === true)
+    return "borrow, although it is replicated, forwarded or parked, or draws its key";
+  const { state, owners = {}, merges = {}, replicates = [], lent = [] } = component;
+  const keyed = Object.keys(owners).filter((field) => typeof state[field] === "object");
+  const lendable = [...keyed, ...Object.keys(merges), ...replicates, ...lent];
+  const field = Object.keys(borrows).find((one) => !lendable.includes(one));
+  return field && `borrow ${field}, which the partitions cannot lend`;
+}
+
+/** Returns the component at which a handler's messages arrive, or at which its timer fires. */
+export function entryOf(
+  { components }: RoleRoutes,
+  { component, replicated, borrows, escalates }: HandlerRoute,
+): string {
+  const isCoordinated = (replicated ?? borrows) !== undefined && escalates === undefined;
+  return (isCoordinated ? components[component]?.coordinator : undefined) ?? component;
+}
+
+/** Lists the loans of a component, by handler. */
+export function loansOf({ handlers, timers }: RoleRoutes, name: string): ReadonlyMap<string, LoanRoute> {
+  return new Map(
+    Object.entries({ ...timers, ...handlers }).flatMap(([handler, { component, borrows }]) =>
+      component === name && borrows !== undefined ? [[handler, borrows]] : [],
+    ),
+  );
 }
 
 /** Finds the component and the coordinator of a replicated handler. Returns undefined for other handlers. */
@@ -73,7 +116,7 @@ export function coordinationHandlers(
     const replicated = replicationOf(routes, route);
     return replicated === undefined ? [] : [forward(name, replicated.coordinator, replicated)];
   });
-  const own = components.flatMap(({ name, coordinator }, index) => {
+  const own = components.flatMap(({ name, coordinator, loans }, index) => {
     if (components.some(({ logsForwardsTo }) => logsForwardsTo === index))
       return [{ ...forward(coordinationHandler("release", name), index, undefined), channel: "acknowledged" as const }];
     if (coordinator === undefined) return [];
@@ -82,7 +125,10 @@ export function coordinationHandlers(
     const readsClock = Object.values({ ...routes.timers, ...routes.handlers }).some(
       (route) => route.component === name && route.replicated?.readsClock === true,
     );
+    // Every partition applies the commit of a loan, as it does a replicated message.
+    const commit = { ...to("commit", index), replicated: replicationOf(routes, { component: name, replicated: {} }) };
     return [
+      ...(loans.size > 0 ? [to("lend", index), to("widen", index), commit, to("escalate", coordinator)] : []),
       to("prepare", index),
       to("vote", coordinator),
       to("release", index),

@@ -11,7 +11,9 @@ import { MessageShapes } from "../wire/codec/messageShapes.ts";
 import {
   coordinationHandlers,
   CoordinatorOfPartitions,
+  entryOf,
   findCoordinationProblem,
+  loansOf,
   replicationOf,
   sealedColumns,
   type DeployedReplication,
@@ -21,7 +23,14 @@ import { printInstance, type DeployedInstance, type DeployedNode } from "../wire
 import { errorClassesOf, type ErrorClasses } from "./errors.ts";
 import { defaultRouting } from "./defaultRouting.ts";
 import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
-import type { HandlerRoute, KeyFunction, RoleRoutes, RoutingTable } from "../routing/routingTable.ts";
+import type {
+  ComponentRoute,
+  HandlerRoute,
+  KeyFunction,
+  LoanRoute,
+  RoleRoutes,
+  RoutingTable,
+} from "../routing/routingTable.ts";
 import { digest, tableVersion } from "../routing/tableVersion.ts";
 import { withPartitions } from "../routing/withPartitions.ts";
 import { createInputRules, findArgumentProblem, roleSchemaOf, type InputRules } from "../schema/inputRules.ts";
@@ -104,6 +113,9 @@ export interface DeployedHandler {
 export interface DeployedComponent {
   readonly name: string;
   readonly componentClass: NodeClass;
+  readonly route: ComponentRoute;
+  /** The state that each handler of the component may borrow. */
+  readonly loans: ReadonlyMap<string, LoanRoute>;
   readonly partitions: number;
   /** The fields whose values survive a crash. */
   readonly durable: readonly string[];
@@ -403,6 +415,8 @@ function deployRole(
   const components = Object.entries(routes.components).map(([component, route]): DeployedComponent => ({
     name: component,
     componentClass: classOf(component),
+    route,
+    loans: loansOf(routes, component),
     partitions: route.partitions,
     durable: route.durable ?? [],
     remembersStart: route.remembersStart ?? false,
@@ -472,7 +486,7 @@ function deployHandlers(
     const sealedBy = sealedColumns(table, role, message);
     const problem = findChannelProblem(route, sealedBy);
     if (problem !== undefined) throw new Error(`${role}.${name} ${problem}. Build it again: riven build.`);
-    const to = replicated?.coordinator ?? index;
+    const to = indexes.get(entryOf(routes, route)) ?? index;
     const shapes = new MessageShapes(internal ? undefined : factsOf(message));
     const input = internal ? undefined : createInputRules(schema, role, message, shapes);
     const trigger = internal ? undefined : triggers.get(message);
@@ -556,14 +570,15 @@ function deployTimers(role: string, routes: RoleRoutes, roleClass: RoleClass, in
   const initial = Array.from({ length: intervals }, (_, i) => [initialInterval(i + 1), { component: first }] as const);
   const all: RoleRoutes["timers"] = { ...Object.fromEntries(initial), ...routes.timers };
   return new Map(
-    Object.entries(all).map(([name, { component, replicated }]) => {
+    Object.entries(all).map(([name, route]) => {
+      const { replicated, borrows } = route;
       const trigger = isInitialTimer(name)
         ? INITIAL_TIMER
         : (triggers.get(name) ?? fail(`${role}.${name} is in the routing table as a timer, and has no marker.`));
       if (replicated !== undefined && trigger.kind === "after")
         throw new Error(`${role}.${name} is replicated, and fires on the partition that has set its timer.`);
-      const coordinator = replicated === undefined ? undefined : routes.components[component]?.coordinator;
-      return [name, { component: coordinator ?? component, trigger }];
+      if (borrows !== undefined && trigger.kind !== "every") fail(`${role}.${name} borrows, and is not periodic.`);
+      return [name, { component: entryOf(routes, route), trigger }];
     }),
   );
 }

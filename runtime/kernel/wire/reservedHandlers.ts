@@ -12,8 +12,12 @@ import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
  * - `clock`: the reading of the clock for the commit that follows.
  * - `release`: the coordinator has retransmitted all decisions of earlier incarnations, so a restarted partition may
  *   begin to handle messages.
+ * - `lend`: the prepare of a loan. The vote then has copies of the state.
+ * - `widen`: the coordinator asks a frozen partition to vote again, with more of the state.
+ * - `commit`: the changes that a loan has made.
+ * - `escalate`: a partition passes on a message that needs a loan.
  */
-export type CoordinationKind = "prepare" | "vote" | "clock" | "release";
+export type CoordinationKind = "prepare" | "vote" | "clock" | "release" | "lend" | "widen" | "commit" | "escalate";
 
 const PREFIX = "#";
 

@@ -58,6 +58,14 @@ const METRICS: { readonly [name: string]: Metric } = {
       return transport.counters.dropped + deadLetters + shed + parkedDropped + stoppedDropped + fragmentsDropped;
     },
   ),
+  riven_frozen_seconds_total: single(
+    "The time that partitions have waited at a barrier.",
+    ({ runtime }) => runtime.frozenMilliseconds / 1000,
+  ),
+  riven_abandoned_activations_total: single(
+    "Activations that escalated, or needed a wider loan.",
+    ({ runtime }) => runtime.counters.abandoned,
+  ),
   riven_mailbox_messages: single("Queued messages.", ({ runtime }) => runtime.depth),
   riven_mailbox_delay_seconds: single(
     "The longest wait of a message in the latest turn.",

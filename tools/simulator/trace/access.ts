@@ -66,13 +66,38 @@ export function withoutSinks(
       Object.entries(lists).some(
         ([name, fields]) =>
           (continuationOf === undefined ? name === handler : messageOf(table, role, name) === continuationOf) &&
-          // A field of a helper object, such as `stats.hits`, is the cell `stats["hits"]`.
-          fields.some((field) => isWithin(cell, field.replace(/\.([^.]+)/g, '["$1"]'))),
+          isInFields(cell, fields),
       ),
     );
   return accesses
     .filter((access) => !isListed("sinks", access) || isListed("logs", access))
     .map((access) => (access.kind === "read" && isListed("logs", access) ? { ...access, mayBeLogged: true } : access));
+}
+
+/**
+ * Turns an escalating handler's writes to replicas into reads. One that changed the value would have escalated. If it
+ * did not, the replicas differ, and so do the next reads.
+ */
+export function withoutIdleWrites(
+  accesses: Access[],
+  { table }: Deployment,
+  { role, component }: DeployedInstance,
+  handler: string,
+): Access[] {
+  const routes = table.roles[role];
+  if (routes?.handlers[handler]?.escalates === undefined) return accesses;
+  const { replicates = [] } = routes.components[component] ?? {};
+  return accesses.map((access) => (isInFields(access.cell, replicates) ? { ...access, kind: "read" } : access));
+}
+
+/**
+ * Tests whether a cell lies in one of some fields, which may belong to helper objects.
+ *
+ * @example
+ * isInFields(cell, ["stats.hits"]); // true for the cell stats["hits"]
+ */
+export function isInFields(cell: Cell, fields: readonly string[]): boolean {
+  return fields.some((field) => isWithin(cell, field.replace(/\.([^.]+)/g, '["$1"]')));
 }
 
 function isWithin(cell: Cell | undefined, name: string): boolean {

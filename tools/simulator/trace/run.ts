@@ -87,7 +87,14 @@ export interface Fragment {
   readonly inputs: readonly RecordedInput[];
   readonly failure: Failure | undefined;
   readonly durability: Durability;
+  /** Present if the fragment has ended an attempt of its handler without effect, or has decided a round. */
+  readonly outcome?: "abandoned" | "decided" | undefined;
+  /** The order in which the fragment of a round found its partition's keys, if the original may permute them. */
+  readonly orders?: KeyOrders | undefined;
 }
+
+/** The keys of some Maps and Sets, by field. */
+export type KeyOrders = ReadonlyMap<string, readonly unknown[]>;
 
 /** The first error that no code of a step handled. */
 export interface Failure {
@@ -274,7 +281,7 @@ export interface SimulatedRun {
 }
 
 /** The effects of one step. */
-export interface Step {
+export interface Step extends Pick<Fragment, "outcome" | "orders"> {
   readonly accesses: readonly Access[];
   /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
   readonly sent: readonly Outgoing[];

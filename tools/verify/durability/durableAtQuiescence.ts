@@ -4,10 +4,21 @@
  *
  * The iteration order of Maps and Sets is ignored here; it matters only when it is read (conflictOrder.ts).
  */
-import { isDate, listStrayEntries, printPayload, type DeployedNode, type Deployment } from "../../../runtime/index.ts";
+import {
+  clone,
+  isDate,
+  listStrayEntries,
+  memberOf,
+  mergeShares,
+  partOf,
+  locateField,
+  printPayload,
+  type DeployedNode,
+  type Deployment,
+} from "../../../runtime/index.ts";
 import type { DurableFields, SimulatedRun, StoredByInstance } from "../../simulator/index.ts";
 import { describeInstance } from "../describe.ts";
-import { isReplicatedField } from "../replication.ts";
+import { isReplicatedField, routeOf } from "../replication.ts";
 import type { Problem } from "../verdict.ts";
 
 /** The final and initial durable state of a node of the original. */
@@ -27,7 +38,11 @@ export function compareDurableAtQuiescence(
     const { now, initially } = storedBy(node);
     for (const [field, value] of now) {
       const initial = initially.get(field);
-      const stored = instances.filter(({ fields }) => fields.has(field));
+      const stored = withMergedShares(
+        run.deployment,
+        field,
+        instances.filter(({ fields }) => fields.has(field)),
+      );
       const shares = stored.map(({ instance, fields }) => ({
         before: treeOf(initial, listStrayEntries(run.deployment.table, instance, field, initial)),
         now: treeOf(fields.get(field)),
@@ -41,6 +56,27 @@ export function compareDurableAtQuiescence(
     }
   }
   return undefined;
+}
+
+/** Gives every partition the merged value of each number in a field of which it has only a share. */
+function withMergedShares(
+  deployment: Deployment,
+  field: string,
+  stored: readonly StoredByInstance[],
+): readonly StoredByInstance[] {
+  return stored.map(({ instance, fields }) => {
+    const merges = Object.entries(routeOf(deployment, instance)?.merges ?? {}).filter(
+      ([path]) => memberOf(path) === field,
+    );
+    if (merges.length === 0) return { instance, fields };
+    const copy = { [field]: clone(fields.get(field)) };
+    const partitions = stored.filter((other) => other.instance.component === instance.component);
+    for (const [path, kind] of merges) {
+      const shares = partitions.map((one) => partOf(one.fields.get(field), path));
+      Reflect.set(...locateField(copy, path), mergeShares(kind, shares));
+    }
+    return { instance, fields: new Map(Object.entries(copy)) };
+  });
 }
 
 /** Finds a replica of a replicated field that differs from the original's value. */

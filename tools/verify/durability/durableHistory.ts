@@ -40,7 +40,7 @@ import {
   type Step,
 } from "../../simulator/index.ts";
 import { KnownValues } from "../knownValues.ts";
-import { isAboveRoutingKey, isCoordinator, isPerEntry, ownFragments, replicationOf } from "../replication.ts";
+import { isAboveRoutingKey, isCoordinator, isLoan, isPerEntry, ownFragments, isRound } from "../replication.ts";
 
 /** The durable writes of one activation in the original. */
 interface DurableWrites {
@@ -91,7 +91,7 @@ export class DurableHistory {
     const problem = this.#isStrict
       ? ((hasWritten(activation) ? compareJournals([activation], step.appended) : undefined) ??
         this.#findEarlyRelease(activation, written) ??
-        (replicationOf(this.#rewritten, activation) === undefined
+        (!isRound(this.#rewritten, activation)
           ? (this.#findUnstableRead(activation, step, durable) ??
             this.#findUnstableDependency(activation, step) ??
             this.#findReleaseAfterRead(activation, step))
@@ -136,6 +136,8 @@ export class DurableHistory {
   }
 
   #fateOf(activation: Activation): Fate {
+    // A loan whose decision was lost is not replayed. The partitions store only the net change of any other.
+    if (isLoan(this.#rewritten, activation)) return "survived";
     const ran = ownFragments(this.#rewritten, [...activation.fragments, ...activation.undone]);
     const fragments = ran.filter(({ durability }) => durability.wroteRecord);
     const surviving = fragments.filter(({ durability }) => !durability.lost);
@@ -162,7 +164,7 @@ export class DurableHistory {
   #withoutLocalContainers(activation: Activation, step: Step): Step {
     for (const { cell } of isPerEntry(this.#rewritten, activation) ? step.accesses : [])
       if (cell.field === CONTINUATIONS) this.#loops.add(cell);
-    if (replicationOf(this.#rewritten, activation) !== undefined) return step;
+    if (isRound(this.#rewritten, activation)) return step;
     const accesses = step.accesses.filter(
       (access) =>
         access.cell.field !== INITIAL_PROMISES &&
@@ -241,7 +243,7 @@ export class DurableHistory {
    * reads.
    */
   #propagateDependencies(activation: Activation, step: Step, changed: ReadonlySet<string>): void {
-    const isReplicated = replicationOf(this.#rewritten, activation) !== undefined;
+    const isReplicated = isRound(this.#rewritten, activation);
     const read = isReplicated ? [] : readsOf(step);
     const dependencies = new Set(
       read.flatMap(({ cell }) =>

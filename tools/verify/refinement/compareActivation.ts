@@ -1,8 +1,8 @@
 /** Compares an activation of the rewritten system with its replay in the original. */
-import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
+import { coordinationKind, type DeployedInstance, type Deployment } from "../../../runtime/index.ts";
 import { changesOf, type Access, type Activation, type Cell, type Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { isAboveRoutingKey, isReplicatedCell, isPartition, isPerEntry, replicationOf } from "../replication.ts";
+import { isAboveRoutingKey, isLoan, isPerEntry, isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
@@ -109,6 +109,7 @@ function compareReads(
   isUnspecified: IsUnspecified,
 ): Difference | undefined {
   const { cause, fragments } = activation;
+  if (isLoan(deployment, activation)) return compareLent(deployment, activation, original);
   if (replicationOf(deployment, activation) !== undefined)
     return comparePartitionReads(deployment, activation, original, isUnspecified);
   const isPartitionedRecovery =
@@ -130,6 +131,18 @@ function compareReads(
   );
   if (difference !== undefined || fragments.length > 1) return difference;
   return lastReadDifference(accesses, original.accesses, isUnspecified);
+}
+
+/** Compares the values that the partitions have lent with those that the original reads before its first write. */
+function compareLent(deployment: Deployment, { fragments }: Activation, { accesses }: Step): Difference | undefined {
+  const lent = fragments
+    .filter(({ handler }) => coordinationKind(handler) !== "commit")
+    .flatMap((fragment) => fragment.accesses)
+    // Every partition looks for each key, and all but its owner find nothing.
+    .filter((one) => one.cell.aspect === "value" && one.value !== "undefined" && !isAboveRoutingKey(deployment, one));
+  const firstWrite = accesses.findIndex(({ kind }) => kind !== "read");
+  const expected = readsBeforeChanges(firstWrite < 0 ? accesses : accesses.slice(0, firstWrite));
+  return firstDifference(readsBeforeChanges(lent), expected, () => false);
 }
 
 /**

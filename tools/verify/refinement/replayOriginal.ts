@@ -167,6 +167,7 @@ function perform(
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
+      cluster.permute(instance, ordersOf(activation));
       const inputs = ("inputs" in action ? action.inputs : undefined) ?? inputsOf(observer.rewritten, activation);
       const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputs);
       const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
@@ -203,6 +204,18 @@ function inputsOf(rewritten: Deployment, activation: Activation): readonly Recor
     .sort((a, b) => a.at - b.at)
     .flatMap(({ inputs }) => inputs);
   return isPerEntry(rewritten, activation) ? all : all.map(({ kind, value }) => ({ kind, value }));
+}
+
+/** Lists the keys that a round has found, by partition and then by insertion, where the plan allows any order. */
+function ordersOf({ fragments }: Activation): ReadonlyMap<string, readonly unknown[]> {
+  const united = new Map<string, readonly unknown[]>();
+  const recorded = fragments.filter(({ orders }) => orders !== undefined);
+  // The prepare of a replicated round may precede an earlier commit, and a repeated commit may follow later ones.
+  const using = recorded.filter(({ accesses }) => accesses.length > 0);
+  const first = using.filter((one) => using.find(({ instance }) => instance === one.instance) === one);
+  for (const { orders } of first.sort((a, b) => a.instance.partition - b.instance.partition))
+    for (const [field, keys] of orders ?? []) united.set(field, [...(united.get(field) ?? []), ...keys]);
+  return united;
 }
 
 function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Command {

@@ -1,7 +1,7 @@
 /** Selects the activations of a run that the original must reproduce. */
 import { coordinationKind, type Deployment } from "../../../runtime/index.ts";
 import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
-import { isCoordinator, ownFragments, replicationOf } from "../replication.ts";
+import { decisionOf, isCoordinator, isLoan, ownFragments, replicationOf } from "../replication.ts";
 
 /**
  * Removes the activations that left no observable effect, because a message or forward was lost or a crash undid them.
@@ -20,6 +20,8 @@ export function visibleRun(run: SimulatedRun): SimulatedRun {
  * decided.
  */
 function neverHappened(deployment: Deployment, activation: Activation): boolean {
+  // Without a fault, an undecided loan leaves its partitions frozen, which the verifier reports.
+  if (isLoan(deployment, activation)) return decisionOf(activation) === undefined;
   const { cause, fragments, undone, lostForwards } = activation;
   const isVote = ({ handler }: Fragment): boolean => coordinationKind(handler) === "prepare";
   const isUndecided = fragments.some(

@@ -10,7 +10,7 @@
 import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
-import { isAboveRoutingKey, isPartitionedState, replicationOf, logsForwards } from "../../replication.ts";
+import { isAboveRoutingKey, isPartitionedState, isRound, logsForwards } from "../../replication.ts";
 
 /**
  * Adds the conflict edges, and returns the number of activations that have one.
@@ -29,7 +29,7 @@ export function addConflictOrder(
     // The replay finds a promise that two instances should have shared.
     touch.access.cell.field === INITIAL_PROMISES ||
     isAboveRoutingKey(run.deployment, touch.access) ||
-    (isPartitionedState(run.deployment, touch.access) && replicationOf(run.deployment, touch.activation) !== undefined);
+    (isPartitionedState(run.deployment, touch.access) && isRound(run.deployment, touch.activation));
   for (const byCell of touchesByCell(run)) {
     for (const cell of byCell.keys()) {
       if (cell.aspect !== "order" || orders.has(cell))
@@ -81,7 +81,7 @@ type TouchesByCell = ReadonlyMap<Cell, readonly ActivationAccess[]>;
 function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<TouchesByCell> {
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
-    const isReplicated = replicationOf(deployment, activation) !== undefined;
+    const isReplicated = isRound(deployment, activation);
     const spansRestarts = logsForwards(deployment, activation.node.role);
     for (const { accesses, ...fragment } of activation.fragments) {
       const incarnation = spansRestarts ? 0 : (isReplicated ? activation : fragment).incarnation;

@@ -14,7 +14,7 @@ import {
   addStartOrder,
 } from "./messageOrder.ts";
 import type { ReplayAction } from "../replayOriginal.ts";
-import { replicationOf } from "../../replication.ts";
+import { decisionOf, isLoan, replicationOf } from "../../replication.ts";
 
 export interface ImpliedOrder {
   readonly graph: ActivationGraph;
@@ -52,13 +52,11 @@ type Moment = "first fragment" | "last fragment";
  * difference.
  *
  * A replicated activation takes effect when the first partition applies it, because all partitions are then frozen. If
- * it was decided before a restart, it takes effect before that restart.
+ * it was decided before a restart, it takes effect before that restart. A loan takes effect when it is decided.
  */
-function timeOfActivation(
-  { incarnation, fragments, isInterrupted, node, handler }: Activation,
-  run: SimulatedRun,
-  moment: Moment,
-): number {
+function timeOfActivation(activation: Activation, run: SimulatedRun, moment: Moment): number {
+  if (isLoan(run.deployment, activation)) return decisionOf(activation)?.at ?? 0;
+  const { incarnation, fragments, isInterrupted, node, handler } = activation;
   const isReplicated = replicationOf(run.deployment, { node, handler }) !== undefined;
   const crash =
     (isInterrupted || isReplicated) &&

@@ -1,0 +1,80 @@
+/** Reads, compares and edits Maps, Sets, arrays and records in one way. All of it works on their views too. */
+import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
+
+export type Pair = readonly [key: unknown, value: unknown];
+/** Sets an entry or, without a value, deletes it. */
+export type Edit = Pair | readonly [key: unknown];
+
+export function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+export function isCollection(value: unknown): value is Map<unknown, unknown> | Set<unknown> {
+  return isMap(value) || isSet(value);
+}
+
+export function keysOf(container: object): readonly unknown[] {
+  if (isCollection(container)) return [...container.keys()];
+  return Array.isArray(container) ? [...Object.keys(container), "length"] : Object.keys(container);
+}
+
+export function pairsOf(container: object): readonly Pair[] {
+  return keysOf(container).map((key) => [key, valueAt(container, key)]);
+}
+
+export function hasKey(container: object, key: unknown): boolean {
+  return isCollection(container) ? container.has(key) : Object.hasOwn(container, String(key));
+}
+
+/** The key must be present. Every member of a Set has the value `true`. */
+export function valueAt(container: object, key: unknown): unknown {
+  if (isMap(container)) return container.get(key);
+  return isSet(container) || Reflect.get(container, String(key));
+}
+
+export function put(container: object, key: unknown, value: unknown): void {
+  if (isMap(container)) container.set(key, value);
+  else if (isSet(container)) container.add(key);
+  else if (key !== "__proto__") (container as Record<string, unknown>)[String(key)] = value;
+  else Object.defineProperty(container, key, { value, writable: true, enumerable: true, configurable: true });
+}
+
+export function remove(container: object, key: unknown): void {
+  if (isCollection(container)) container.delete(key);
+  else Reflect.deleteProperty(container, String(key));
+}
+
+export function applyEdit(container: object, edit: Edit): void {
+  if (edit.length === 1) remove(container, edit[0]);
+  else put(container, ...edit);
+}
+
+export function emptyLike(container: object): object {
+  if (isCollection(container)) return isMap(container) ? new Map() : new Set();
+  return Object.getPrototypeOf(container) === null ? (Object.create(null) as object) : {};
+}
+
+/** Lists the edits that turn `before` into the content of a container, including its order. */
+export function editsBetween(before: readonly Pair[], container: object): readonly Edit[] {
+  const after = pairsOf(container);
+  const isSame = ([key, value]: Pair, i: number): boolean => key === before[i]?.[0] && Object.is(value, before[i]?.[1]);
+  if (after.length === before.length && after.every(isSame)) return [];
+  const isCutOff = (key: unknown): boolean => Array.isArray(container) && Number(key) >= container.length;
+  const edits = before.flatMap(([key]): Edit[] => (hasKey(container, key) || isCutOff(key) ? [] : [[key]]));
+  const positions = new Map(before.map(([key], position) => [key, position]));
+  // An insertion goes to the end, so every entry after the first new or displaced one is inserted again.
+  let last = -1;
+  for (const [key, value] of after) {
+    const position = positions.get(key) ?? -1;
+    const isFixed = hasFixedPosition(container, key);
+    const stays = position > (isFixed ? -1 : last);
+    if (!isFixed) last = stays ? position : Infinity;
+    if (!stays && position >= 0) edits.push([key]);
+    if (!stays || !Object.is(value, before[position]?.[1])) edits.push([key, value]);
+  }
+  return edits;
+}
+
+function hasFixedPosition(container: object, key: unknown): boolean {
+  return Array.isArray(container) || (!isCollection(container) && /^(0|[1-9]\d{0,8})$/.test(String(key)));
+}

@@ -1,0 +1,170 @@
+/** Runs loans as a process does, where the state is untracked. */
+import { Ask, Role, type Ref } from "../../../../decorators/index.ts";
+import { instances, system, type ComponentRoute } from "../../../../runtime/index.ts";
+import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
+import { start } from "../../../../runtime/loading/start.ts";
+
+@Role({ external: true })
+abstract class User {}
+
+class Idle extends User {
+  request(): undefined {
+    return undefined;
+  }
+}
+
+type Row = Record<string, unknown>;
+type Step = (store: Store, from: Ref<User>) => unknown;
+/** The bodies of the handlers. A message names one by its index. */
+const steps: Step[] = [];
+
+@Role()
+class Store {
+  ballot = 0;
+  readonly rows = new Map<string, Row>();
+
+  @Ask() keyed(m: { key: string; step: number }, from: Ref<User>): unknown {
+    return steps[m.step]?.(this, from);
+  }
+
+  @Ask() borrowing(m: { step: number }, from: Ref<User>): unknown {
+    return steps[m.step]?.(this, from);
+  }
+
+  row(key: string): Row {
+    return this.rows.get(key) ?? {};
+  }
+}
+
+class Counter {
+  count = 0;
+  next(): number {
+    return ++this.count;
+  }
+}
+
+const [A = "", B = ""] = [0, 1].map((partition) =>
+  "abcdefgh".split("").find((key) => partitionOf(key, 2) === partition),
+);
+let stop: () => Promise<void>;
+afterEach(() => stop());
+
+async function open(component: Partial<ComponentRoute> = {}) {
+  const borrowing = { component: "main", borrows: { ballot: "whole", rows: "on demand" } } as const;
+  const keyed = { ...borrowing, key: (m: { key: string }) => m.key, by: "m.key", escalates: "before writing" } as const;
+  const main = {
+    partitions: 2,
+    partitioned: true,
+    coordinator: "coordinator",
+    replicates: ["ballot"],
+    state: { rows: { at: [0] } },
+    owners: { rows: ([key]: string[]) => key },
+    ...component,
+  };
+  const components = { main, coordinator: { partitions: 1, partitioned: false, coordinates: "main" } };
+  const running = await start({
+    system: system({ name: "store", roles: [instances(Store, ["store"])], clients: { driver: Idle } }),
+    rewritten: {
+      components: { Store: { main: Store } },
+      routing: { roles: { Store: { components, handlers: { keyed, borrowing }, timers: {} } } },
+    },
+    log: () => undefined,
+  });
+  stop = () => running.stop();
+  const client = running.connect(User);
+  const at = (key: string, step: Step) => client.ask(Store, "store", "keyed", { key, step: steps.push(step) - 1 });
+  return {
+    at,
+    put: (key: string, row: Row) => at(key, ({ rows }) => void rows.set(key, row)),
+    borrow: (step: Step) => client.ask(Store, "store", "borrowing", { step: steps.push(step) - 1 }),
+  };
+}
+
+it("escalates only the first of many messages with a new ballot, and keeps their order", async () => {
+  const { at } = await open();
+  const attempts: number[] = [];
+  const accept = (ballot: number, n: number) =>
+    at(A, (store) => {
+      attempts.push(n);
+      return (store.ballot = Math.max(store.ballot, ballot));
+    });
+  expect(await Promise.all([1, 1, 1, 2, 1].map(accept))).toEqual([1, 1, 1, 2, 2]);
+  expect(attempts).toEqual([0, 0, 1, 2, 3, 3, 4]);
+  expect(await at(B, ({ ballot }) => ballot)).toBe(2);
+});
+
+it("escalates an async handler that leaves its key", async () => {
+  const { at } = await open();
+  await at(A, async ({ rows }) => {
+    rows.set(B, { n: 1 });
+    await Promise.resolve();
+    rows.set(A, { n: 2 });
+  });
+  expect([await at(B, (store) => store.row(B)), await at(A, (store) => store.row(A))]).toEqual([{ n: 1 }, { n: 2 }]);
+});
+
+it("copies only the values that a handler uses, and fails above the limit", async () => {
+  const { at, put, borrow } = await open();
+  for (const key of [A, B]) await put(key, { bytes: new Uint8Array(9 * 2 ** 20) });
+  expect(await borrow(({ rows }) => [...rows.set("small", {}).keys()].sort())).toEqual([A, B, "small"].sort());
+  await expect(at(A, (store) => [store.ballot++, [...store.rows.values()].length])).rejects.toThrow(
+    "The loan of keyed at Store/store has failed and changed nothing, because it exceeds the limit of 16777216 bytes.",
+  );
+  expect(await at(A, ({ ballot }) => ballot)).toBe(0);
+});
+
+it("does not let a handler catch the lack of an entry", async () => {
+  const { put, borrow } = await open();
+  await put(A, { n: 1 });
+  const guarded: Step = (store) => {
+    try {
+      return [++store.ballot, store.row(A)];
+    } catch {
+      return "caught";
+    }
+  };
+  expect(await borrow(guarded)).toEqual([1, { n: 1 }]);
+});
+
+it("changes the object that a continuation may hold, and replaces it only if the handler does", async () => {
+  const { put, borrow } = await open();
+  const held = { n: 1 };
+  await put(A, held);
+  await borrow((store) => (store.row(A)["n"] = 2));
+  await borrow(({ rows }) => void rows.set(A, { n: 2 }));
+  await borrow((store) => (store.row(A)["n"] = 3));
+  expect(held).toEqual({ n: 2 });
+});
+
+it("lends references to nodes, and instances of the listed classes", async () => {
+  const { at, borrow } = await open({ classes: () => [Counter] });
+  await borrow(({ rows }, from) => void rows.set(A, { counter: new Counter(), from }));
+  const use: Step = (store, from) => [(store.row(A)["counter"] as Counter).next(), store.row(A)["from"] === from];
+  expect([await at(A, use), await borrow(use), await at(A, use)]).toEqual([1, 2, 3].map((count) => [count, true]));
+});
+
+it("keeps the order of the keys while it forgets those that partitions have deleted", async () => {
+  const { at, put, borrow } = await open({ ordered: ["rows"] });
+  for (let n = 0; n < 100; n++) {
+    await put(String(n), {});
+    if (n % 20 !== 0) await at(String(n), ({ rows }) => rows.delete(String(n)));
+  }
+  await put("1", {});
+  expect(await borrow(({ rows }) => [...rows.keys()].join())).toBe("0,20,40,60,80,1");
+});
+
+it.each<[string, Step]>([
+  ["one object in several partitions", (store) => store.rows.set(B, store.row(A))],
+  ["one object in several partitions", (store) => store.rows.set(B, (store.row(A)["new"] = {}))],
+  ["one object in several partitions", ({ rows }) => rows.set(B, { rows })],
+  ["a suspended handler may hold it", (store) => store.rows.set(B, store.row(A)).delete(A)],
+  ["holds a function", ({ rows }) => rows.set(B, { call: () => 1 })],
+  ["holds an instance of Counter", ({ rows }) => rows.set(B, { counter: new Counter() })],
+  ["holds an object as a key", ({ rows }) => rows.set(B, { members: new Set([{}]) })],
+  ["waits for a promise, a reply or a timer", () => setTimeout(() => undefined, 1)],
+])("rejects a loan without effect: %s", async (reason, step) => {
+  const { put, borrow } = await open({ continues: true });
+  await put(A, { n: 1 });
+  await expect(borrow((store, from) => void [store.ballot++, step(store, from)])).rejects.toThrow(reason);
+  expect(await borrow(({ ballot, rows }) => [ballot, ...rows])).toEqual([0, [A, { n: 1 }]]);
+});

@@ -1,0 +1,70 @@
+import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
+import { verifySystem } from "../../../tools/verify/index.ts";
+import { bank, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
+import * as mutants from "../../support/runtimeMutants.ts";
+
+const SIZE = { clients: 3, operations: 5 };
+const ANY_ORDER = { ordered: [], order: "any" } as const;
+const WRITERS: Sketch = { operations: ["charge", "charge", "transfer"], ids: "ab" };
+const ON_DISK: Sketch = { ...WRITERS, isDurable: true };
+
+describe.each([false, true])("accepts loans, escalation and shares (faults: %s)", (faults) => {
+  it.each<[string, Sketch]>([
+    ["in memory", {}],
+    ["on disk", { isDurable: true }],
+    ["in any order", { component: ANY_ORDER }],
+    ["in any order, on disk", { component: ANY_ORDER, isDurable: true }],
+    ["the workload of the mutants", ON_DISK],
+  ])("%s", (_name, sketch) => {
+    const { verdict, violations, coverage } = verifySystem({ ...bank(sketch), ...SIZE, seeds: 25, faults });
+    expect(violations.map(({ seed, summary, trace }) => [seed, summary, ...trace])).toEqual([]);
+    expect(verdict).toBe("refines");
+    expect(Math.min(coverage.coordination.decided, coverage.coordination.stopped)).toBeGreaterThan(20);
+    if (faults && sketch.isDurable === true) expect(coverage.coordination.repeated).toBeGreaterThan(5);
+  });
+});
+
+describe("catches", () => {
+  const STALE = /has a cycle|different messages|the original reads|has stored/;
+  const EARLY = /had already been sent|on stable storage/;
+  const DISAGREEING = /but its coordinator has decided/;
+  it.each<[string, Sketch, InterceptorFactory | undefined, RegExp]>([
+    ["an order that is neither recorded nor given up", { component: { ordered: [] } }, undefined, STALE],
+    [
+      "a sum that is merged as a maximum",
+      { component: { merges: { "stats.deposits": "max", "stats.largest": "max" } } },
+      undefined,
+      STALE,
+    ],
+    ["rounds that overlap", { operations: ["transfer"], ids: "ab" }, mutants.overlapsLoans("transfer"), STALE],
+    ["a writer that does not freeze", WRITERS, mutants.servesWhileLending("transfer", "charge"), STALE],
+    [
+      "a reader that does not freeze",
+      { operations: ["charge", "audit"] },
+      mutants.servesWhileLending("audit", "charge"),
+      STALE,
+    ],
+    ["a vote before its sync", ON_DISK, mutants.leavesBeforeSync("vote"), EARLY],
+    ["a reply before its sync", ON_DISK, mutants.leavesBeforeSync("reply"), EARLY],
+    [
+      "a commit before its sync",
+      ON_DISK,
+      mutants.leavesBeforeSync("commit"),
+      /had already been sent|but its coordinator has decided/,
+    ],
+    ["an acknowledgement before its sync", ON_DISK, mutants.acknowledgesBeforeSync, DISAGREEING],
+    ["a decision that is not repeated", ON_DISK, mutants.forgetsDecisions, DISAGREEING],
+    ["a decision that is applied twice", ON_DISK, mutants.appliesLoansTwice, STALE],
+    ["a partition that serves before the repeat", ON_DISK, mutants.servesBeforeRepeat, STALE],
+  ])("%s", (_name, sketch, interceptor, symptom) => {
+    const { violations } = verifySystem({
+      ...bank(sketch),
+      ...SIZE,
+      interceptor,
+      operations: 10,
+      seeds: 150,
+      faults: sketch.isDurable,
+    });
+    expect(violations[0]?.summary).toMatch(symptom);
+  });
+});

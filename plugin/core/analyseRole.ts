@@ -459,7 +459,8 @@ function activate(
   run.instruction = handler;
   run.storesFunctions = true;
   run.traces = traces;
-  if (handler.input === undefined && handler.replies !== true) run.loopWatch = { uses: [], loops: [] };
+  if (handler.input === undefined && handler.replies !== true)
+    run.loopWatch = { uses: [], loops: [], requests: new Set() };
   const usage = { discards: handler.replies !== true, awaits: true };
   try {
     const result = timer

@@ -452,6 +452,8 @@ export interface EntryLoops {
   /** The effects from this id on name no iteration. They stand for writes of the loops through aliases. */
   readonly listed: number;
   readonly coupling: Coupling | undefined;
+  /** False if only continuations write durable state, and never the activation that runs the loops. */
+  readonly storesAtOnce: boolean;
 }
 
 /** The result of lowering a handler. */

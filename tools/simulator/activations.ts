@@ -50,7 +50,8 @@ export class Activations {
   /** Applies the effects of crashes to the activations of a finished run, and returns them. */
   settle(): readonly Activation[] {
     for (const activation of this.#all) {
-      settle(activation);
+      const route = this.#deployment.roles.get(activation.node.role)?.handlers.get(activation.handler);
+      settle(activation, route?.replicated?.repeats !== false);
       const { fragments, undone } = activation;
       if (fragments.length > 0 && undone.some(({ instance }) => this.#incarnations.isFullyLogged(instance)))
         activation.isInterrupted = true;
@@ -75,11 +76,11 @@ export class Activations {
  * Moves lost fragments to `undone` or `redone`. A coordinator repeats its decided rounds after a restart, and a
  * fragment that was lost and then repeated counts as having run once.
  */
-function settle(activation: Activation): void {
+function settle(activation: Activation, isRepeated: boolean): void {
   const { fragments, undone, redone } = activation;
   const ran = fragments.splice(0, fragments.length);
   for (const [index, fragment] of ran.entries()) {
-    if (fragment.durability.lost && ran.slice(index + 1).some((later) => repeats(later, fragment)))
+    if (isRepeated && fragment.durability.lost && ran.slice(index + 1).some((later) => repeats(later, fragment)))
       redone.push(fragment);
     else if (fragment.durability.undone) undone.push(fragment);
     else fragments.push(fragment);

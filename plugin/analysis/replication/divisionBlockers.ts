@@ -18,6 +18,7 @@ import type { Division } from "./divideState.ts";
 import { isAllEntries } from "./entryLists.ts";
 import { shapeOf } from "./partitionedState.ts";
 import { isKeyed } from "./replicatedHandler.ts";
+import { isDurable } from "../footprints/unstableReads.ts";
 
 export type DivisionBlocker =
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
@@ -75,6 +76,7 @@ function mixedDurability(division: Division): readonly DivisionBlocker[] {
   const durable = fields.find(({ name, durable: is }) => is && (replicas.has(name) || state.fields.has(name)));
   if (durable === undefined) return [];
   const [volatile] = replicated.flatMap((handler) => {
+    if (isNeverRepeated(division, handler)) return [];
     const cleared = clearedFields(division, handler);
     return volatileFields(division, handler).filter(({ name }) => !cleared.includes(name));
   });
@@ -88,6 +90,22 @@ function mixedDurability(division: Division): readonly DivisionBlocker[] {
 function volatileFields({ state: { role } }: Division, handler: Handler): readonly Field[] {
   const used = stateFields(inferFootprint(role, handler));
   return role.fields.filter(({ name, durable }) => !durable && used.includes(name) && !findTimer(role, name));
+}
+
+/**
+ * Tests for a round that uses volatile entries beside durable state, and stores nothing, so that a crash may simply end
+ * it. Those entries must be plain data: through a promise or a function, the round could run code that does store.
+ */
+export function isNeverRepeated(division: Division, handler: Handler): boolean {
+  const { role, fields } = division.state;
+  const { body, trigger } = handler;
+  const volatile = volatileFields(division, handler);
+  const hasLog = [...fields, ...division.replicas].some((name) => findStateField(role, name)?.durable === true);
+  if (body === undefined || trigger.kind === "recover" || volatile.length === 0 || !hasLog) return false;
+  const stores = body.entryLoops?.storesAtOnce ?? body.effects.some((effect) => isDurable(role, effect));
+  return (
+    !stores && volatile.every(({ name, copying }) => fields.has(name) && copying && copying.obstacle === undefined)
+  );
 }
 
 /**

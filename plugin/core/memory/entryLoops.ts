@@ -12,12 +12,13 @@ import { hasKind } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import type { Conjunct } from "../domain/guard.ts";
+import type { Conjunct, Guard } from "../domain/guard.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import type { Binding, Local, Value } from "../domain/values.ts";
 import type { Activation, Mark } from "./activation.ts";
 import { operandsOf, type Event, type LoopWatch } from "./events.ts";
 import { peek } from "./observe.ts";
+import { isDurable } from "./state.ts";
 
 /** Notes the result of one of the author's expressions, or the use of a variable that continuations share. */
 export function noteUse({ loopWatch, scope, span, control }: Activation, used: Value | Binding): void {
@@ -117,7 +118,8 @@ function isIrrelevant(run: Activation, test: Conjunct, iteration: Iteration, sta
  * Describes the loops of a handler that has just returned. The code before and between them must always reach them. The
  * code after them may do anything that has no effect, such as `await Promise.all(started)`.
  */
-export function describeLoops({ log: { events } }: Activation, watch: LoopWatch): EntryLoops | undefined {
+export function describeLoops(run: Activation, watch: LoopWatch): EntryLoops | undefined {
+  const { events } = run.log;
   const logged = new Set(events);
   const all = watch.loops.filter((loop) => loop.events.some((event) => logged.has(event)));
   const loops = all.slice(0, all.findLastIndex((loop) => loop.events.some(acts)) + 1);
@@ -137,7 +139,25 @@ export function describeLoops({ log: { events } }: Activation, watch: LoopWatch)
     unused: outside.flatMap((event) => (event.kind === "read" ? [event.access.cell] : [])),
     listed: events.filter(({ kind }) => kind === "effect").length,
     coupling,
+    storesAtOnce: storesAtOnce(run, watch),
   };
+}
+
+/**
+ * Tests for a durable write that no awaited reply must precede. The guard of an `await` includes the completion of each
+ * enclosing `try` and `async` call, so the code that runs after a rejection, or in the caller, does not extend it.
+ */
+function storesAtOnce(run: Activation, { requests }: LoopWatch): boolean {
+  const replied: Guard[] = [];
+  const isLater = ({ conjuncts }: Guard): boolean =>
+    replied.some((guard) => guard.conjuncts.every((test) => conjuncts.includes(test)));
+  return run.log.events.some((event) => {
+    if (event.kind === "wait" && requests.has(event.promise)) replied.push(event.guard);
+    if (event.kind === "touch")
+      return event.writes && event.objects.some(({ kind }) => kind !== "promise") && !isLater(event.guard);
+    if (event.kind !== "effect" || event.action.kind !== "write") return false;
+    return isDurable(run, event.action.cell.field) && !isLater(event.guard);
+  });
 }
 
 function acts(event: Event): boolean {

@@ -89,7 +89,7 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
    * An `await` of a promise. If the enclosing call is not awaited, the effects from `until` on do not follow it.
    * `isQueued` is set if the state may hold the promise, as it holds that of a lock.
    */
-  | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; until?: number }
+  | { readonly kind: "wait"; readonly guard: Guard; readonly isQueued: boolean; readonly promise: Term; until?: number }
   | {
       readonly kind: "opaque" | "inexact";
       readonly construct: OpaqueConstruct;
@@ -150,6 +150,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
 
 /** The notes of entryLoops.ts. */
 export interface LoopWatch {
+  /** The promises of the requests that the handler has sent. */
+  readonly requests: Set<Term>;
   /** The values and the shared variables that the running outermost loop has used. */
   readonly uses: {
     readonly used: Value | Binding;

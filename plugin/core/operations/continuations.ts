@@ -76,7 +76,7 @@ function outcomeOf(run: Activation, one: Data): Value {
   query(run, one, { aspect: "value", type: one, pure: (term) => term });
   losePlaces(run, one);
   const isQueued = one.place !== undefined || one.objects.some((object) => heldByRole(run, object));
-  run.record({ kind: "wait", guard: run.control.guard, isQueued });
+  run.record({ kind: "wait", guard: run.control.guard, isQueued, promise: one.term });
   run.mayThrow("the promise may be rejected");
   const values = one.objects.map(({ elements }) => elements).reduce(union);
   const reasons = one.objects.map(({ keys }) => keys).reduce(union);

@@ -51,6 +51,7 @@ export function send(run: Activation, message: string, receiver: Value, args: Gi
       replies.reduce<Type>((all, reply) => union(all, reply ?? NOTHING), NOTHING),
     );
     for (const pending of result.objects) run.heap.addKeys(pending, run.world.rejections());
+    run.loopWatch?.requests.add(result.term);
     return replies.includes(undefined) ? run.anyOf([result, run.undefined], []) : result;
   });
 }

@@ -50,6 +50,7 @@ export function printReplicated({ partitioning }: Component, handler: string): r
     ...(sends.length === 0 ? [] : [`sends: ${printObject(sends)}`]),
     ...(handled.readsClock === true ? ["readsClock: true"] : []),
     ...(handled.isPerEntry === true ? ["perEntry: true"] : []),
+    ...(handled.repeats === false ? ["repeats: false"] : []),
     ...(handled.clears === undefined
       ? []
       : [`clears: ${printList(handled.clears.map((name) => JSON.stringify(name)))}`]),

@@ -27,8 +27,8 @@
  *   replicated.
  * - A recovery handler may read R, and access K as under co-hashing. Otherwise all recovery handlers are replicated.
  * - A recovery or periodic handler may be *a handler of each key* instead of being exact; see below.
- * - If any state is durable, replicated handlers use only durable state. The only recovery handler may also use
- *   volatile fields of K.
+ * - If any state is durable, replicated handlers use only durable state. The only recovery handler, and a handler whose
+ *   round stores nothing, may also use volatile fields of K.
  *
  * Mechanism. A coordinator receives and numbers the messages of replicated handlers, collects a vote from every
  * partition, and then commits them in order. The vote is a barrier: a partition that has voted holds all other input
@@ -98,6 +98,9 @@
  * restarted node first replays the missing rounds in order. All replicas are then equal, and a has been applied either
  * entirely or, if it never became durable, not at all. Its sends may be lost, which is an omission.
  *
+ * A round that stores nothing need not be repeated. A partition that has not applied it was frozen until the crash, so
+ * nothing has seen that its volatile writes are missing there, and its sends are omitted.
+ *
  * A repeated round must act as it did, or would have, before the crash. A partition therefore votes only once its
  * earlier writes are stable, so that the round finds the same entries, and a round reads no volatile state that a
  * message can have changed. The partition discards the timers, the continuations and the volatile writes of a repeat,
@@ -116,6 +119,7 @@ import {
   findStartingEntries,
   findDivisionBlockers,
   findSweepingTimer,
+  isNeverRepeated,
   type DivisionBlocker,
 } from "../../analysis/replication/divisionBlockers.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
@@ -361,6 +365,7 @@ function describeRound(
     ...(readsClock && { readsClock }),
     ...(isPerEntry && { isPerEntry }),
     ...(clears.length > 0 && { clears }),
+    ...(isNeverRepeated(division, handler) && { repeats: false }),
   };
 }
 

@@ -96,6 +96,7 @@ export class PartitionParticipant implements Participant {
     this.#running = { round, handler, sealedMessages: 0 };
     this.#round.value = round;
     const isRepeat = !this.gate.isReleased;
+    if (isRepeat && handler.replicated?.repeats === false) return nothing;
     const { setClock, dropTimers } = this.#context;
     return function (this: object, ...args) {
       if (clock !== undefined) setClock(clock);

@@ -110,6 +110,8 @@ export interface ReplicatedRoute {
   readonly perEntry?: boolean;
   /** The volatile collections that a partition empties after it has repeated a round of an earlier incarnation. */
   readonly clears?: readonly string[];
+  /** The round stores nothing and uses volatile state, so a partition skips it after a restart. */
+  readonly repeats?: false;
 }
 
 /**

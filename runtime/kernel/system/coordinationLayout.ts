@@ -16,7 +16,7 @@ import { coordinationHandler, type CoordinationKind } from "../wire/reservedHand
 export type SealedColumns = ReadonlyMap<string, readonly SealedColumn[]>;
 
 /** The deployment of a handler that every partition runs. */
-export interface DeployedReplication extends Pick<ReplicatedRoute, "perEntry" | "clears"> {
+export interface DeployedReplication extends Pick<ReplicatedRoute, "perEntry" | "clears" | "repeats"> {
   /** The index, within the role, of the component whose partitions run the handler. */
   readonly component: number;
   /** The send mode of each message, by `Role.handler`. The first partition sends unlisted messages. */

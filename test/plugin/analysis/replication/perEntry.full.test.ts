@@ -43,6 +43,9 @@ function compile(members: string) {
 
 const recover = (body: string): string => `@OnRecover() ${body.includes("await") ? "async " : ""}resume() { ${body} }`;
 const each = (body: string): string => `for (const [id, o] of this.orders) { ${body} }`;
+const retrying = (body: string): string => `private readonly busy = new Set<string>();
+  @Every(50) retry() { ${each("if (o.open && !this.busy.has(id)) void this.attempt(id, o);")} }
+  async attempt(id: string, o: Order) { this.busy.add(id); try { ${body} } finally { this.busy.delete(id); } }`;
 
 it.each(
   Object.entries({
@@ -84,6 +87,11 @@ it.each(
     @On() touch(m: { id: string }): void { const o = this.orders.get(m.id); if (o) this.seen.set(m.id, ++o.tries); }
     @Ask() look(m: { id: string }): number { return this.seen.get(m.id) ?? 0; }
     @On() reset(_: object): void { ${each("o.tries *= 2;")} }`,
+    "a periodic retry with a volatile mark": retrying("await this.drive(id);"),
+    "a sweep and a count of volatile entries": `private readonly seen = new Map<string, number>();
+    @Ask() touch(m: { id: string }): number { const n = (this.seen.get(m.id) ?? 0) + this.place(m) + 1; this.seen.set(m.id, n); return n; }
+    @Ask() count(): number { return this.seen.size; }
+    @Every(50) age() { for (const [id, n] of this.seen) { this.seen.delete(id); this.bank.note({ n }); } }`,
     "two recovery handlers": `${recover(each("o.tries++;"))} @OnRecover() tell() { ${each("this.bank.note({ n: o.tries });")} }`,
     "a periodic retry": `@Every(50) retry() { ${each("if (o.open && o.tries++ < 4) void this.drive(id);")} }`,
     "a periodic retry of volatile entries": `/* volatile */ @Every(50) retry() { ${each("if (o.open) void this.drive(id);")} }`,
@@ -156,4 +164,15 @@ it.each(
 )("refuses %s", (_, body) => {
   const { errors } = compile(recover(body));
   expect(errors).toEqual([expect.stringMatching(/^RVN318/)]);
+});
+
+it.each([
+  "o.tries++; await this.drive(id);",
+  "await null; o.tries++;",
+  "void this.drive(id); o.tries++;",
+  "if (o.due > 0) await this.drive(id); o.tries++;",
+  "for (let i = 0; i < o.tries; i++) await this.drive(id); o.tries++;",
+  "try { await this.drive(id); } catch { o.tries++; }",
+])("refuses a periodic round that reads a volatile mark, and may store at once: %s", (body) => {
+  expect(compile(retrying(body)).errors).toEqual([expect.stringMatching(/^RVN336/)]);
 });

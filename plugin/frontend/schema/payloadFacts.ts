@@ -33,9 +33,12 @@ function factsOf(role: Role, message: string, reliance: Reliance | undefined): r
   return facts;
 }
 
-/** Tests whether a handler only reads primitive columns, so that no object of its payload is stored or sent on. */
+/**
+ * Tests whether a handler only reads primitive columns, so that no object of its payload is stored or sent on. A reply
+ * does not count, because it returns to the client that sent the object.
+ */
 function usesOnlyPrimitives({ body, payload }: Handler): boolean {
-  if (body === undefined || body.inexact.length > 0) return false;
+  if (body === undefined || (body.sequence ?? body).inexact.length > 0) return false;
   const primitives = payload?.columns.filter(({ keyable }) => keyable) ?? [];
   const isObject = (term: Term): boolean =>
     term.kind === "payload" && !primitives.some(({ path }) => sameTerm(term, { kind: "payload", path }));

@@ -70,7 +70,7 @@ function checkAwaitedSend(node: CallExpression, { report }: Check): void {
 }
 
 function isSend(callee: Expression): boolean {
-  if (!Node.isPropertyAccessExpression(callee)) return false;
+  if (!Node.isPropertyAccessExpression(callee) && !Node.isElementAccessExpression(callee)) return false;
   return isRef(callee.getExpression().getType()) || holdsPort(callee.getExpression());
 }
 

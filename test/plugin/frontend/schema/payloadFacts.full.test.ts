@@ -43,3 +43,14 @@ it.each([
     @Ask() list(): [string, number][] { return [...this.rows].sort((a, b) => a[1] - b[1] || (a[0] < b[0] ? -1 : 1)); }`;
   expect([factsOf(members, PARTITIONED), factsOf(members)]).toEqual([["frozen", ...closed, "ordered"], ["frozen"]]);
 });
+
+it.each([
+  ["", []],
+  ["this.whole.set(m.id, m);", ["closed"]],
+  ["setTimeout(() => this.whole.set(m.id, m), 5);", ["closed"]],
+])("closes the payload of a request only if the role may keep it (%s)", (keep, closed) => {
+  const members = `private readonly rows = new Set<string>(); private readonly whole = new Map<string, Row>();
+    @Ask() put(m: Row): Row { this.rows.add(m.id); ${keep} return m; }
+    @Ask() list(): string[] { return [...this.rows].sort(); }`;
+  expect(factsOf(members, PARTITIONED)).toEqual(["frozen", ...closed, "ordered"]);
+});

@@ -57,7 +57,7 @@ interface Topology {
   readonly id?: string;
   /** The ids of each role's nodes. @defaultValue One node, such as `server-1` for the role `Server`. */
   readonly peers?: { readonly [role: string]: readonly string[] };
-  /** Creates the object behind each port, which the role calls directly. @defaultValue Calls are rejected. */
+  /** Creates the object behind each port. @defaultValue Calls are rejected. */
   readonly ports?: { readonly [name: string]: () => object };
 }
 
@@ -125,7 +125,7 @@ class TestNode<R extends object> implements TestedRole<R> {
         return membershipOf(idsOf(name), (member) => this.ref(role, member), name === ownRole ? selfId : undefined);
       },
       component: () => fail("testRole takes a role as it is written, not a generated component."),
-      port: (name) => ports[name]?.() ?? unconnectedPort(name),
+      port: (name, deadline) => this.#openPort(name, ports[name]?.() ?? unconnectedPort(name), deadline),
       journal: () => ({ append: (record: unknown) => void this.journal.push(copyPayload(record)) }),
       timers: () => timers,
     };
@@ -140,10 +140,30 @@ class TestNode<R extends object> implements TestedRole<R> {
       record();
       return undefined;
     }
+    return this.#request(`${role}/${to}`, handler, deadline, record);
+  }
+
+  #openPort(name: string, service: object, deadline: number): object {
+    const call = async (method: string, values: readonly unknown[]): Promise<unknown> =>
+      copyPayload(await Reflect.apply(Reflect.get(service, method) as () => unknown, service, values.map(copyPayload)));
+    return withAnyMember(
+      {},
+      (method) =>
+        (...values: unknown[]) =>
+          this.#request(
+            name,
+            method,
+            deadline,
+            ({ resolve, reject }) => void call(method, values).then(resolve, reject),
+          ),
+    );
+  }
+
+  #request(receiver: string, handler: string, deadline: number, send: (asker: Asker) => void): Promise<unknown> {
     let alarm: unknown;
     const reply = new Promise((resolve, reject) => {
-      record({ resolve, reject });
-      const late = new OutcomeUnknown(`${role}/${to} did not answer ${handler} within ${String(deadline)} ms.`);
+      send({ resolve, reject });
+      const late = new OutcomeUnknown(`${receiver} did not answer ${handler} within ${String(deadline)} ms.`);
       alarm = this.#clock.setTimeout(() => reject(late), deadline);
     });
     const cancel = (): void => this.#clock.clearTimeout(alarm);

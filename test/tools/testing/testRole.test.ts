@@ -104,6 +104,17 @@ it("supplies ports, whose calls are otherwise rejected", async () => {
   await expect(new Shop().orders.count()).rejects.toThrow("orders.count was called outside a Riven node");
 });
 
+it("rejects a call of a port at its deadline", async () => {
+  @Role()
+  class Shop {
+    readonly orders = port<{ count(): Promise<number> }>("orders", { deadline: 50 });
+  }
+  const node = testRole(Shop, [], { ports: { orders: () => ({ count: () => new Promise(() => undefined) }) } });
+  const count = node.role.orders.count();
+  await node.advance(50);
+  await expect(count).rejects.toThrow("orders did not answer count within 50 ms");
+});
+
 it("advances Date under fake timers", async () => {
   jest.useFakeTimers({ now: 0 });
   await testRole(Voter, []).advance(250);

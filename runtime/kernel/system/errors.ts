@@ -1,4 +1,5 @@
 /** Copies the error of a handler to its asker: its own data, and its class if both sides know that. */
+import { types } from "node:util";
 import { ambient } from "../../../decorators/ambient.ts";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import { BUILT_IN_ERRORS, ERROR_CODES } from "../../../decorators/schema.ts";
@@ -22,8 +23,35 @@ export function errorClassesOf(roles: readonly object[], exported: readonly stri
 
 /** Returns the payload of a reply that rejects its request. */
 export function rejectionOf(thrown: unknown, classes: ErrorClasses): object {
+  const causes = causesOf(thrown, MAX_CAUSES);
   const name = nearestClass(Object(thrown) as object, classes);
-  return { error: dataOfError(thrown), ...(name !== undefined && { class: name }) };
+  return {
+    error: dataOfError(thrown),
+    ...(name !== undefined && { class: name }),
+    ...(causes.length > 0 && { causes }),
+  };
+}
+
+/** A chain of causes may be a cycle. */
+const MAX_CAUSES = 8;
+
+/** Describes the errors in a chain of causes. Like `structuredClone`, it omits their other data. */
+function causesOf(error: unknown, limit: number): readonly object[] {
+  const cause = ownData(error).find(([name]) => name === "cause")?.[1];
+  return limit > 0 && types.isNativeError(cause) ? [describeError(cause), ...causesOf(cause, limit - 1)] : [];
+}
+
+/** Reverses {@link rejectionOf}. */
+export function errorOfRejection(rejection: { readonly [property: string]: unknown }, classes: ErrorClasses): Error {
+  const { error: data, class: name, causes } = rejection;
+  const error = copyOfError(data, classes.get(name));
+  let last = error;
+  for (const cause of Array.isArray(causes) ? causes.slice(0, MAX_CAUSES).map(describeError) : []) {
+    const value = copyOfError(cause, BUILT_IN_ERRORS.find((builtIn) => builtIn.name === cause.name)?.prototype);
+    Object.defineProperty(last, "cause", { value, writable: true, configurable: true });
+    last = value;
+  }
+  return error;
 }
 
 function nearestClass(heir: object, classes: ErrorClasses): unknown {

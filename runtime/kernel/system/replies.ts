@@ -1,8 +1,8 @@
 /**
  * Request and reply. A request is an ordinary message with a {@link ReplyAddress}. Its reply is a message to the
- * instance that asked, whose payload is `{ value }` or `{ error, class? }`.
+ * instance that asked, whose payload is `{ value }` or `{ error, class?, causes? }`.
  */
-import { copyOfError, describeError, rejectionOf } from "./errors.ts";
+import { describeError, errorOfRejection, rejectionOf } from "./errors.ts";
 import type { DeployedAsk, DeployedRole, Deployment } from "./deployment.ts";
 import { targetOf, type Target } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
@@ -71,8 +71,9 @@ export function readReply(
       findProblem === undefined
         ? decodePayload(payload, shapes.reading)
         : decodeMessage(payload, shapes.reading, HEADROOM, true);
-    const { value, error, class: name } = reply as { readonly [property: string]: unknown };
-    if (error !== undefined) return { error: copyOfError(error, errors.get(name)) };
+    const parts = reply as { readonly [property: string]: unknown };
+    const { value, error } = parts;
+    if (error !== undefined) return { error: errorOfRejection(parts, errors) };
     problem = findProblem?.(value);
     if (problem === undefined) return { value };
   } catch (error) {

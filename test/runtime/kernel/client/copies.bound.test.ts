@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { Ask, Durable, Role } from "../../../../decorators/index.ts";
 import type { PayloadFact, ProtocolSchema } from "../../../../decorators/schema.ts";
 import { instances, system } from "../../../../runtime/index.ts";
-import { copyOfError, dataOfError } from "../../../../runtime/kernel/system/errors.ts";
+import { copyOfError, dataOfError, errorOfRejection, rejectionOf } from "../../../../runtime/kernel/system/errors.ts";
 import { start } from "../../../../runtime/loading/start.ts";
 import type { Remote } from "../../../../runtime/kernel/client/client.ts";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -169,4 +169,20 @@ it("omits the properties of an error that no message can carry", () => {
   const error = Object.assign(new Error("no", { cause: 1 }), { retry: get, dump: "x".repeat(2 ** 21), term: 2 });
   Object.defineProperty(error, "lazy", { get, enumerable: true });
   expect([dataOfError(error), get.mock.calls]).toEqual([{ name: "Error", message: "no", cause: 1, term: 2 }, []]);
+});
+
+describe("a rejection", () => {
+  const copied = (thrown: unknown): Error => errorOfRejection({ ...rejectionOf(thrown, new Map()) }, new Map());
+
+  it("keeps the chain of causes, and ends a cycle", () => {
+    const cause = new RangeError("inner");
+    const outer = new Error("outer", { cause });
+    cause.cause = outer;
+    expect(copied(outer).cause).toBeInstanceOf(RangeError);
+    expect(copied(outer)).toHaveProperty("cause.cause.message", "outer");
+  });
+
+  it("keeps the data of a thrown record", () => {
+    expect(Object.entries(copied({ code: 4, why: "x" }))).toEqual(Object.entries({ code: 4, why: "x" }));
+  });
 });

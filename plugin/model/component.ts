@@ -205,6 +205,8 @@ export interface SealedColumn {
   readonly order?: string;
   /** The column has the order of one field's entries, which the plan has given up. */
   readonly isConcatenated?: true;
+  /** That order is total only without NaN. */
+  readonly comparesNumbers?: true;
 }
 
 /** A portion of a role that runs in its own process, or in one process per partition. */
@@ -234,6 +236,8 @@ export interface Rewrite {
 
 /** The facts on which the proofs of a rewrite rely, besides the analysis of every role. */
 export interface Reliance {
+  /** Some proof takes the declared columns of an object for all of it. */
+  readonly onColumns: boolean;
   /** The roles about whose values a proof reasons, as it does about a maximum or a sorted list. */
   readonly onValuesOf: readonly string[];
 }

@@ -1,5 +1,5 @@
 /** Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that. */
-import type { Component, Reliance, Rewrite } from "../model/component.ts";
+import type { Component, Reliance, Rewrite, SealedColumn } from "../model/component.ts";
 import { functional } from "./decoupling/functional.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
@@ -18,15 +18,29 @@ const IGNORE_VALUES: ReadonlySet<string> = new Set(
 export function relianceOf({ roles }: Rewrite): Reliance | undefined {
   const all = roles.flatMap(({ components }) => components);
   if (all.length === roles.length && all.every(({ partitioning }) => partitioning === undefined)) return undefined;
-  // The proof of a sealed message also covers the code of its receivers.
-  const relying = all.some(seals)
-    ? all
-    : all.filter(({ proofs }) => proofs.some(({ rule }) => !IGNORE_VALUES.has(rule)));
-  return { onValuesOf: relying.map(({ role }) => role) };
+  const relying = all.filter(({ proofs }) => proofs.some(({ rule }) => !IGNORE_VALUES.has(rule)));
+  const seals = all.flatMap(sealsOf);
+  return {
+    onColumns: relying.length > 0 || seals.length > 0,
+    onValuesOf: [...relying.map(({ role }) => role), ...seals.flatMap(comparingRoles)],
+  };
 }
 
-function seals({ partitioning }: Component): boolean {
+interface SealedSend {
+  readonly sender: string;
+  /** `Role.handler`, or `reply`. */
+  readonly message: string;
+  readonly columns: readonly SealedColumn[];
+}
+
+function sealsOf({ role, partitioning }: Component): readonly SealedSend[] {
   return Object.values(partitioning?.replication?.handlers ?? {})
-    .flatMap(({ sends }) => Object.values(sends))
-    .some(({ kind }) => kind === "sealed");
+    .flatMap(({ sends }) => Object.entries(sends))
+    .flatMap(([message, send]) => (send.kind === "sealed" ? [{ sender: role, message, columns: send.columns }] : []));
+}
+
+/** The proof of a sealed message covers its receiver, which may take a maximum. That of a reply covers only its sort. */
+function comparingRoles({ sender, message, columns }: SealedSend): readonly string[] {
+  if (message !== "reply") return [sender, message.slice(0, message.indexOf("."))];
+  return columns.some(({ comparesNumbers }) => comparesNumbers) ? [sender] : [];
 }

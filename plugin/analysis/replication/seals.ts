@@ -86,7 +86,7 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
   const sorting = typeof byKey === "string" && sortsTexts(term, items, state) ? BY_TEXT : byKey;
   const ordered =
     typeof sorting === "object"
-      ? { column: { path, order: sorting.order }, sortedBy: sorting.sortedBy }
+      ? { column: { path, ...sorting.merge }, sortedBy: sorting.sortedBy }
       : { column, ...(sorting && { sortBlocker: sorting }) };
   const kind = comprehensionOf(term)?.kind ?? "array";
   if (kind === "array") {
@@ -110,7 +110,7 @@ function isOnePass(term: Term, { role, fields, isAnyOrder }: PartitionedState): 
   return fields.has(source.cell.field) && findStateField(role, source.cell.field)?.copying?.isMapOrSet === true;
 }
 
-const BY_TEXT = { order: "(a: string, b: string) => (a < b ? -1 : Number(a > b))", sortedBy: [] } as const;
+const BY_TEXT = { merge: { order: "(a: string, b: string) => (a < b ? -1 : Number(a > b))" }, sortedBy: [] } as const;
 
 /**
  * Tests for a list of strings in the default order. Two of them tie only if they are equal, so the order needs no key.
@@ -146,7 +146,7 @@ function orderOf(
   term: Term,
   item: EntryItem,
   state: PartitionedState,
-): { readonly order: string; readonly sortedBy: readonly Cell[] } | Seal["sortBlocker"] {
+): { readonly merge: Omit<SealedColumn, "path">; readonly sortedBy: readonly Cell[] } | Seal["sortBlocker"] {
   const [sorted = term, again] = sortOf(term) === undefined ? item.sorted : [];
   const sort = again === undefined ? sortOf(sorted) : undefined;
   if (sort === undefined) return undefined;
@@ -181,7 +181,10 @@ function orderOf(
   const type = typeText(columns);
   const sortedBy = order.flatMap((column) => (isKey(column.term) ? [] : cellsRead(column.term)));
   return {
-    order: `(a: ${type}, b: ${type}) => ${tests.join(" || ")}`,
+    merge: {
+      order: `(a: ${type}, b: ${type}) => ${tests.join(" || ")}`,
+      ...(columns.some((column) => column.type === "number") && { comparesNumbers: true }),
+    },
     sortedBy: sortedBy.filter((cell) => !isWhole(cell)),
   };
 }

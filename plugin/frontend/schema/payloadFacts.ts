@@ -27,7 +27,7 @@ function factsOf(role: Role, message: string, reliance: Reliance | undefined): r
   if (seesAllWrites && !variants.some(({ isPayloadChanged }) => isPayloadChanged)) facts.push("frozen");
   if (reliance === undefined) return facts;
   // Any role may relay a client's object to one whose proof takes the columns for all of it.
-  const mayReachProof = reliance.onValuesOf.length > 0 && !(isFollowed(role) && variants.every(usesOnlyPrimitives));
+  const mayReachProof = reliance.onColumns && !(isFollowed(role) && variants.every(usesOnlyPrimitives));
   if (mayReachProof || variants.some(({ isPayloadClosed }) => isPayloadClosed)) facts.push("closed");
   if (reliance.onValuesOf.includes(role.name)) facts.push("ordered");
   return facts;

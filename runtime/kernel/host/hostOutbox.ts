@@ -10,7 +10,7 @@ import type { Outbox, Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
-import { encodePayload } from "../wire/codec/payloadEncoder.ts";
+import { encodePayload, hasEncodedNaN } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Description } from "../wire/description.ts";
 import type { Outgoing } from "../wire/message.ts";
@@ -155,11 +155,13 @@ export class HostOutbox implements Outbox {
     const { name, internal } = handler;
     // Encoding may throw, so it runs even if another partition sends.
     const encoded = this.#encode(target, handler, payload);
+    // The receiver of a request rejects it with a reply. Any other message would seem to have failed in its handler.
+    const checksNaN = hasEncodedNaN() && handler.ask === undefined;
     const sending = this.#host.coordination?.sendingOf?.(target.role, handler.message);
     if (sending?.leaves === false) return;
     const { input } = handler;
     const { name: role, external } = this.#role;
-    const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded);
+    const problem = external ? input?.read(role, encoded).problem : input?.findServerProblem(role, encoded, checksNaN);
     if (problem !== undefined) return this.#reject(target, handler.message, problem);
     const unknownVariant = findVariantProblem(handler, payload);
     if (unknownVariant !== undefined) return this.#reject(target, handler.message, unknownVariant);

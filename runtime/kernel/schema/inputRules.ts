@@ -40,8 +40,12 @@ export class InputError extends Error {
 export interface InputRules {
   /** Returns the reason why the handler does not accept messages from a role. */
   findSenderProblem(role: string): string | undefined;
-  /** Returns the reason why the handler does not accept a server's message, which may have undeclared properties. */
-  findServerProblem(role: string, bytes: Uint8Array): string | undefined;
+  /**
+   * Returns the reason why the handler does not accept a server's message, which may have undeclared properties.
+   *
+   * @param checksNaN Also looks for a NaN that the plan excludes, and for an invalid date.
+   */
+  findServerProblem(role: string, bytes: Uint8Array, checksNaN: boolean): string | undefined;
   /** Decodes and validates the payload of a message from an external role. */
   read(
     role: string,
@@ -77,8 +81,8 @@ export function createInputRules(
   };
   return {
     findSenderProblem,
-    findServerProblem(sender, bytes) {
-      const problem = findSenderProblem(sender);
+    findServerProblem(sender, bytes, checksNaN) {
+      const problem = findSenderProblem(sender) ?? (checksNaN ? findDecodingProblem(bytes, shapes) : undefined);
       if (problem !== undefined || described?.unproven?.includes(sender) !== true) return problem;
       const mismatch = findMismatch(declared, decodePayload(bytes, shapes.reading), schema.definitions);
       return mismatch && printMismatch("payload", mismatch);
@@ -92,11 +96,24 @@ export function createInputRules(
         const mismatch = accepts?.(payload) === true ? undefined : validate(payload);
         return mismatch === undefined ? { payload } : { problem: printMismatch("payload", mismatch) };
       } catch (error) {
-        if (!(error instanceof PayloadError)) throw error;
-        return { problem: error.message.slice(0, LONGEST_PROBLEM).replace(/\.$/, "") };
+        return { problem: problemOf(error) };
       }
     },
   };
+}
+
+function findDecodingProblem(bytes: Uint8Array, { reading }: MessageShapes): string | undefined {
+  try {
+    decodeMessage(bytes, reading);
+    return undefined;
+  } catch (error) {
+    return problemOf(error);
+  }
+}
+
+function problemOf(error: unknown): string {
+  if (!(error instanceof PayloadError)) throw error;
+  return error.message.slice(0, LONGEST_PROBLEM).replace(/\.$/, "");
 }
 
 /** Generating code would slow down simulations, whose deployments see few messages. */

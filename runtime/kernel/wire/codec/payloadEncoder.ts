@@ -36,6 +36,7 @@ class Cursor {
   position = 0;
   busy = false;
   keepsNaN = false;
+  hasNaN = false;
 }
 
 // Encoding is synchronous and not reentrant, so one shared cursor avoids allocation. Returned bytes are never
@@ -67,10 +68,16 @@ export function encodePayload(payload: unknown, site?: EncodingSite): Uint8Array
   return new Uint8Array(out.buffer, out.start, out.position - out.start);
 }
 
+/** Tests whether the latest payload had NaN as a number, or as the time of a date. */
+export function hasEncodedNaN(): boolean {
+  return out.hasNaN;
+}
+
 function begin(keepsNaN = false): void {
   if (out.busy) throw new Error("An accessor in a payload sends a message or appends a record when it is read.");
   out.busy = true;
   out.keepsNaN = keepsNaN;
+  out.hasNaN = false;
   out.start = out.position;
 }
 
@@ -291,6 +298,7 @@ function writeNumber(value: number): void {
   }
   reserve(9);
   const { slab } = out;
+  out.hasNaN ||= Number.isNaN(value);
   if (Number.isNaN(value) && !out.keepsNaN) floatBytes.set(CANONICAL_NAN);
   else float[0] = value;
   slab[out.position++] = 0xfb;

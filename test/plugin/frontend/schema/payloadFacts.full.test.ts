@@ -52,5 +52,18 @@ it.each([
   const members = `private readonly rows = new Set<string>(); private readonly whole = new Map<string, Row>();
     @Ask() put(m: Row): Row { this.rows.add(m.id); ${keep} return m; }
     @Ask() list(): string[] { return [...this.rows].sort(); }`;
-  expect(factsOf(members, PARTITIONED)).toEqual(["frozen", ...closed, "ordered"]);
+  expect(factsOf(members, PARTITIONED)).toEqual(["frozen", ...closed]);
+});
+
+it.each([
+  ["this.rows.size", []],
+  ["[...this.rows].sort((a, b) => a - b)", ["Server.put", "Server.all"]],
+])("excludes NaN only from the role that compares numbers in %s", (reply, ordered) => {
+  const members = `private readonly rows = new Set<number>();
+    @On() put(m: { id: number }): void { this.rows.add(m.id); }
+    @Ask() all() { return ${reply}; }`;
+  const top = `@Role() export class Audit { @On() note(m: { mean: number }): void {} }`;
+  const { errors, schema } = checkFixture(serverFixture(members, PARTITIONED, top));
+  const excluding = Object.entries(schema?.payloads ?? {}).filter(([, facts]) => facts.includes("ordered"));
+  expect([errors, excluding.map(([name]) => name)]).toEqual([[], ordered]);
 });

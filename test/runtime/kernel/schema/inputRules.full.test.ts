@@ -66,6 +66,14 @@ describe.each(["as written", "rewritten"])("in the simulator, %s", (form) => {
     ]);
   });
 
+  it("reports a server's NaN that a proof excludes as a rejection, and runs no handler for it", () => {
+    const schema = { ...names.schema, payloads: { "Directory.changed": ["ordered"] } } as never;
+    const result = runScript({ ...names, schema }, form === "rewritten" ? { ...rewritten, schema } : undefined, [
+      ["a", "Names.claim", { name: "1", rank: NaN }],
+    ]);
+    expect(result.rejections).toEqual([expect.stringMatching(/^Directory.changed rejected .*payload.rank is NaN/)]);
+  });
+
   it("drops the message of a server that the handler does not name, and completes the activation", () => {
     const schema = JSON.parse(
       JSON.stringify(names.schema).replaceAll('"senders":["Names"]}', '"senders":["Directory"]}'),

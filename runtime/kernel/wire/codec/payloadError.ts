@@ -19,9 +19,7 @@ export function explainRefusal(payload: unknown): PayloadError {
 /** Builds the error for a message that contains NaN. */
 export function notANumber(payload: unknown): PayloadError {
   const path = findNaN(payload, "payload") ?? "payload";
-  return new PayloadError(
-    `${path} is NaN, which the plan excludes, because a proof compares this role's numbers. Send null, or omit it.`,
-  );
+  return new PayloadError(`${path} is NaN, which the proof of the plan excludes. Send null, or omit it.`);
 }
 
 /** Returns the path of the first NaN in a value that is itself at `path`. */

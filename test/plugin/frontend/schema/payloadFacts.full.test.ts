@@ -57,12 +57,13 @@ it.each([
 
 it.each([
   ["this.rows.size", []],
-  ["[...this.rows].sort((a, b) => a - b)", ["Server.put", "Server.all"]],
-])("excludes NaN only from the role that compares numbers in %s", (reply, ordered) => {
+  ["[...this.rows].sort((a, b) => a - b)", ["Front.add", "Server.put", "Server.all"]],
+])("excludes NaN only on the way to a comparison of numbers in %s", (reply, ordered) => {
   const members = `private readonly rows = new Set<number>();
     @On() put(m: { id: number }): void { this.rows.add(m.id); }
     @Ask() all() { return ${reply}; }`;
-  const top = `@Role() export class Audit { @On() note(m: { mean: number }): void {} }`;
+  const top = `@Role() export class Audit { @On() note(m: { mean: number }): void {} }
+    @Role() export class Front { private server = peer(() => Server); @Ask() add(m: { id: number }): void { this.server.put(m); } }`;
   const { errors, schema } = checkFixture(serverFixture(members, PARTITIONED, top));
   const excluding = Object.entries(schema?.payloads ?? {}).filter(([, facts]) => facts.includes("ordered"));
   expect([errors, excluding.map(([name]) => name)]).toEqual([[], ordered]);

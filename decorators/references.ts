@@ -151,9 +151,22 @@ export function self(): Self {
  * private readonly collector = component<LeaderCollector>("collector");
  * ```
  */
-export function component<C extends object>(name: string): Messages<C> {
-  return currentBinding("component").component(name) as Messages<C>;
+export function component<C extends object>(name: string): Forwards<C> {
+  return currentBinding("component").component(name) as Forwards<C>;
 }
+
+/**
+ * A forward has the type of the code that it replaces. For a wait, `runHere` has the same outcome without a forward.
+ *
+ * @inline
+ */
+type Forwards<C> = {
+  readonly [K in keyof C]: C[K] extends (...parameters: infer P) => infer Result
+    ? [Result] extends [PromiseLike<unknown>]
+      ? (locals?: P[0], runHere?: (locals: P[0]) => Result) => Result
+      : (...values: Arguments<P>) => Result
+    : never;
+};
 
 /**
  * Returns the means to store a request's right to reply, and to use it in another component. Only generated code calls

@@ -48,7 +48,7 @@ export { createCounters, type Guard } from "./kernel/host/hostOptions.ts";
 export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./kernel/system/replies.ts";
 export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";
-export type { InputKind, InputSource, InputValues } from "./kernel/scope/inputs.ts";
+export type { InputKind, InputSource, InputValues, Named } from "./kernel/scope/inputs.ts";
 export { OwnershipError } from "./kernel/host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./network/process/tcpRuntime.ts";
 export { NodeProcess, nodeShapeOf } from "./network/process/nodeProcess.ts";

@@ -6,8 +6,16 @@ import type { Access, LocalUse, ThrowSite, ValueFacts, VariableFacts } from "../
 import type { Span } from "../model/span.ts";
 import type { Slot } from "./ir/ir.ts";
 
+/** A point of the analysed execution. */
+interface Moment {
+  /** Increases in program order. */
+  readonly index: number;
+  /** The number of `await`s that may precede it, in its function and the callers. A deferred callback follows one. */
+  readonly awaits: number;
+}
+
 /** One execution of a statement or function. A loop's body appears once, and an unreachable statement not at all. */
-export interface Trace {
+export interface Trace extends Moment {
   readonly kind: "statement" | "call";
   /** The statement, the operand of a `return`, or the called function. */
   readonly span: Span;
@@ -46,18 +54,24 @@ export interface TracedVariable extends VariableFacts {
   readonly creations: NonNullable<LocalUse["creations"]>;
 }
 
-export type TraceEvent = {
+export type TraceEvent = Moment & {
   /** The call sites in user code, outermost first, followed by the expression that caused the event. */
   readonly stack: readonly Span[];
 } & (
-  | { readonly kind: "effect"; readonly id: number }
-  | { readonly kind: "read"; readonly access: Access }
-  | { readonly kind: "throw"; readonly site: ThrowSite }
-  | { readonly kind: "comparison"; readonly span: Span }
-  /**
-   * A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call.
-   */
-  | { readonly kind: "mutation"; readonly isOuter: boolean }
-  /** Anything else that is not known to be without consequence, such as a loop that may not end. */
-  | { readonly kind: "other" }
-);
+    | { readonly kind: "effect"; readonly id: number }
+    | { readonly kind: "read"; readonly access: Access }
+    | { readonly kind: "throw"; readonly site: ThrowSite }
+    | { readonly kind: "comparison"; readonly span: Span }
+    /**
+     * A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call.
+     */
+    | { readonly kind: "mutation"; readonly isOuter: boolean }
+    /** A request has been sent, or a timer started. */
+    | { readonly kind: "continues" }
+    /** A write to an object without a known path, such as a local that a continuation holds. */
+    | { readonly kind: "write" }
+    /** A recursive or stored function, whose accesses the trace does not list here. */
+    | { readonly kind: "hidden" }
+    /** Anything else that is not known to be without consequence, such as a loop that may not end. */
+    | { readonly kind: "other" }
+  );

@@ -1,5 +1,5 @@
 /** Describes the components that a plan produces, and their proofs, as plain JSON. */
-import type { Component, Forward, Rewrite, RoutingKey } from "../model/component.ts";
+import { rotates, type Component, type Forward, type Rewrite, type RoutingKey } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 
 export type PlannedRole = { readonly role: string; readonly components: readonly PlannedComponent[] };
@@ -38,7 +38,7 @@ function describeComponent(component: Component): PlannedComponent {
     forwards: forwards.map(describeForward),
     partitions: partitioning?.partitions ?? 1,
     keys: Object.entries(partitioning?.keys ?? {}).map(
-      ([message, key]) => `${message} by ${printKey(key, partitioning?.draws?.[message]?.rotates)}`,
+      ([message, key]) => `${message} by ${printKey(key, rotates(component, message))}`,
     ),
     partitionedFields: Object.keys(partitioning?.positions ?? {}),
     replicatedFields: partitioning?.replication?.fields ?? [],
@@ -47,13 +47,13 @@ function describeComponent(component: Component): PlannedComponent {
   };
 }
 
-function describeForward({ name, handler, from }: Forward): string {
-  return `${name} (a fragment of ${handler}, forwarded from ${from})`;
+function describeForward({ name, handler, from, handOff }: Forward): string {
+  return `${name} (a ${handOff?.kind ?? "fragment"} of ${handler}, forwarded from ${from})`;
 }
 
 /** Prints a routing key: `id`, `(tenant, user)`, `from.id`. */
-export function printKey(key: RoutingKey, rotates = false): string {
+export function printKey(key: RoutingKey, isRotating = false): string {
   const segments = key.map((segment) => printKeySegment(segment));
-  if (segments.length === 0) return rotates ? "no key (partitions in turn)" : "no key (first partition)";
+  if (segments.length === 0) return isRotating ? "no key (partitions in turn)" : "no key (first partition)";
   return segments.length === 1 ? segments.join() : `(${segments.join(", ")})`;
 }

@@ -605,6 +605,13 @@ const entries = {
     label: "this is forwarded once per receiver",
     help: "give the sends a loop of their own, so that the whole loop moves.",
   },
+  RVN265: {
+    name: "no-hand-off",
+    severity: "error",
+    group: "decoupling",
+    label: "this would move with the send",
+    help: "use the state before the requests, or after the `await` that collects their replies.",
+  },
   RVN301: {
     name: "state-without-key",
     severity: "error",

@@ -65,7 +65,15 @@ export interface Forward {
   readonly logged?: true;
   /** The entries that this forward writes and that parked messages may await. @defaultValue none */
   readonly wakes?: readonly AwaitedEntry[];
+  /** Present if the code moves with its continuations. All reads of state then stay upstream. */
+  readonly handOff?: HandOff;
 }
+
+export type HandOff =
+  /** `replies` names the `@Ask` method whose request the tail answers. */
+  | { readonly kind: "tail"; readonly replies?: string }
+  /** `deciding` names the forwarded values that may decide whether the promise settles at once. */
+  | { readonly kind: "wait"; readonly promise: Span; readonly deciding: readonly string[] };
 
 /**
  * The entry `field[key]` of a map or set that a parked message awaits. The key is a function of the message's columns.
@@ -250,4 +258,13 @@ export function columnsOf(segment: KeySegment): readonly (readonly string[])[] {
 
 export function usesSender(segment: KeySegment): boolean {
   return segment.kind === "sender" || (segment.kind === "applied" && segment.args.some(usesSender));
+}
+
+/** Tests whether the senders of a message or a forward take the partitions in turn. */
+export function rotates(
+  { partitioning, forwards }: Pick<Component, "partitioning" | "forwards">,
+  name: string,
+): boolean {
+  const isHandOff = forwards.some((one) => one.name === name && one.handOff !== undefined);
+  return isHandOff ? partitioning?.keys[name]?.length === 0 : partitioning?.draws?.[name]?.rotates === true;
 }

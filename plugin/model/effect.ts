@@ -235,6 +235,44 @@ export interface Region {
   readonly mutations: readonly Span[];
   /** Comparisons of objects by identity, which serialization does not preserve. */
   readonly comparisons: readonly Span[];
+  /** Only for the body of a handler with continuations. @defaultValue none */
+  readonly cuts?: readonly Cut[];
+}
+
+/** Code around a send that could move with its continuations. See rules/decoupling/handOff.ts. */
+export interface Cut {
+  /** The outcome of a tail is that of the handler, or is ignored. That of a wait is returned. */
+  readonly outcome: "handler" | "ignored" | "returned";
+  readonly span: Span;
+  readonly method: string;
+  readonly statements: readonly Span[];
+  /** The expression with which a wait ends. The rest of its statement stays. */
+  readonly promise?: Span;
+  readonly effects: readonly number[];
+  /** The reads and the uses of `this`, in helpers too, apart from `hoisted`. A use without a name may be of any member. */
+  readonly reads: readonly Access[];
+  readonly members: readonly { readonly name?: string; readonly span: Span }[];
+  readonly live: readonly LocalUse[];
+  readonly hoisted: readonly Operand[];
+  /** The occurrences of `live` and `hoisted` that may decide whether a wait settles in its first activation. */
+  readonly deciding: readonly Span[];
+  readonly obstacle: CutObstacle | undefined;
+}
+
+/** The reason why a cut cannot move. rules/decoupling/refusals/cutRefusals.ts explains each kind. */
+export interface CutObstacle {
+  readonly kind:
+    | "state"
+    | "input"
+    | "variable"
+    | "hidden"
+    | "shared"
+    | "moved"
+    | "late send"
+    | "may not suspend"
+    | "outcome"
+    | "changing outcome";
+  readonly span: Span;
 }
 
 /** Where a statement stands in its function. */
@@ -267,9 +305,21 @@ export interface ValueFacts {
   readonly node?: { readonly field?: string };
   /** A noun phrase, such as "a function". Absent if the value's objects survive the codec unchanged. */
   readonly unserializable?: string;
+  /** Some code compares an object in it by identity, or changes one that the state or a continuation can reach. */
+  readonly isChangeable?: true;
+  /** It may be too deep to encode. */
+  readonly mayBeDeep?: true;
+  /**
+   * How the value, or that of a promise, differs from unchanging data and errors. With `changes`, code writes only to
+   * the outermost object.
+   */
+  readonly asOutcome?: (typeof OUTCOME_HAZARDS)[number];
   /** The state fields that own an object in it. A send or a loop over the value reads them. @defaultValue none */
   readonly state?: readonly string[];
 }
+
+/** The worst comes first. */
+const OUTCOME_HAZARDS = ["uncopyable", "changes inside", "changes"] as const;
 
 /** The facts about a value that the trace does not describe. */
 export const UNKNOWN: ValueFacts = {
@@ -277,6 +327,7 @@ export const UNKNOWN: ValueFacts = {
   received: false,
   flat: false,
   unserializable: "a value that the analysis cannot follow",
+  asOutcome: "uncopyable",
 };
 
 /** A variable at the entry of a statement. */
@@ -383,7 +434,11 @@ export function joinValues(values: readonly ValueFacts[]): ValueFacts {
   const isNode = node !== undefined && values.every((one) => one.node !== undefined && one.node.field === node.field);
   const unserializable = values.find((one) => one.unserializable !== undefined)?.unserializable;
   const state = [...new Set(values.flatMap((one) => one.state ?? []))];
+  const asOutcome = OUTCOME_HAZARDS.find((hazard) => values.some((one) => one.asOutcome === hazard));
   return {
+    ...(values.some(({ isChangeable }) => isChangeable) && { isChangeable: true }),
+    ...(values.some(({ mayBeDeep }) => mayBeDeep) && { mayBeDeep: true }),
+    ...(asOutcome && { asOutcome }),
     primitive: objects.length === 0,
     received: objects.every(({ received }) => received),
     flat: objects.every(({ flat }) => flat),

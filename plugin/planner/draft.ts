@@ -89,6 +89,7 @@ export function nameForwards(
         effects,
         live,
         hoisted,
+        ...(slice.handOff && { handOff: slice.handOff }),
         ...(references.length === 0 ? {} : { references }),
         ...(channel === undefined ? {} : { channel }),
         ...(above === undefined ? {} : { above }),

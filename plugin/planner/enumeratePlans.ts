@@ -173,8 +173,9 @@ export function named(protocol: Protocol, role: Role, candidates: readonly Candi
     name.startsWith(role.name) ? [name.slice(role.name.length)] : [],
   );
   const taken = new Set(["main", "coordinator", ...suffixes.map((one) => one.charAt(0).toLowerCase() + one.slice(1))]);
-  const requests = candidates.map(({ step: { moves, hold } }) => {
-    const name = freshName(namesFor(protocol, role, moves), taken);
+  const requests = candidates.map(({ step: { moves, hold }, component }) => {
+    const hasCuts = component?.forwards.some(({ handOff }) => handOff !== undefined) === true;
+    const name = freshName([...(hasCuts ? ["proxy"] : []), ...namesFor(protocol, role, moves)], taken);
     taken.add(name);
     return { name, moves, ...(hold && { hold }) };
   });

@@ -12,9 +12,11 @@ import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Handler, type Role } from "../model/protocol.ts";
 import { forceBorrowing } from "../rules/partitioning/borrowing.ts";
+import { cutFragments } from "../rules/decoupling/handOff.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
 import {
   statefulFragments,
+  continuingFragments,
   type DecouplingStep,
   type HandlerSlice,
   type MovedFragment,
@@ -27,11 +29,14 @@ export function forceStep(step: DecouplingStep): readonly HandlerSlice[] {
   const stateful = statefulFragments(step);
   const [main] = step.others;
   return [
-    ...step.fragments.flatMap((fragment) =>
-      forceSlices(protocol, role, fragment, step.owned).map((one): HandlerSlice =>
-        stateful.includes(fragment) ? { ...one, channel: "repeatable" } : one,
+    ...cutFragments(step).slices,
+    ...step.fragments
+      .filter((fragment) => !continuingFragments(step).includes(fragment))
+      .flatMap((fragment) =>
+        forceSlices(protocol, role, fragment, step.owned).map((one): HandlerSlice =>
+          stateful.includes(fragment) ? { ...one, channel: "repeatable" } : one,
+        ),
       ),
-    ),
     ...step.returned.flatMap((fragment) =>
       forceSlices(protocol, role, fragment).map((one): HandlerSlice => ({
         ...one,

@@ -1,6 +1,7 @@
 /** Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that. */
 import type { Component, Reliance, Rewrite, SealedColumn } from "../model/component.ts";
 import { functional } from "./decoupling/functional.ts";
+import { handOff } from "./decoupling/handOff.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
@@ -9,7 +10,7 @@ import { compositionRules } from "./rules.ts";
 
 /** These rules argue from accesses and keys alone. NaN is a key like any other, for a `Map` and for routing. */
 const IGNORE_VALUES: ReadonlySet<string> = new Set(
-  [mutuallyIndependent, functional, coHashing, dependencies, partialPartitioning, ...compositionRules].map(
+  [mutuallyIndependent, functional, handOff, coHashing, dependencies, partialPartitioning, ...compositionRules].map(
     ({ name }) => name,
   ),
 );

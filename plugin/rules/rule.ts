@@ -6,7 +6,8 @@ import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { ForwardedSlice, PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Channel, Component, Forward, Partitioning, Proof, AwaitedEntry } from "../model/component.ts";
-import type { Protocol, Role } from "../model/protocol.ts";
+import { usesScheduler } from "../model/effect.ts";
+import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 
@@ -85,6 +86,8 @@ export type Obligation =
   | "whole handlers"
   /** Stateless sends that move out of their handler. */
   | "sends"
+  /** Sends that move together with the code that waits for their replies. */
+  | "continuations"
   /** Effects on the new component's state, from handlers that enter at another component. */
   | "forwarded state"
   /** Effects on another component's state, from handlers of the new component. */
@@ -124,8 +127,16 @@ export function statefulFragments({ fragments, owned }: DecouplingStep): readonl
 }
 
 /** Returns the fragments that only send, using forwarded values. */
-export function statelessFragments({ fragments, owned }: DecouplingStep): readonly MovedFragment[] {
-  return fragments.filter(({ field }) => field === undefined || !owned.includes(field));
+export function statelessFragments(step: DecouplingStep): readonly MovedFragment[] {
+  const others = [...statefulFragments(step), ...continuingFragments(step)];
+  return step.fragments.filter((fragment) => !others.includes(fragment));
+}
+
+/** Returns the requested sends of handlers that have requests or timers. */
+export function continuingFragments({ fragments, role }: DecouplingStep): readonly MovedFragment[] {
+  return fragments.filter(
+    ({ field, handler }) => field === undefined && usesScheduler(findHandler(role, handler)?.body),
+  );
 }
 
 /** A step that partitions a component into several instances. */

@@ -17,6 +17,7 @@ import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
 import type { CompositionRule, DecouplingRule, PartitioningRule } from "./rule.ts";
 import { stateMachine } from "./decoupling/stateMachine.ts";
 import { durableHelpers } from "./composition/durableHelpers.ts";
+import { handOff } from "./decoupling/handOff.ts";
 import { handOver } from "./decoupling/handOver.ts";
 import { sharedForwards } from "./composition/sharedForwards.ts";
 import { loggedForwards } from "./composition/loggedForwards.ts";
@@ -25,6 +26,7 @@ import { loggedForwards } from "./composition/loggedForwards.ts";
 export const decouplingRules: readonly DecouplingRule[] = [
   mutuallyIndependent,
   functional,
+  handOff,
   monotonic,
   stateMachine,
   handOver,

@@ -12,6 +12,7 @@ import { HeldState } from "./heldState.ts";
 import { HostedPromise } from "./hostedPromise.ts";
 import { ASYNC_GLOBALS } from "./hostedTimers.ts";
 import { bindPort, openPorts } from "./ports.ts";
+import { Waits } from "./waits.ts";
 
 /** The deadline of a request that waits for its reply. */
 interface Pending extends Alarm {
@@ -21,6 +22,8 @@ interface Pending extends Alarm {
 }
 
 class HostScheduler extends Continuations implements Scheduler {
+  readonly waits = new Waits(this);
+
   hold(tracker: StateTracker, log: ContainerLog | undefined): HeldState {
     return (this.held = new HeldState(tracker, log));
   }
@@ -33,7 +36,11 @@ class HostScheduler extends Continuations implements Scheduler {
     return HostedPromise.stateOf(promise) === "rejected";
   }
 
-  beginRequest(ask: DeployedAsk, asked: LogicalAddress): readonly [id: string, reply: HostedPromise] {
+  beginRequest(
+    ask: DeployedAsk,
+    asked: LogicalAddress,
+    payload?: Uint8Array,
+  ): readonly [id: string, reply: HostedPromise] {
     const { promise, resolve, reject } = HostedPromise.withResolvers();
     const { deadline: milliseconds, message } = ask;
     const ring = (): void => {
@@ -42,14 +49,15 @@ class HostScheduler extends Continuations implements Scheduler {
     };
     const settle = (outcome: Outcome): void => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value));
     const handler = deadlineHandler(message);
-    const key = this.inputs.name();
+    const key = this.inputs.name("name", [asked.id, message, payload]);
     const pending: Pending = { handler, key, origin: this.origin, milliseconds, ring, ask, asked, settle };
     this.arm(pending);
     return [key, promise];
   }
 
-  receiveReply(message: string, { from, payload, ask }: Incoming): void {
+  receiveReply(message: string, { from, payload, ask, stamp }: Incoming): void {
     if (ask === undefined) return;
+    if (stamp !== undefined) return this.waits.end(ask.id, payload); // Only a sibling can stamp a message.
     const pending = this.find(ask.id) as Partial<Pending> | undefined;
     const isAsked =
       pending?.ask?.message === message && pending.asked?.role === from.role && pending.asked.id === from.id;

@@ -99,7 +99,7 @@ export class Continuations {
   #origin: Origin | undefined;
   #ran: Origin[] = [];
   #jobs: (readonly [Origin, () => void])[] = [];
-  #rejections: (() => { readonly error: unknown } | undefined)[] = [];
+  #checks: (() => void)[] = [];
   #failures: unknown[] = [];
   #undo: (() => unknown)[] = [];
   /** The new timers whose captured variables are known. */
@@ -165,10 +165,10 @@ export class Continuations {
     this.enqueue(this.origin, job);
   }
 
-  /** Registers a rejected promise, which counts as a failure unless it is handled before the activation ends. */
-  watchRejection(findUnhandled: () => { readonly error: unknown } | undefined): void {
+  /** Registers a look at a promise for the end of the activation, when all of its reactions have run. */
+  onCommit(check: () => void): void {
     this.isUsed = true;
-    this.#rejections.push(findUnhandled);
+    this.#checks.push(check);
   }
 
   /** Counts an error that undoes nothing. */
@@ -242,10 +242,7 @@ export class Continuations {
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
     this.#warnIfSlow();
     if (this.#clockChanges.length > 0) this.postponeTimers()();
-    for (const findUnhandled of this.#rejections) {
-      const unhandled = findUnhandled();
-      if (unhandled !== undefined) this.#failures.push(unhandled.error);
-    }
+    for (const check of this.#checks) check();
     this.wasSuspended ||= this.#ran.some(({ pending, mayRevive }) => pending > 0 || mayRevive);
     this.wasUsed ||= this.isUsed;
     for (const [alarm, captures] of this.#described) this.#detach(alarm, captures);
@@ -296,7 +293,7 @@ export class Continuations {
     this.isUsed = this.hasResumed = false;
     this.#origin = undefined;
     if (this.#described.length > 0) this.#described.length = 0;
-    [this.#ran, this.#jobs, this.#rejections, this.#failures] = [[], [], [], []];
+    [this.#ran, this.#jobs, this.#checks, this.#failures] = [[], [], [], []];
     [this.#undo, this.#clockChanges] = [[], []];
   }
 

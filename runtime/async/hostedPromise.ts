@@ -184,12 +184,12 @@ export class HostedPromise {
     this.#reactions = undefined;
     if (host.visit(this.#origin))
       host.onRollback(() => ([this.#state, this.#value, this.#reactions] = ["pending", undefined, reactions]));
-    if (state === "rejected" && !this.#isHandled) host.watchRejection(this.#findUnhandled.bind(this));
+    if (state === "rejected" && !this.#isHandled) host.onCommit(this.#failIfUnhandled.bind(this));
     if (reactions !== undefined) for (const reaction of reactions) this.#enqueue(reaction);
   }
 
-  #findUnhandled(): { readonly error: unknown } | undefined {
-    return this.#isHandled ? undefined : { error: this.#value };
+  #failIfUnhandled(): void {
+    if (!this.#isHandled) this.#host.fail(this.#value);
   }
 
   #enqueue({ origin, onFulfilled, onRejected, derived }: Reaction): void {

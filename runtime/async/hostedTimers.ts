@@ -35,7 +35,7 @@ class Timeout {
     };
     const key = host.initial
       ? host.initial.add(repeats ? { milliseconds, callback: tick } : undefined)
-      : host.inputs.name();
+      : host.inputs.name("name", [milliseconds]);
     this.#isIdle = key === undefined;
     this.#alarm = { handler: timerHandler(origin.handler), key: key ?? "", origin, milliseconds, ring };
     if (!this.#isIdle) host.arm(this.#alarm, args.length === 0 ? capturesOf.get(callback) : undefined);

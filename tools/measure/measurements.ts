@@ -170,6 +170,8 @@ export interface Traffic {
   readonly messages: number;
   readonly bytes: number;
   readonly nodes: number;
+  /** Each of the messages has a deadline, and gets a reply. */
+  readonly areRequests?: true;
   /** Pairs of a column of the received message and a column of the sent one that were always equal. */
   readonly copies: readonly Copy[];
 }

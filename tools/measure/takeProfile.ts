@@ -122,6 +122,7 @@ type Value = HotValue[0];
 type Occurrences = Map<Value, { count: number; readonly first: number; last: number }>;
 
 class HandlerCounts {
+  readonly requests = new Set<string>();
   readonly totals = { activations: 0, keyed: 0, bytes: 0, timers: 0, records: 0 };
   readonly senders = new Map<string, Set<string>>();
   readonly sends = new Map<string, { messages: number; bytes: number; readonly nodes: Set<string> }>();
@@ -190,9 +191,10 @@ class Counter implements Probe {
       add(counts.operations, field, 1);
       effects.add(`${isWrite ? "write" : "read"} ${field}`);
     }
-    for (const { destination, handler, payload } of this.#sent) {
+    for (const { destination, handler, payload, ask } of this.#sent) {
       const message = `${destination.role}.${handler}`;
       const traffic = entry(counts.sends, message, () => ({ messages: 0, bytes: 0, nodes: new Set<string>() }));
+      if (ask !== undefined && resumptionOf(handler) === undefined) counts.requests.add(message);
       traffic.messages++;
       traffic.bytes += payload.length;
       traffic.nodes.add(destination.id);
@@ -229,6 +231,7 @@ class Counter implements Probe {
           messages: per(one.messages),
           bytes: per(one.bytes),
           nodes: one.nodes.size,
+          ...(counts.requests.has(message) && { areRequests: true as const }),
           copies: counts.copies.get(message) ?? [],
         })),
         operations: record(counts.operations, per),

@@ -7,8 +7,8 @@
  * handler, the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
  */
 import { describeFragments, type Fragment } from "../../plugin/internal.ts";
-import { type Component, findHandler, type Role } from "../../plugin/model/index.ts";
-import { partitionOf } from "../../runtime/index.ts";
+import { type Component, findHandler, type Role, rotates } from "../../plugin/model/index.ts";
+import { CONTINUATIONS, partitionOf, replyHandler } from "../../runtime/index.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, RoleProfile } from "../measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 
@@ -182,7 +182,7 @@ function priceFragments(
   fragments: readonly Fragment[],
   calibration: Calibration,
 ): readonly Priced[] {
-  const [entry, ...moved] = fragments;
+  const [entry] = fragments;
   if (entry === undefined) return [];
   const received = Object.keys(handler.senders).length > 0 ? handler.activations : 0;
   // The entry gets whatever the analysis attributes to no fragment, such as the effects of opaque code.
@@ -190,21 +190,30 @@ function priceFragments(
     const having = fragments.filter(has);
     return having.length === 0 ? Number(fragment === entry) : Number(has(fragment)) / having.length;
   };
+  // The replies to a request, its deadline and its continuations are where the request is.
+  const requestsOf = (fragment: Fragment): number =>
+    total(Object.entries(handler.sends), ([message, traffic]) =>
+      traffic.areRequests ? traffic.messages * shareOfSend(fragments, fragment, message) : 0,
+    );
+  const requests = total(fragments, requestsOf);
+  const replies = Math.min(received, requests);
   const counted = fragments.map((fragment) => {
     const sends = Object.entries(handler.sends).map(([message, traffic]) => {
-      const share =
-        fragment === entry ? 1 - total(moved, (one) => one.sends[message] ?? 0) : (fragment.sends[message] ?? 0);
+      const share = shareOfSend(fragments, fragment, message);
       return { message, nodes: traffic.nodes, messages: traffic.messages * share, bytes: traffic.bytes * share };
     });
     const sent = total(sends, (one) => one.messages);
-    const messages = sent + (fragment === entry ? received : 0);
+    const waiting = requests === 0 ? undefined : requestsOf(fragment) / requests;
+    const messages = sent + (fragment === entry ? received - replies : 0) + replies * (waiting ?? 0);
     const bytes = total(sends, (one) => one.bytes) + (fragment === entry ? handler.bytes : 0);
     const operations = total(
       Object.entries(handler.operations),
-      ([field, count]) => count * shareOf(fragment, (one) => one.writes.includes(field)),
+      ([field, count]) =>
+        count *
+        ((field === CONTINUATIONS ? waiting : undefined) ?? shareOf(fragment, (one) => one.writes.includes(field))),
     );
     const records = handler.records * shareOf(fragment, (one) => one.logs);
-    const timers = handler.timers * shareOf(fragment, (one) => one.setsTimers);
+    const timers = handler.timers * (waiting ?? shareOf(fragment, (one) => one.setsTimers));
     const price =
       inHost(messages, bytes, calibration) +
       cost({ stateOperation: operations, timer: timers, record: records }, calibration);
@@ -218,6 +227,7 @@ function priceFragments(
     const size = Math.max(handler.bytes / handler.activations, messages === 0 ? 0 : bytes / messages);
     const once =
       inHost(activations, activations * size, calibration) + inTransport(activations, activations * size, calibration);
+    if (fragment.forward.handOff?.kind === "wait") return 2 * once * STATEFUL;
     return fragment.forward.channel === undefined ? once : once * STATEFUL;
   };
   return counted.map((one) => {
@@ -240,10 +250,28 @@ function priceFragments(
   });
 }
 
+/** Returns a fragment's share of the messages of one kind. The first fragment sends those that no other does. */
+function shareOfSend([entry, ...moved]: readonly Fragment[], fragment: Fragment, message: string): number {
+  const shareOf = ({ sends, forward }: Fragment): number => {
+    const answered = forward?.handOff?.kind === "tail" ? forward.handOff.replies : undefined;
+    return sends[message] ?? Number(answered !== undefined && message.endsWith(`.${replyHandler(answered)}`));
+  };
+  const ofMoved = total(moved, shareOf);
+  return fragment === entry ? Math.max(0, 1 - ofMoved) : shareOf(fragment) / Math.max(1, ofMoved);
+}
+
 /** Estimates how often a fragment runs, from the effects that it contains. */
 function activationsOf(handler: HandlerProfile, fragment: Fragment, sent: number): number {
   const { forward, isRepeated, sends, writes, reads } = fragment;
   if (forward === undefined) return handler.activations;
+  // The later sends of a cut happen in its continuations.
+  if (forward.handOff !== undefined)
+    return activationsWith(
+      handler,
+      Object.keys(sends)
+        .slice(0, 1)
+        .map((message) => `send ${message}`),
+    );
   // The sender suppresses a forward with a bound unless it would change the state.
   const tested =
     forward.channel === undefined || forward.above !== undefined ? [] : reads.filter((field) => writes.includes(field));
@@ -310,7 +338,7 @@ function columnsOf(segment: RoutingKey[number]): readonly string[] {
 function spreadOf(component: Component, { fragment, handler }: Priced): Spread {
   const key = keyOf(component, fragment);
   // A handler that draws its key runs on the partitions in turn.
-  if (key === undefined) return component.partitioning?.draws?.[fragment.handler]?.rotates === true ? EVEN : FIRST;
+  if (key === undefined) return rotates(component, fragment.forward?.name ?? fragment.handler) ? EVEN : FIRST;
   const values = key.flatMap(columnsOf).map((column) => hotValues(handler, column) ?? []);
   if (key.length === 1 && key[0]?.kind !== "applied") return { kind: "keys", hot: values[0] ?? [] };
   return { kind: "hottest", share: Math.min(1, ...values.map((hot) => hot[0]?.[1] ?? 0)) };

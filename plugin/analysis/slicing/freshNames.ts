@@ -38,7 +38,7 @@ export function operandName(operand: Pick<Operand, "reads">): string {
  * @param captured The variables that the slice captures under their own names.
  */
 export function nameOperands(
-  context: SliceContext,
+  context: Pick<SliceContext, "handler" | "taken">,
   region: Region,
   operands: readonly Operand[],
   captured: readonly LocalUse[],

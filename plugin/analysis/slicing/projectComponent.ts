@@ -21,7 +21,7 @@ import { forwardedColumns, withForwardedColumns, type ForwardedColumn } from "./
 /** A slice of the named handler. */
 export interface PlacedSlice {
   readonly handler: string;
-  readonly slice: Pick<Slice, "region" | "effects" | "live" | "references" | "hoisted">;
+  readonly slice: Pick<Slice, "region" | "effects" | "live" | "references" | "hoisted" | "handOff">;
 }
 
 export interface ForwardedSlice extends PlacedSlice {
@@ -43,7 +43,10 @@ export function projectComponent(role: Role, code: ComponentCode): Role {
     .map((handler) =>
       withoutSlices(
         handler,
-        code.left.filter((left) => left.handler === handler.name).map(({ slice }) => slice),
+        // A cut takes no access with it, and its sends may still happen here.
+        code.left
+          .filter((left) => left.handler === handler.name && left.slice.handOff === undefined)
+          .map(({ slice }) => slice),
       ),
     );
   const forwarded = code.forwarded.flatMap(({ name, handler, slice }) => {
@@ -130,7 +133,9 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
   const { region } = slice;
   const reads = findReads(body, slice);
   const done = withForgetting(body, slice.effects);
-  const here = body.reads.filter((read) => reads.all.has(read) || isInForgetCondition(body, done, read));
+  const here = (slice.handOff === undefined ? body.reads : []).filter(
+    (read) => reads.all.has(read) || isInForgetCondition(body, done, read),
+  );
   const view = forwardedView(body, slice, here, forwardedColumns(handler, slice));
   const places = spansOf(region);
   const isInside = (span: Span): boolean => places.some((place) => contains(place, span));

@@ -1,5 +1,5 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
-import type { Reference } from "../../model/component.ts";
+import type { HandOff, Reference } from "../../model/component.ts";
 import type {
   Access,
   Effect,
@@ -24,6 +24,7 @@ export interface Slice {
   readonly references: readonly Reference[];
   /** The expressions that are evaluated upstream, in source order, whenever the original would have evaluated them. */
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
+  readonly handOff?: HandOff;
 }
 
 /** The reason why a statement cannot move. */

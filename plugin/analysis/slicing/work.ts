@@ -36,8 +36,10 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
     const forwards = leaving.filter(
       (one) => one.handler === handler && (slice === undefined || contains(slice.region, one.region)),
     );
+    // The head of a wait may run it too.
+    const gone = forwards.filter(({ handOff }) => handOff?.kind !== "wait");
     const effects = body.effects.filter(
-      ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((one) => one.effects.includes(id)),
+      ({ id }) => (slice?.effects.includes(id) ?? true) && !gone.some((one) => one.effects.includes(id)),
     );
     const reads = without(
       slice === undefined ? body.root.reads : readsOf(body, slice),
@@ -58,7 +60,8 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
 }
 
 /** Lists the reads that the receiver of a forward performs. */
-function readsOf({ root }: HandlerBody, { region, hoisted }: Forward): readonly Access[] {
+function readsOf({ root }: HandlerBody, { region, hoisted, handOff }: Forward): readonly Access[] {
+  if (handOff !== undefined) return [];
   return without(
     regionsIn(root, region).flatMap(({ reads }) => reads),
     hoisted.flatMap(({ operand }) => operand.reads),

@@ -341,3 +341,8 @@ export function isRepeated({ origin, flags }: HeapObject): boolean {
 export function isComputed({ flags }: HeapObject): boolean {
   return flags.has("parsed") || flags.has("borrowed");
 }
+
+/** Tests whether the objects of one description may be nested in each other. */
+export function isNested(object: HeapObject): boolean {
+  return reachable([object.elements, ...object.properties.values()].flatMap(({ objects }) => objects)).has(object);
+}

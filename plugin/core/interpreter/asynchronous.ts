@@ -103,6 +103,7 @@ export function callResolver(
 
 function resolveWith(run: Activation, target: HeapObject, compute: () => Value): void {
   const mark = run.mark();
+  const { awaits } = run;
   attempt(
     run,
     () => {
@@ -112,6 +113,7 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
     },
     (caught) => settle(run, target, caught, true),
   );
+  run.awaits = awaits; // The caller goes on without waiting.
   for (const event of run.log.since(mark)) if (event.kind === "wait") event.until ??= run.log.effects;
 }
 

@@ -49,8 +49,8 @@ export function resultsOf(run: Activation): Analysed {
   const effects: Effect[] = [];
   const traced = new Map<Event, readonly TraceEvent[]>();
   const copies = copiesByOriginal(reads.filter(({ copyOf }) => copyOf !== undefined));
-  for (const event of events) {
-    const stack = [...event.stack.slice(1), event.span];
+  for (const [index, event] of events.entries()) {
+    const at = { stack: [...event.stack.slice(1), event.span], index, awaits: event.awaits };
     if (event.kind === "effect") {
       const { id, span, action } = event;
       const guard = guardOf(event.guard);
@@ -68,27 +68,27 @@ export function resultsOf(run: Activation): Analysed {
         guard,
         reads: [...cells].flatMap((cell) => accesses.get(cell) ?? []),
       });
-      traced.set(event, [{ kind: "effect", id, stack }]);
+      traced.set(event, [{ kind: "effect", id, ...at }]);
     } else if (event.kind === "read" && event.dropped !== true && event.copyOf === undefined) {
       traced.set(
         event,
-        [event.access, ...(copies.get(event.access) ?? [])].map((access) => ({ kind: "read", access, stack })),
+        [event.access, ...(copies.get(event.access) ?? [])].map((access) => ({ kind: "read", access, ...at })),
       );
     } else if (event.kind === "throw") {
       const after = effects.length;
       const follows = performed.filter((effect) => mayPrecede(run, effect, event.guard, after)).map(({ id }) => id);
       const site = { ...event.site, guard: guardOf(event.guard), after, follows };
-      traced.set(event, [{ kind: "throw", site, stack }]);
+      traced.set(event, [{ kind: "throw", site, ...at }]);
     } else if (event.kind === "input") {
       const cell = { field: `${event.input.name}()`, keys: [], aspect: "value" } as const;
-      traced.set(event, [{ kind: "read", access: { cell, span: event.span, input: event.input }, stack }]);
-    } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, stack }]);
+      traced.set(event, [{ kind: "read", access: { cell, span: event.span, input: event.input }, ...at }]);
+    } else if (event.kind === "comparison") traced.set(event, [{ kind: "comparison", span: event.span, ...at }]);
     else if (
       (event.kind === "assign" && event.isOuter) ||
       ((event.kind === "mutate" || event.kind === "change") && (event.isOuter || event.existed))
     )
-      traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, stack }]);
-    else if (!isUnobservable(event)) traced.set(event, [{ kind: "other", stack }]);
+      traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, ...at }]);
+    else if (!isUnobservable(event)) traced.set(event, [{ kind: otherKindOf(event), ...at }]);
   }
   const inputs = events.flatMap((event) =>
     event.kind === "input" ? [{ ...event.input, span: event.span, term: event.term }] : [],
@@ -126,6 +126,16 @@ function defers(events: readonly Event[]): boolean {
     ({ construct, sequential }, i) =>
       construct.why === CONTINUATION && sequential !== "async" && constructs[i - 1]?.sequential !== "reply",
   );
+}
+
+function otherKindOf(event: Event): "continues" | "write" | "hidden" | "other" {
+  if (event.kind === "continues") return event.stored === undefined ? "continues" : "hidden";
+  if (event.kind === "inexact" && event.hidesAccesses === true) return "hidden";
+  const writesData =
+    event.kind === "touch" &&
+    event.writes &&
+    event.objects.some(({ kind }) => kind !== "promise" && kind !== "timeout");
+  return writesData ? "write" : "other";
 }
 
 /** Tests whether an effect may have happened at a point that has this guard, and comes after `after` effects. */
@@ -257,6 +267,7 @@ export function constructsOf(events: readonly Event[], kind: "opaque" | "inexact
 
 interface Open {
   readonly enter: Extract<Event, { kind: "enter" }>;
+  readonly index: number;
   readonly children: Trace[];
   readonly events: TraceEvent[];
   readonly values: Map<Trace["span"], Extract<Event, { kind: "value" }>["facts"]>;
@@ -266,10 +277,10 @@ interface Open {
 /** Builds the tree of the first call, which is the handler. */
 function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly TraceEvent[]>): Trace | undefined {
   const open: Open[] = [];
-  for (const event of events) {
+  for (const [index, event] of events.entries()) {
     const current = open.at(-1);
     if (event.kind === "enter")
-      open.push({ enter: event, children: [], events: [], values: new Map(), mutated: new Set() });
+      open.push({ enter: event, index, children: [], events: [], values: new Map(), mutated: new Set() });
     else if (current === undefined) continue;
     else if (event.kind === "value") current.values.set(event.span, event.facts);
     else if (event.kind !== "leave") {
@@ -292,6 +303,8 @@ function traceOf(events: readonly Event[], traced: ReadonlyMap<Event, readonly T
         ...enter.trace,
         ...(yields && { yields }),
         span: enter.span,
+        index: current.index,
+        awaits: enter.awaits,
         children,
         events: current.events,
         variables,

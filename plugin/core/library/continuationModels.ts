@@ -79,6 +79,7 @@ const continuationModels = {${["", "timers#"].map(timers).join("")}
     $later(f, undefined, []);
   },
   async "$later"(f: Function, thisArg: unknown, args: unknown[]) {
+    await undefined;
     f.call(thisArg, ...args);
   },
   "new Promise"(executor: Function) {

@@ -183,6 +183,8 @@ export class Activation {
   traces = false;
   /** The trace describes the variables and the values, which only slicing needs. */
   describesValues = false;
+  /** Counts the `await`s that the running code follows, in its own function and in its callers. */
+  awaits = 0;
   /** The variant of the message, whose discriminant is a constant in this execution. */
   variant: Variant | undefined;
   /**
@@ -320,11 +322,11 @@ export class Activation {
     return site !== undefined && contains(within, site) ? site : within;
   }
 
-  record<T extends Distributive<Event, "stack" | "span">>(
+  record<T extends Distributive<Event, "stack" | "span" | "awaits">>(
     event: T,
     span = this.span,
-  ): T & Pick<Event, "stack" | "span"> {
-    const located = Object.assign(event, { stack: this.context.stack, span });
+  ): T & Pick<Event, "stack" | "span" | "awaits"> {
+    const located = Object.assign(event, { stack: this.context.stack, span, awaits: this.awaits });
     this.log.events.push(located);
     return located;
   }

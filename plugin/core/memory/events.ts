@@ -42,7 +42,7 @@ export type Action = Distributive<Effect, "id" | "span" | "guard" | "reads" | "i
 export type Sequential = "timer" | "async" | "await" | "reply" | "alias" | "try";
 
 /** Something that the execution has done. A pass that only explores a loop's values takes its events back. */
-export type Event = { readonly stack: readonly Span[]; readonly span: Span } & (
+export type Event = { readonly stack: readonly Span[]; readonly span: Span; readonly awaits: number } & (
   | {
       readonly kind: "effect";
       readonly id: number;

@@ -5,7 +5,19 @@ import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { flatten, leavesOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
-import { defaultPrototype, isNode, isValueLike, reachable, type HeapObject, type Name } from "../domain/heap.ts";
+import {
+  defaultPrototype,
+  isComputed,
+  isNested,
+  isNode,
+  isOfModule,
+  isRepeated,
+  isValueLike,
+  isWritten,
+  reachable,
+  type HeapObject,
+  type Name,
+} from "../domain/heap.ts";
 import { ABSENT, NOTHING, NULLISH, NUMBER, PRIMITIVE, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, valuesOf, type Data, type Entry, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
@@ -482,12 +494,58 @@ function findFacts(run: Activation, value: Value): ValueFacts {
       placed.length === 0 &&
       [...objects].every((one) => one.origin === "message" && isValueLike(one)),
     flat: inner.length === 0,
+    ...hazardsOf(contents),
     ...((bitsOf(value) & NULLISH) !== 0 && { mayBeMissing: true }),
     ...(isOnlyNode
       ? { node: field === undefined ? {} : { field } }
       : unserializable !== undefined && { unserializable }),
     ...(state.length > 0 && { state }),
   };
+}
+
+/** Finds what could tell a value from a copy that lives as long as a continuation. */
+function hazardsOf({
+  locals,
+  objects,
+  hasHoles,
+  inner,
+}: Contents): Pick<ValueFacts, "isChangeable" | "mayBeDeep" | "asOutcome"> {
+  const siteOf = (one: Local | HeapObject): HeapObject => ("site" in one ? one.site : one);
+  const all = [...locals, ...objects];
+  const mayBeDeep = [...objects].some(
+    (one) => one.flags.has("unchecked") || ((isRepeated(one) || isComputed(one)) && isNested(one)),
+  );
+  const promises = [...objects].filter((one) => one.kind === "promise" && !inner.includes(one));
+  const data = all.filter((one) => !promises.includes(siteOf(one)));
+  const changed = data.map(siteOf).filter((one) => isWritten(one));
+  const isInside = (one: HeapObject): boolean =>
+    promises.length === 0
+      ? inner.map(siteOf).includes(one)
+      : [...objects].some((outer) =>
+          [outer.keys, ...outer.properties.values(), ...(promises.includes(outer) ? [] : [outer.elements])].some(
+            (part) => part.objects.includes(one),
+          ),
+        );
+  const isCopyable = !mayBeDeep && !hasHoles && data.every((one) => survivesReturn(one, siteOf(one)));
+  const asOutcome = isCopyable
+    ? changed.length > 0 && (changed.some(isInside) ? "changes inside" : "changes")
+    : "uncopyable";
+  return {
+    ...(!all.map(siteOf).every(isValueLike) && { isChangeable: true }),
+    ...(mayBeDeep && { mayBeDeep }),
+    ...(asOutcome && { asOutcome }),
+  };
+}
+
+/** The copy of an outcome keeps its errors and its own aliases, but is not identical to a constant, nor frozen. */
+function survivesReturn(object: Local | HeapObject, site: HeapObject): boolean {
+  const { flags, origin } = site;
+  if ((isOfModule(site) || origin === "constructor" || flags.has("frozen")) && !isValueLike(site)) return false;
+  const { prototype } = object;
+  const isError = (base: string | undefined): boolean => base?.endsWith("Error") === true;
+  if (typeof prototype === "object") return prototypesOf(object, isError) !== undefined;
+  const isOrdinary = prototype !== undefined && !flags.has("exotic") && !flags.has("hidden");
+  return isError(prototype) || (isOrdinary && unencodable(object) === undefined);
 }
 
 /** Finds the field that holds exactly this set of peers. */

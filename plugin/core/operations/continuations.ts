@@ -38,6 +38,7 @@ export function suspend(run: Activation): void {
 /** Implements `await`. */
 export function awaitValue(run: Activation, value: Value): Value {
   run.inexact(CONTINUATION, run.span, "await");
+  run.awaits += 1;
   return dispatch(run, value, (one) =>
     one.kind === "data" && kindOf(one) === "promise" ? outcomeOf(run, one) : unlessThenable(run, one),
   );

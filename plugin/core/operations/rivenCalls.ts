@@ -3,7 +3,7 @@ import type { Destination } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
-import { isComputed, isRepeated, isSender, reachable, type HeapObject } from "../domain/heap.ts";
+import { isComputed, isNested, isRepeated, isSender, reachable, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, NOTHING, NULLISH, NUMBER, pointerTo, primitive, STRING, union, type Type } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Closure, type Data, type Local, type Value, type Handle } from "../domain/values.ts";
 import { LATTICES } from "../library/riven.ts";
@@ -26,6 +26,13 @@ import { writesOlder } from "../memory/events.ts";
 
 /** Sends a message to a node. */
 export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
+  // The forward of a wait comes with a function that has the same outcome, and that the runtime may call instead.
+  const [locals, runHere] = allArguments(args);
+  const isForward = objectsOf(run, receiver).some(({ handle }) => handle?.kind === "only" && handle.isComponent);
+  if (isForward && locals !== undefined && runHere !== undefined) {
+    send(run, message, receiver, [locals]);
+    return run.world.call(run, runHere, run.undefined, [locals]);
+  }
   const [names, ...others] = objectsOf(run, receiver)
     .flatMap(({ handle }) =>
       handle === undefined ? [] : "roles" in handle ? handle.roles : "role" in handle ? [handle.role] : [],
@@ -119,11 +126,6 @@ export function encoded(run: Activation, value: Value): Term {
     for (const span of partsWith(({ flags }) => flags.has("unchecked"))) run.mayThrow(UNCHECKED, undefined, span);
   }
   return observe(run, value);
-}
-
-/** Tests whether the objects of one description may be nested in each other. */
-function isNested(object: HeapObject): boolean {
-  return reachable([object.elements, ...object.properties.values()].flatMap(({ objects }) => objects)).has(object);
 }
 
 /**
@@ -229,7 +231,11 @@ function bind(
           ? named.term.value
           : undefined;
     if (typeof role !== "string") return run.giveUp(`${kind}() of a role that is not known`);
-    site.handle = { kind: kind === "peers" ? "peers" : "only", role };
+    site.handle = {
+      kind: kind === "peers" ? "peers" : "only",
+      role,
+      ...(kind === "component" && { isComponent: true }),
+    };
   }
   return handleValue(run, site);
 }

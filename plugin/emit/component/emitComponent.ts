@@ -200,6 +200,7 @@ function describeMethod(slice: MovedText, { selected, sources }: ComponentToEmit
   );
   const sender = usesSender ? shape.sender : undefined;
   const types = [`{ ${slice.properties.join("; ")} }`, ...(sender === undefined ? [] : [sender.type])];
+  if (slice.signature?.result !== undefined) types.push(slice.signature.result);
   const uses = new Set([...inCode, ...types.flatMap((type) => usesInType(type, first, sources))]);
   const typeParameters = new Set<ts.TypeParameterDeclaration>();
   for (const { symbol } of uses) {

@@ -15,6 +15,7 @@ import type { MovedText } from "./slices.ts";
  * @param field The field that refers to the receiving component.
  */
 export function callEdits(moved: MovedText, field: string): readonly Edit[] {
+  if (moved.signature !== undefined) return replaceCut(moved, field);
   const { shape, file, start, end, last } = moved;
   const { text } = file;
   const hoisted = hoistedOnce(moved).map(({ name, node }) => {
@@ -44,6 +45,23 @@ export function callEdits(moved: MovedText, field: string): readonly Edit[] {
     [at, pending] = [node.end, after];
   }
   return [...edits, { file, start: at, end, text: pending + close + finish }];
+}
+
+/** The operands of a cut are paths that cannot throw, so they need no place in the source map. */
+function replaceCut(moved: MovedText, field: string): readonly Edit[] {
+  const { shape, file, start, end, kept } = moved;
+  const { forward, sender } = shape;
+  const paths = moved.hoisted.map(({ name, node }) => (name === node.getText() ? name : `${name}: ${node.getText()}`));
+  const values = [...printCapturedValues(shape), ...paths];
+  const locals = values.length > 0 ? `{ ${values.join(", ")} }` : sender && "{}";
+  const callee = `this.${field}.${forward.name}`;
+  if (kept === undefined) return [{ file, start, end, text: `return ${callee}(${locals ?? ""});` }];
+  const parameter = locals === undefined ? "" : sender?.name === "locals" ? "values" : "locals";
+  const runHere = `(${parameter}) => this.${forward.name}(${parameter}${sender === undefined ? "" : `, ${sender.name}`})`;
+  return [
+    { file, start, end: kept.start, text: "" },
+    { file, start: kept.end, end, text: `${callee}(${locals ?? "undefined"}, ${runHere})` },
+  ];
 }
 
 /** Equal expressions share a name and are evaluated once. */
@@ -80,13 +98,22 @@ export function printMethodHead(head: MethodHead, indentation: string): string {
   const from = sender === undefined ? [] : [`${sender.name}: ${typeText(sender.type)}`];
   const isEmpty = properties.length === 0 && shape.sender === undefined;
   const parameters = isEmpty ? [] : [printAnnotated(`${pattern}: `, type, inner), ...from];
-  const name = typeParameters.length === 0 ? forward.name : `${forward.name}<${typeParameters.join(", ")}>`;
-  const line = `${indentation}${name}(${parameters.join(", ")}): void {`;
+  const { isAsync, result: written } = slice.signature ?? { isAsync: false, result: "void" };
+  const result = written === undefined ? "" : `: ${typeText(written)}`;
+  const name = `${isAsync ? "async " : ""}${forward.name}${typeParameters.length === 0 ? "" : `<${typeParameters.join(", ")}>`}`;
+  const line = `${indentation}${name}(${parameters.join(", ")})${result} {`;
   const origin = sender === undefined ? "" : ` \`${sender.name}\` is the sender of the original message.`;
-  const comment = `${indentation}/** Continues \`${forwarder}.${forward.handler}\`.${origin} */\n`;
+  const comment = `${indentation}/** Continues \`${forwarder}.${forward.handler}\`.${origin}${describeHandOff(slice)} */\n`;
   if (line.length <= LINE_WIDTH) return comment + line;
   const lines = parameters.map((parameter) => `${inner}${parameter},\n`).join("");
-  return `${comment}${indentation}${name}(\n${lines}${indentation}): void {`;
+  return `${comment}${indentation}${name}(\n${lines}${indentation})${result} {`;
+}
+
+function describeHandOff({ shape, target }: MovedText): string {
+  const { handOff } = shape.forward;
+  if (handOff?.kind === "wait")
+    return ` It runs in \`${target}\` once it is known to suspend, and its outcome returns.`;
+  return handOff?.replies === undefined ? "" : " The result goes to the asker.";
 }
 
 function unusedName(slice: MovedText): string {
@@ -113,8 +140,8 @@ export function printMethodPrologue({ nodes }: ForwardShape, indentation: string
 }
 
 /** Returns the edits that replace the hoisted expressions of a moved statement with their names. */
-export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
-  return hoisted.flatMap(({ name, node }) => {
+export function hoistEdits({ hoisted, kept }: MovedText): readonly Edit[] {
+  const names = hoisted.flatMap(({ name, node }) => {
     const { parent } = node;
     const range = rangeOf(node);
     // In `x of[...this.list]`, the name would join the keyword.
@@ -128,6 +155,7 @@ export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
     const isShorthand = ts.isPropertyAssignment(parent) && ts.isIdentifier(parent.name) && parent.name.text === name;
     return isShorthand ? [{ ...rangeOf(parent), end: range.start, text: "" }, value] : [value];
   });
+  return kept === undefined ? names : [{ ...kept, text: "return " }, ...names];
 }
 
 function precedesComma(node: ts.Node): boolean {

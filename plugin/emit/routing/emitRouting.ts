@@ -1,7 +1,14 @@
 import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
 import { usesScheduler } from "../../model/effect.ts";
-import type { Component, Draw, Forward, Rewrite, RoutingKey } from "../../model/component.ts";
+import {
+  rotates,
+  type Component,
+  type Draw,
+  type Forward,
+  type Rewrite,
+  type RoutingKey,
+} from "../../model/component.ts";
 import {
   findColumn,
   findHandler,
@@ -155,11 +162,12 @@ function printComponent(
     ({ name: field, is, durable }) => durable && is.kind === "state" && members.has(field),
   );
   const bodies = role.handlers.filter((handler) => component.handlers.includes(handler.name)).map(({ body }) => body);
+  const hasCuts = component.forwards.some(({ handOff }) => handOff !== undefined);
   const mayContinue =
     role.opaque.length > 0 ||
     role.omitted !== undefined ||
     bodies.some((body) => body?.opaque.length !== 0 || body.onlyStoresFunctions);
-  const continues = bodies.some(usesScheduler) ? "true" : mayContinue && '"unknown"';
+  const continues = hasCuts || bodies.some(usesScheduler) ? "true" : mayContinue && '"unknown"';
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
@@ -239,9 +247,25 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
   const forwarded = shapesOf(role, component).flatMap((shape) => {
     if (shape.forward !== component.forwards.find(({ name }) => name === shape.forward.name)) return [];
     const reader = readerOfForward(shape, names);
-    return printRoute(shape.forward.name, component, shape.route, reader, printInternal(shape, reader));
+    return printRoute(shape.forward.name, component, shape.route, reader, [
+      ...printInternal(shape, reader),
+      ...printHandOff(shape, component),
+    ]);
   });
   return [...direct, ...forwarded];
+}
+
+function printHandOff({ forward: { name, handOff }, handler }: ForwardShape, component: Component): readonly string[] {
+  if (handOff === undefined) return [];
+  const own =
+    handOff.kind === "wait"
+      ? [
+          'channel: "ordered"',
+          `returns: { deciding: [${handOff.deciding.map((one) => JSON.stringify(one)).join(", ")}] }`,
+        ]
+      : [handOff.replies ?? []].flat().map((method) => `replies: ${JSON.stringify(method)}`);
+  const origin = JSON.stringify(handler.variant?.message ?? handler.name);
+  return [`cutFrom: ${origin}`, ...own, ...(rotates(component, name) ? ["rotates: true"] : [])];
 }
 
 function printDraw(draw: Draw | undefined, { declared }: RoutingNames): readonly string[] {

@@ -20,6 +20,7 @@ import type { CachedReadings } from "../incremental/cachedReadings.ts";
 import type { RolePlace } from "../incremental/cachedRoles.ts";
 import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
+import { describeCuts } from "../regions/cuts/describeCuts.ts";
 import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
 import { effectsIn, readsIn, throwsIn } from "../regions/observations.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
@@ -375,10 +376,10 @@ export function analyseClasses(
     // The trace of a wrapped handler begins in the wrapper.
     const isOwn =
       trace !== undefined && (desugared.nodeOf(trace.span) === entry.compilerNode || rest.inexact.length > 0);
-    return {
-      ...rest,
-      root: isOwn ? describeRegions(trace, context) : emptyRegion(spanOf(entry.getBody() ?? entry, root)),
-    };
+    if (!isOwn) return { ...rest, root: emptyRegion(spanOf(entry.getBody() ?? entry, root)) };
+    const cuts =
+      rest.continues === undefined || rest.opaque.length > 0 ? [] : describeCuts(trace, rest.effects, context);
+    return { ...rest, root: { ...describeRegions(trace, context), ...(cuts.length > 0 && { cuts }) } };
   }
 
   const specialised: ProjectAnalysis["specialised"] = (owner, method) => {

@@ -234,7 +234,7 @@ function providedBy(node: ts.Node, seen: Observations): Region["provides"] {
   });
 }
 
-function usesOf(
+export function usesOf(
   node: ts.Node,
   variables: Trace["variables"],
   isTyped: boolean,

@@ -196,7 +196,7 @@ export function onlyIfHarmless(operand: Operand): Operand {
   return isHarmless(operand) ? operand : { ...operand, conditional: true, ...(parts !== undefined && { parts }) };
 }
 
-function formOf(node: ts.Expression): Pick<Operand, "form"> {
+export function formOf(node: ts.Expression): Pick<Operand, "form"> {
   if (ts.isIdentifier(node)) return { form: { kind: "variable", name: node.text } };
   const isUpdate = (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) && isIncrement(node);
   const [field, ...path] = pathFromThis(isUpdate ? node.operand : ts.isCallExpression(node) ? node.expression : node);
@@ -215,7 +215,7 @@ function pathFromThis(node: ts.Expression): readonly string[] {
   return before.length === 0 ? [] : [...before, node.name.text];
 }
 
-function propertyOf({ parent }: ts.Expression): Pick<Operand, "property"> {
+export function propertyOf({ parent }: ts.Expression): Pick<Operand, "property"> {
   const isNamed = ts.isPropertyAssignment(parent) || ts.isShorthandPropertyAssignment(parent);
   return isNamed && ts.isIdentifier(parent.name) ? { property: parent.name.text } : {};
 }

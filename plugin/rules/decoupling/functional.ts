@@ -89,7 +89,11 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
 }
 
 /** Refuses to slice a handler that is opaque, or that uses fields which another, opaque handler could reassign. */
-function refuseOpaqueEffect(step: DecouplingStep, fragment: MovedFragment, handler: Handler): readonly Diagnostic[] {
+export function refuseOpaqueEffect(
+  step: DecouplingStep,
+  fragment: MovedFragment,
+  handler: Handler,
+): readonly Diagnostic[] {
   const usesFields = inferFootprint(step.role, handler).uses.length > 0;
   const [opaque] = [handler, ...(usesFields ? step.role.handlers : [])].flatMap((one) =>
     inferFootprint(step.role, one).opaque.map((why) => ({ culprit: one.name, why })),

@@ -312,6 +312,8 @@ function keyOfForward(step: PartitioningStep, forward: Forward): FreeKey {
   if (handler === undefined) return { key: [], blockers: [] };
   const requested = requestedFor(step, forward.name);
   if (requested === undefined) {
+    // Cuts take the partitions in turn, which no column can beat.
+    if (forward.handOff !== undefined) return { key: [], blockers: [] };
     return { key: anyKey(handler, (key) => keyReachesForward(handler, forward, key)), blockers: [] };
   }
   const free = freeKey(withForwardedColumns(handler, forward), requested);

@@ -41,12 +41,13 @@ export function partitionByKeys(
     ...refusePartitionedFifo(step, chosen.keys),
     ...(chosen.blockers.length === 0 &&
     !Object.values(chosen.draws).some(({ rotates }) => rotates) &&
+    !(step.by === undefined && step.forwards.some(({ handOff }) => handOff !== undefined)) &&
     Object.values(chosen.keys).every((key) => key.length === 0)
       ? [refuseMissingKey(step)]
       : []),
   ];
   const decided = verdict(refusals, () => ({
-    proof: proveKeys(step.component, rule, problem, chosen, analysis),
+    proof: proveKeys(step, rule, problem, chosen, analysis),
     outcome: {
       partitions: step.partitions,
       keys: routesOf(chosen.keys),

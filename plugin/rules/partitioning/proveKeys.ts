@@ -1,4 +1,5 @@
 /** Words the proof of a partitioning by keys. Generated components and `riven explain` show it. */
+import type { PartitioningStep } from "../rule.ts";
 import { compoundOf } from "../../analysis/dependencies/compoundKeys.ts";
 import { isDeclared } from "../../analysis/dependencies/declaredDependencies.ts";
 import { formsOf, type Equation } from "../../analysis/dependencies/equations.ts";
@@ -21,7 +22,7 @@ interface Fact {
 }
 
 export function proveKeys(
-  component: string,
+  { component, forwards }: PartitioningStep,
   rule: string,
   problem: KeyProblem,
   { policies, keys, draws }: ChosenKeys,
@@ -36,8 +37,10 @@ export function proveKeys(
       .concat(Object.keys(draws)),
   );
   const stateless = positions.length === 0 ? [] : routed.map(([name]) => name).filter((name) => !stateful.has(name));
-  const unrouted = Object.keys(keys).filter((name) => lookUp(keys, name)?.length === 0 && !stateful.has(name));
-  const rotating = Object.keys(draws).filter((name) => lookUp(draws, name)?.rotates);
+  const keyless = Object.keys(keys).filter((name) => lookUp(keys, name)?.length === 0 && !stateful.has(name));
+  const cuts = keyless.filter((name) => forwards.some((one) => one.name === name && one.handOff !== undefined));
+  const unrouted = keyless.filter((name) => !cuts.includes(name));
+  const rotating = [...Object.keys(draws).filter((name) => lookUp(draws, name)?.rotates), ...cuts];
   const routes = merge([
     ...routed.map(([subject, key]): Fact => ({
       subject,

@@ -16,7 +16,7 @@ import { ABANDONED, Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
 import type { LoanInput, LoanSteps, Participant } from "../parts/participant.ts";
 import { coordinationKind, resumptionOf } from "../wire/reservedHandlers.ts";
-import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
+import type { DeployedAsk, DeployedComponent, DeployedWait } from "../system/deployment.ts";
 import {
   printInstance,
   printLogical,
@@ -83,6 +83,7 @@ const undecoded = (payload: Uint8Array): unknown => payload;
 /** A handler of the component, or a coordination method that replaces it. */
 interface HostedHandler extends Entry {
   readonly ask: DeployedAsk | undefined;
+  readonly wait: DeployedWait | undefined;
   readonly method: Method;
 }
 
@@ -213,7 +214,10 @@ export class ComponentHost {
       const resumption = resumptionOf(incoming.handler);
       if (resumption?.kind === "reply") {
         const receive = (): void => this.#continuations?.receiveReply(resumption.handler, incoming);
-        return this.#activations.run(this.#resumption(incoming.handler), receive);
+        const completed = this.#activations.run(this.#resumption(incoming.handler), receive);
+        // The outcome of a wait is volatile, so its acknowledgement need not wait for the log.
+        if (incoming.stamp !== undefined) this.channels?.applied(incoming, this.counters.activations);
+        return completed;
       }
     }
     const refusal = this.coordination?.refusalOf?.(incoming);
@@ -234,7 +238,8 @@ export class ComponentHost {
     const { ask } = handler;
     const request = ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return this.#activations.run(handler, handler.method, from, incoming.payload, request);
-    const running = coordination?.begin?.(incoming, handler.method) ?? handler.method;
+    const method = this.#methodFor(handler, incoming);
+    const running = coordination?.begin?.(incoming, method) ?? method;
     const { failures } = this.counters;
     const result = this.#activations.run(handler, running, from, incoming.payload, request);
     if (this.violation !== undefined) return undefined; // The sender must not learn that its forward was applied.
@@ -246,6 +251,11 @@ export class ComponentHost {
     }
     channels.wake(incoming);
     return result === ABANDONED ? undefined : result;
+  }
+
+  #methodFor({ method, wait }: HostedHandler, { ask }: Incoming): Method {
+    if (wait === undefined || ask === undefined) return method;
+    return (payload, from) => this.#outbox.returnLater(wait, ask, method.call(this.#membrane.view, payload, from));
   }
 
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
@@ -581,7 +591,8 @@ export class ComponentHost {
       const route = isRelayed ? undefined : role.handlers.get(name);
       return {
         name,
-        message: messageOf(table, role.name, name),
+        message: table.roles[role.name]?.handlers[name]?.cutFrom ?? messageOf(table, role.name, name),
+        wait: route?.wait,
         ask: route?.ask,
         method: takingPayload(method, route?.parameters),
         decode: isRelayed ? undecoded : this.#outbox.decoderOf(name, forwarded.has(name)),

@@ -1,19 +1,19 @@
 /** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
-import type { Scheduler, Thenable } from "../parts/asyncPart.ts";
+import type { Scheduler } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
 import { replyTo, type Outcome, type Request } from "../system/replies.ts";
 import type { Participant } from "../parts/participant.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
-import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
-import type { Outbox, Target } from "../system/references.ts";
+import type { DeployedHandler, DeployedRole, DeployedWait } from "../system/deployment.ts";
+import type { Outbox, RunHere, Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, hasEncodedNaN } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Description } from "../wire/description.ts";
-import type { Outgoing } from "../wire/message.ts";
+import type { Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
 
 /** The parts of a host that are read only in activations, because they are created after its object. */
@@ -105,17 +105,40 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
-  send(target: Target, handler: DeployedHandler, payload: unknown): Thenable | undefined {
-    const { ask } = handler;
+  send(target: Target, handler: DeployedHandler, payload: unknown, runHere?: RunHere): unknown {
+    const { ask, wait } = handler;
+    if (wait !== undefined && runHere !== undefined) {
+      const forward = (id: string): void => this.#send(target, handler, payload, this.#addressOf(id));
+      return this.#requireScheduler().waits.begin(wait, payload, runHere, forward);
+    }
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
     if (ask === undefined || handler.internal) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
-    const [id, reply] = this.#requireScheduler().beginRequest(ask, target);
-    const address = { component: this.#component, partition: this.#instance.partition, id };
     const request = this.#messages?.[sent];
-    if (request !== undefined) this.#messages?.splice(sent, 1, { ...request, ask: address });
+    const [id, reply] = this.#requireScheduler().beginRequest(ask, target, request?.payload);
+    if (request !== undefined) this.#messages?.splice(sent, 1, { ...request, ask: this.#addressOf(id) });
     return reply;
+  }
+
+  #addressOf(id: string): ReplyAddress {
+    return { component: this.#component, partition: this.#instance.partition, id };
+  }
+
+  /** Arranges that the outcome of a wait returns to the sibling that has forwarded it. */
+  returnLater(wait: DeployedWait, ask: ReplyAddress, promise: unknown): void {
+    const { node: from, id } = this.#instance;
+    const destination = this.#role.instances.get(id)?.[ask.component]?.[ask.partition] as DeployedInstance;
+    this.#requireScheduler().waits.serve(wait, promise, (encode) => {
+      try {
+        const payload = encode();
+        const excess = findSizeProblem(payload, "forward");
+        if (excess !== undefined) throw new RangeError(excess);
+        this.forward({ destination, handler: wait.reply, from, payload, internal: true, ask });
+      } catch (error) {
+        this.fault ??= new RangeError(`The outcome of a wait cannot return. ${String(error)}`);
+      }
+    });
   }
 
   /** Takes the right to reply from the running handler. */
@@ -148,7 +171,7 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
-  #send(target: Target, handler: DeployedHandler, payload: unknown): void {
+  #send(target: Target, handler: DeployedHandler, payload: unknown, returnTo?: ReplyAddress): void {
     if (this.#messages === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
@@ -181,7 +204,7 @@ export class HostOutbox implements Outbox {
     const { channels } = this.#host;
     const stamp = undefined;
     const fragment = sending?.fragment;
-    const ask = internal && handler.ask !== undefined ? this.takeRequest().address : undefined;
+    const ask = internal && handler.ask !== undefined ? this.takeRequest().address : returnTo;
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment, ask };
     const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#messages.push(stamped);

@@ -39,6 +39,13 @@ export interface HandlerRoute {
    * forward's handler, instead of that of the handler which has forwarded.
    */
   readonly replies?: string;
+  /** For a forward that has continuations, the method of the original role to which they belong. */
+  readonly cutFrom?: string;
+  /**
+   * Marks a wait, whose outcome returns to the sending instance. That instance runs the wait itself until it has seen
+   * it suspend with the same `deciding` properties of the payload.
+   */
+  readonly returns?: { readonly deciding: readonly string[] };
   /**
    * The delivery guarantee of an internal handler.
    *

@@ -34,6 +34,7 @@ function canonicalRole(routes: RoleRoutes): unknown {
       ...canonicalReplication(route.replicated),
       ...(route.replies === undefined ? [] : ["replies", route.replies]),
       ...(route.borrows === undefined ? [] : [route.escalates === undefined ? "borrows" : "escalates"]),
+      ...(route.returns === undefined ? [] : ["returns"]),
       ...(route.rotates === true ? ["rotates"] : []),
       ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
     ]),

@@ -19,10 +19,16 @@ export interface InputValues {
 
 export type InputKind = keyof InputValues;
 
+/**
+ * Describes the request or the timer that gets a name. The fragments of an activation draw their names in another order
+ * than the original.
+ */
+export type Named = readonly unknown[];
+
 /** Supplies inputs: the machine, or a simulator that records them for a replay. */
 export interface InputSource {
   /** @param size The number of bytes, for that kind. */
-  draw<Kind extends InputKind>(kind: Kind, size: number): InputValues[Kind];
+  draw<Kind extends InputKind>(kind: Kind, size: number, named?: Named): InputValues[Kind];
   /** Removes the latest draw from the record. */
   discard(): void;
 }
@@ -91,8 +97,8 @@ export class Inputs {
     return (this.#elapsed ??= this.#source.draw("elapsed", 0));
   }
 
-  name(kind: "name" | "origin" = "name"): string {
-    return this.#source.draw(kind, 0);
+  name(kind: "name" | "origin", named?: Named): string {
+    return this.#source.draw(kind, 0, named);
   }
 
   /** Makes a random draw, and repeats it until `accepts` holds. Only the last is recorded. */

@@ -75,6 +75,11 @@ export interface DeployedAsk {
   readonly shapes: MessageShapes;
 }
 
+/** See {@link HandlerRoute.returns}. */
+export interface DeployedWait extends Pick<DeployedAsk, "reply" | "errors" | "shapes"> {
+  readonly deciding: readonly string[];
+}
+
 /** A message handler, as senders see it. */
 export interface DeployedHandler {
   /** The name of the route, which messages carry. */
@@ -104,6 +109,7 @@ export interface DeployedHandler {
   readonly input: InputRules | undefined;
   /** Defined for an `@Ask` handler, and for a forward that carries its right to reply. */
   readonly ask?: DeployedAsk | undefined;
+  readonly wait?: DeployedWait | undefined;
   /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
   readonly parameters?: readonly string[] | undefined;
   /** Caches the shapes of payloads in this process, to encode and decode faster. */
@@ -238,7 +244,7 @@ export function receives({ handlers }: DeployedRole, message: string): boolean {
 }
 
 function namesOnTheWire({ handlers }: DeployedRole): readonly string[] {
-  return [...handlers.values()].flatMap(({ name, ask }) => (ask === undefined ? [name] : [name, ask.reply]));
+  return [...handlers.values()].flatMap(({ name, ask, wait }) => [name, (ask ?? wait)?.reply ?? name]);
 }
 
 /** Lists the external instances that issue operations. */
@@ -496,6 +502,7 @@ function deployHandlers(
       name,
       message,
       ask,
+      wait: route.returns && { ...route.returns, reply: replyHandler(name), errors, shapes: new MessageShapes([]) },
       parameters: trigger?.kind === "message" ? trigger.parameters : undefined,
       variant,
       rotates,

@@ -18,7 +18,7 @@ export function expand(
       return alternatives[index] ?? "";
     });
   return {
-    "protocol.ts": `import { Ask, Determines, Durable, Every, On, OnRecover, peers, Role, type Ref } from "riven";
+    "protocol.ts": `import { Ask, Determines, Durable, Every, On, OnRecover, peers, quorum, Role, type Ref } from "riven";
 @Role({ external: true }) export abstract class Client {
   abstract told(m: { id: string; value: number }): void;
   abstract listed(m: { rows: { id: string; value: number }[] }): void;

@@ -198,6 +198,39 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `«{ scanner: { moves: ["scan", "seen"], by: "id", into: 2 } }¦{ scanner: { moves: ["scan", "seen"] } }¦{ office: { moves: ["ask", "total"], hold: true } }¦{ office: { moves: ["ask", "total"] } }¦{ main: { by: "id", into: 2 }, office: { moves: ["ask", "total"], hold: true } }»`,
   },
+  "a handler that awaits a quorum": {
+    rule: "hand-off decoupling",
+    members: `
+      private readonly nodes = peers(() => Node);
+      private term = { n: 0 };
+      «¦¦@Durable()» private next = 0;
+      @Ask() vote(m: { n: number }, _from: Ref<Node>): number {
+        «¦if (m.n === 2) throw new RangeError("no");»
+        return m.n + this.term.n;
+      }
+      @On() raise(m: { n: number }, from: Ref<Client>): void {
+        «this.term = { n: m.n }¦this.term.n++»;
+        from.told({ id: "", value: this.next });
+      }
+      @Ask() async begin(m: { n: number }, from: Ref<Client>): Promise<number> {
+        «return this.poll(m.n, from);¦return (await this.poll(m.n, from)) + this.next++;¦void this.poll(m.n, from); return this.next;¦try { return await this.poll(m.n, from); } catch { return this.next--; }»
+      }
+      private async poll(size: number, from: Ref<Client>): Promise<number> {
+        let n = this.next++;
+        const { term } = this;
+        «¦¦¦setTimeout(() => n++, 1);¦await null;»
+        const asked = [...«this.nodes¦this.nodes.others»].map(async (node) => {
+          «¦¦¦await new Promise((resolve) => setTimeout(resolve, 1));¦if (size === 1) return 0;»
+          const vote = await node.vote(«{ n }¦{ n: n + size }¦term¦{ n: this.term.n }¦{ n: this.next }»);
+          «¦¦¦from.told({ id: "", value: vote });»
+          return vote«¦¦ + n¦ + term.n»;
+        });
+        const votes = await «quorum(1, asked)¦quorum(size, asked)¦quorum(this.term.n, asked)¦Promise.all(asked)¦Promise.all(asked).catch(() => [0])»;
+        «¦this.next += 2;¦from.told({ id: "", value: this.next++ });¦from.told({ id: "", value: term.n });»
+        return n + (votes[0] ?? 0);
+      }`,
+    plan: `{ proxy: { moves: ["begin -> Node.vote"]«, into: 2¦» } }`,
+  },
   "a helper with two callers": {
     rule: "state machine decoupling",
     members: `

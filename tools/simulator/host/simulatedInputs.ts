@@ -2,7 +2,8 @@
  * Supplies the clock and the random draws of simulated hosts, and records them so that a replay can be given the same.
  */
 import { createHash } from "node:crypto";
-import type { Choose, InputKind, InputSource, InputValues } from "../../../runtime/index.ts";
+import { isDeepStrictEqual } from "node:util";
+import type { Choose, InputKind, InputSource, InputValues, Named } from "../../../runtime/index.ts";
 
 /** One value that an activation obtained from its host. */
 export interface RecordedInput {
@@ -10,6 +11,8 @@ export interface RecordedInput {
   readonly value: InputValues[InputKind];
   /** The cell that the activation accessed last. A replay prefers the input that follows the same cell. */
   readonly after?: string | undefined;
+  /** If present, a replay gives the name only to an equal request or timer. */
+  readonly named?: Named | undefined;
 }
 
 /** The time at which every run begins: 2024-01-01. */
@@ -71,14 +74,16 @@ export class SimulatedInputs implements InputSource {
     }
   }
 
-  draw<Kind extends InputKind>(kind: Kind, size: number): InputValues[Kind] {
+  draw<Kind extends InputKind>(kind: Kind, size: number, named?: Named): InputValues[Kind] {
     if (this.#construction !== undefined) return this.#initial(kind, size, this.#construction) as InputValues[Kind];
     const after = this.lastCell();
-    const matching = this.#replayed.findIndex((input) => input.kind === kind && input.after === after);
-    const index = matching < 0 ? this.#replayed.findIndex((input) => input.kind === kind) : matching;
+    const fits = (input: RecordedInput): boolean =>
+      input.kind === kind && (input.named === undefined || isDeepStrictEqual(input.named, named));
+    const matching = this.#replayed.findIndex((input) => fits(input) && input.after === after);
+    const index = matching < 0 ? this.#replayed.findIndex(fits) : matching;
     const [recorded] = index < 0 ? [] : this.#replayed.splice(index, 1);
     const value = recorded?.value ?? this.#create(kind, size);
-    this.#drawn.push({ kind, value, after });
+    this.#drawn.push({ kind, value, after, ...(named && { named }) });
     return value as InputValues[Kind];
   }
 

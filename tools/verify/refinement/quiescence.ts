@@ -1,11 +1,11 @@
 /** The quiescence condition of refinement. */
-import type { Deployment } from "../../../runtime/index.ts";
-import type { Activation, SimulatedRun, Step } from "../../simulator/index.ts";
+import { resumptionOf, type Deployment } from "../../../runtime/index.ts";
+import type { Activation, PendingTimer, SimulatedRun, Step } from "../../simulator/index.ts";
 import { describeActivation } from "../describe.ts";
 import { compareDurableAtQuiescence } from "../durability/durableAtQuiescence.ts";
 import { compareTimers } from "../durability/durableHistory.ts";
 import { printMessage } from "./inFlight.ts";
-import type { QuiescentOriginal } from "./replayOriginal.ts";
+import { hasCuts, isSameCallback, type QuiescentOriginal } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
 /** Compares the start handlers that ran, the pending one-shot timers and the durable state of both systems. */
@@ -42,7 +42,15 @@ function compareTimersAtQuiescence(
   for (const node of internal) {
     const counterpart = run.deployment.nodes.find(({ role, id }) => role === node.role && id === node.id);
     const pending = (counterpart && run.pendingTimers.get(counterpart)) ?? [];
-    const { missing, extra } = compareTimers(pending, timersOf(node));
+    // The original starts the timers of a tail whose forward was lost, under names that the run never drew.
+    const hasLostTail =
+      run.activations.some((one) => one.node === counterpart && one.lostForwards > 0) &&
+      hasCuts(run.deployment, node.role);
+    const asInRun = (timer: PendingTimer): readonly PendingTimer[] =>
+      hasLostTail && resumptionOf(timer.handler) !== undefined && !wasDrawn(run, timer.key)
+        ? []
+        : [pending.find((one) => isSameCallback(one, timer)) ?? timer];
+    const { missing, extra } = compareTimers(pending, timersOf(node).flatMap(asInRun));
     if (missing.length > 0) {
       const summary = `At quiescence, the timer ${missing.join(", ")} of ${node.id} is set in the original, and not in the rewritten system.`;
       return { kind: "lost wake-up", summary, trace: [] };
@@ -53,6 +61,12 @@ function compareTimersAtQuiescence(
     }
   }
   return undefined;
+}
+
+function wasDrawn({ activations }: SimulatedRun, name: string | undefined): boolean {
+  return activations.some(({ fragments }) =>
+    fragments.some(({ inputs }) => inputs.some(({ value }) => value === name)),
+  );
 }
 
 /**

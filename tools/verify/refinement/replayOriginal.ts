@@ -45,6 +45,7 @@ import {
   type Deployment,
   type ExternalEvent,
   type LogicalAddress,
+  resumptionOf,
 } from "../../../runtime/index.ts";
 import {
   changesOf,
@@ -169,7 +170,9 @@ function perform(
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
       cluster.permute(instance, ordersOf(activation));
       const inputs = ("inputs" in action ? action.inputs : undefined) ?? inputsOf(observer.rewritten, activation);
-      const whole = cluster.perform(instance, orderOf(activation, observer), activation, inputs);
+      const command = withOwnTimer(orderOf(activation, observer), cluster.pendingTimers(instance));
+      const given = hasCuts(observer.rewritten, instance.role) ? inputs : inputs.map(({ named: _, ...rest }) => rest);
+      const whole = cluster.perform(instance, command, activation, given);
       const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
       const step = { ...whole, accesses };
       steps.set(activation, step);
@@ -203,7 +206,21 @@ function inputsOf(rewritten: Deployment, activation: Activation): readonly Recor
   const all = [...activation.fragments, ...activation.undone]
     .sort((a, b) => a.at - b.at)
     .flatMap(({ inputs }) => inputs);
-  return isPerEntry(rewritten, activation) ? all : all.map(({ kind, value }) => ({ kind, value }));
+  return isPerEntry(rewritten, activation) ? all : all.map(({ after: _, ...rest }) => rest);
+}
+
+export function hasCuts({ table }: Deployment, role: string): boolean {
+  return Object.values(table.roles[role]?.handlers ?? {}).some(({ cutFrom }) => cutFrom !== undefined);
+}
+
+/** A cut in a shared helper names its timers after one of the callers. Their keys identify them. */
+function withOwnTimer(command: Command, pending: readonly PendingTimer[]): Command {
+  if (command.kind !== "expire") return command;
+  return { ...command, timer: pending.find((timer) => isSameCallback(timer, command.timer)) ?? command.timer };
+}
+
+export function isSameCallback(a: PendingTimer, b: PendingTimer): boolean {
+  return a.key === b.key && [a, b].every(({ handler }) => resumptionOf(handler)?.kind === "timer");
 }
 
 /** Lists the keys that a round has found, by partition and then by insertion, where the plan allows any order. */

@@ -63,6 +63,7 @@ export const DARK: Palette = {
 const RULES: { readonly [rule: string]: RuleColour } = {
   "mutually independent decoupling": "independent",
   "functional decoupling": "functional",
+  "hand-off decoupling": "functional",
   "monotonic decoupling": "monotonic",
   // Both rules forward without waiting, and park messages.
   "hand-over decoupling": "monotonic",

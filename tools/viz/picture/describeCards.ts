@@ -1,6 +1,13 @@
 /** Creates a card for each component and coordinator of the rewritten protocol. */
 import { decouplingRules, type EmittedFile, partitioningRules, printKey } from "../../../plugin/internal.ts";
-import { type Component, findHandler, type Protocol, type Rewrite, type Role } from "../../../plugin/model/index.ts";
+import {
+  type Component,
+  findHandler,
+  type Protocol,
+  type Rewrite,
+  type Role,
+  rotates,
+} from "../../../plugin/model/index.ts";
 import { emittedMethod, type NameOfFile } from "./excerpts.ts";
 import type { Card, CardRow } from "./picture.ts";
 import { cardId } from "./placement.ts";
@@ -38,7 +45,7 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
     const replicated = row.name in (partitioning?.replication?.handlers ?? {});
     return {
       ...row,
-      key: key === undefined || replicated ? null : printKey(key, partitioning?.draws?.[row.name]?.rotates),
+      key: key === undefined || replicated ? null : printKey(key, rotates(component, row.name)),
       replicated,
       code: codeOf(row.name),
     };

@@ -1,0 +1,135 @@
+/** Chooses the cuts that move the sends of a handler with continuations. See rules/decoupling/handOff.ts. */
+import type { Cut, CutObstacle, HandlerBody, Region } from "../../model/effect.ts";
+import { memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { contains, isSameSpan, type Span } from "../../model/span.ts";
+import { cellsRead, termsWithin } from "../../model/term.ts";
+import { handlersRunning } from "./executions.ts";
+import { nameOperands, visibleNames } from "./freshNames.ts";
+import type { Slice } from "./slice.ts";
+
+export interface TriedCut {
+  readonly cut: Cut;
+  /** One slice for each handler that runs the cut, because the forward replaces its text for all of them. */
+  readonly slices: readonly { readonly handler: string; readonly slice: Slice }[];
+  readonly obstacle: CutObstacle | undefined;
+}
+
+/** Tries the cuts around a send. Tails come first, because they need no return trip. */
+export function tryCuts(protocol: Protocol, role: Role, { body }: Handler, send: number): readonly TriedCut[] {
+  const earlierSends = ({ effects }: Cut): number => effects.filter((id) => id < send).length;
+  return (body?.root.cuts ?? [])
+    .filter(({ effects }) => effects.includes(send))
+    .sort((a, b) => Number(isWait(a)) - Number(isWait(b)) || earlierSends(a) - earlierSends(b))
+    .map((cut) => tryCut(protocol, role, cut));
+}
+
+export function isWait({ outcome }: Cut): boolean {
+  return outcome === "returned";
+}
+
+function tryCut(protocol: Protocol, role: Role, cut: Cut): TriedCut {
+  const running = cut.statements.flatMap((span) => handlersRunning(role, span));
+  // Stored and recursive functions have no regions, so a handler that names the method may run it unseen.
+  const callers = role.handlers.filter(
+    ({ name, body, variant }) =>
+      running.includes(name) ||
+      body?.effects.some(({ span }) => contains(cut.span, span)) === true ||
+      (variant === undefined && body?.members.includes(cut.method) === true),
+  );
+  const taken = new Set(callers.flatMap((handler) => [...visibleNames(protocol, role, handler)]));
+  const twins = callers.flatMap((handler) => {
+    const { body } = handler;
+    const twin = body?.root.cuts?.find(({ span, outcome }) => isSameSpan(span, cut.span) && outcome === cut.outcome);
+    if (body === undefined || twin === undefined) return [];
+    return [
+      { handler: handler.name, slice: sliceOf(handler, body, twin, taken), obstacle: findObstacle(role, body, twin) },
+    ];
+  });
+  const isEven = twins.length === callers.length && new Set(twins.map(({ slice }) => textOf(slice))).size === 1;
+  const uneven = isEven ? undefined : ({ kind: "shared", span: cut.span } as const);
+  const slices = twins.map(({ handler, slice }) => ({ handler, slice }));
+  return { cut, slices, obstacle: twins.find((one) => one.obstacle)?.obstacle ?? uneven };
+}
+
+/** Describes all that determines the generated code and its route. */
+function textOf({ live, references, hoisted, handOff }: Slice): string {
+  const values = [
+    ...live.map(({ name, binding }) => [name, binding === "sender"]),
+    ...hoisted.map(({ name, operand }) => [name, operand.span.start]),
+  ];
+  return JSON.stringify([values, references, handOff]);
+}
+
+function findObstacle(role: Role, body: HandlerBody, cut: Cut): CutObstacle | undefined {
+  // Logs and metrics have left the body, but not its cuts.
+  const reads = cut.reads.filter((read) => body.root.reads.includes(read));
+  const input = reads.find((read) => read.input !== undefined && (read.input.source !== "random" || isWait(cut)));
+  const carried = [...cut.live, ...cut.hoisted].flatMap(({ value }) => value.state ?? []);
+  const isState = (member: string | undefined): boolean =>
+    member === undefined ||
+    role.fields.some(({ name, is, durable }) => memberOfField(name) === member && (is.kind === "state" || durable));
+  const isLogged = (span: Span): boolean => body.inert?.some((statement) => contains(statement.span, span)) === true;
+  const [access] = [
+    ...body.effects.filter(({ id, kind }) => kind !== "send" && cut.effects.includes(id)),
+    ...cut.members.filter(({ name, span }) => isState(name) && !isLogged(span)),
+    ...reads.filter((read) => read.input === undefined && !carried.includes(read.cell.field)),
+  ];
+  if (access !== undefined) return { kind: "state", span: access.span };
+  if (input !== undefined) return { kind: "input", span: input.span };
+  const untraced = body.effects.find(({ id, span }) => contains(cut.span, span) && !cut.effects.includes(id));
+  if (untraced !== undefined) return { kind: "hidden", span: untraced.span };
+  const varying = cut.deciding.find((span) => !isSteady(body, cut, span));
+  return cut.obstacle ?? (varying && { kind: "may not suspend", span: varying });
+}
+
+/**
+ * Tests whether a value that decides if a wait suspends is a primitive, which the runtime can compare, and is likely
+ * to be the same in the next activation. Otherwise the head would run every wait itself.
+ */
+function isSteady({ effects }: HandlerBody, { live, hoisted }: Cut, at: Span): boolean {
+  const use = live.find(({ occurrences }) => occurrences.some((span) => isSameSpan(span, at)));
+  const operand = hoisted.find(({ span }) => isSameSpan(span, at));
+  const cells = use?.term === undefined ? (operand?.reads.map(({ cell }) => cell) ?? []) : cellsRead(use.term);
+  const isStepped = (field: string): boolean =>
+    effects.some(
+      (one) =>
+        one.kind === "write" &&
+        one.cell.field === field &&
+        one.value !== undefined &&
+        cellsRead(one.value).some((cell) => cell.field === field),
+    );
+  const isOfMessage = use?.term !== undefined && termsWithin(use.term).some(({ kind }) => kind === "payload");
+  return (
+    (use ?? operand)?.value.primitive === true &&
+    !isOfMessage &&
+    !cells.some(({ field, keys }) => keys.some(({ kind }) => kind !== "literal") || isStepped(field))
+  );
+}
+
+function sliceOf(handler: Handler, body: HandlerBody, cut: Cut, taken: ReadonlySet<string>): Slice {
+  const { span, live, promise, outcome } = cut;
+  const effects = body.effects.map(({ id }) => id).filter((id) => cut.effects.includes(id));
+  const region: Region = { ...body.root, span, effects, uses: live, reads: [], throws: [], children: [], cuts: [] };
+  const hoisted = nameOperands({ handler, taken }, region, cut.hoisted, live);
+  const decides = (at: Span): boolean => cut.deciding.some((one) => isSameSpan(one, at));
+  const deciding = [
+    ...live.filter(({ occurrences }) => occurrences.some(decides)),
+    ...hoisted.filter(({ operand }) => decides(operand.span)),
+  ];
+  const { trigger, variant, name } = handler;
+  const replies = outcome === "handler" && trigger.kind === "message" && trigger.replies === true;
+  return {
+    region,
+    whole: false,
+    effects,
+    live,
+    references: live.flatMap((use) =>
+      use.value.node?.field === undefined ? [] : [{ name: use.name, field: use.value.node.field }],
+    ),
+    hoisted,
+    handOff:
+      promise === undefined
+        ? { kind: "tail", ...(replies && { replies: variant?.message ?? name }) }
+        : { kind: "wait", promise, deciding: deciding.map((one) => one.name) },
+  };
+}

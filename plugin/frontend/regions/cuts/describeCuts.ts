@@ -1,0 +1,119 @@
+/**
+ * Describes the cuts around the sends of a handler with continuations. Such a handler has no reliable guards, so a cut
+ * is closed by its syntax: it reaches the rest of the node only through `this`, and through the values that it carries.
+ */
+import { ts } from "ts-morph";
+import type { Trace } from "../../../core/trace.ts";
+import type { Cut, CutObstacle, Effect } from "../../../model/effect.ts";
+import type { Span } from "../../../model/span.ts";
+import { isNodeMember } from "../helpers.ts";
+import { encloses, scopeOf } from "../locals.ts";
+import { effectsIn, Observations, readsIn, type RegionContext } from "../observations.ts";
+import { thisBinder } from "../statements.ts";
+import { findCarried, type Carried } from "./carried.ts";
+import { Executions, nodesIn } from "./executions.ts";
+import { codeOf, isWellFormed, placesAround, statementsOf, type Place } from "./places.ts";
+import { findOutcomeObstacle, isOnlySent } from "./waits.ts";
+
+/** Lists the cuts by their first send. For each send, those in a caller precede those in its callee. */
+export function describeCuts(trace: Trace, effects: readonly Effect[], context: RegionContext): readonly Cut[] {
+  const sends = trace.events.filter((event) => event.kind === "effect" && effects[event.id]?.kind === "send");
+  if (sends.length === 0) return [];
+  const executions = new Executions(trace, new Observations(trace, context));
+  const sites = new Set(sends.flatMap(({ stack }) => stack).flatMap((site) => context.nodeOf(site) ?? []));
+  const places = [...sites].flatMap((site) => placesAround(site, executions));
+  return places
+    .filter(
+      (place) => place === places.find(({ first, promise }) => first === place.first && promise === place.promise),
+    )
+    .map((place) => describeCut(place, executions));
+}
+
+function describeCut(place: Place, executions: Executions): Cut {
+  const { seen } = executions;
+  const { method, block, first, last, promise, outcome } = place;
+  const span = seen.span(first === last ? (promise ?? first) : first, (promise ?? last).end);
+  const carried = findCarried(place, span, executions);
+  // A variable that cannot travel, such as a list of promises, may be created after the hand-off instead.
+  const earlier = block.statements.find(
+    (one) => one.pos < first.pos && carried.missing.some(({ local }) => encloses(one, local.declaration)),
+  );
+  const longer = earlier && { ...place, first: earlier };
+  if (longer !== undefined && isWellFormed(longer, executions)) return describeCut(longer, executions);
+
+  const code = codeOf(place);
+  const events = code.flatMap((node) => executions.eventsIn(node));
+  const isMoved = (node: ts.Node): boolean => carried.hoisted.every((one) => one.node !== node);
+  const nodes = [...code, ...code.flatMap((node) => executions.functionsIn(node))].flatMap((one) =>
+    nodesIn(one, isMoved),
+  );
+  const decides = (node: ts.Node): boolean => promise !== undefined && !isOnlySent(node, code, executions);
+  const inputs = [...carried.live.flatMap((one) => one.nodes), ...carried.hoisted.map(({ node }) => node)];
+  const hoisted = carried.hoisted.map(({ operand }) => operand);
+  return {
+    outcome,
+    span,
+    method: method.name.getText(),
+    statements: statementsOf(place).map((one) => seen.span(one)),
+    ...(promise && { promise: seen.span(promise) }),
+    effects: effectsIn(events),
+    reads: readsIn(events).filter((read) => !hoisted.some(({ reads }) => reads.includes(read))),
+    members: nodes.flatMap((node) => memberAt(node, seen)),
+    live: carried.live.map(({ use, nodes: all }) => ({ ...use, occurrences: all.map((one) => seen.span(one)) })),
+    hoisted,
+    deciding: inputs.filter(decides).map((node) => seen.span(node)),
+    obstacle: findObstacle(place, carried, executions) ?? findWaitObstacle(place, span, nodes, executions),
+  };
+}
+
+function memberAt(node: ts.Node, seen: Observations): Cut["members"] {
+  const { kind, parent } = node;
+  const isSelf = kind === ts.SyntaxKind.ThisKeyword || kind === ts.SyntaxKind.SuperKeyword;
+  if (!isSelf || !isNodeMember(thisBinder(node), seen.context.owner, seen.context.checker)) return [];
+  return [
+    ts.isPropertyAccessExpression(parent)
+      ? { name: parent.name.text, span: seen.span(parent) }
+      : { span: seen.span(node) },
+  ];
+}
+
+function findObstacle(place: Place, { missing }: Carried, executions: Executions): CutObstacle | undefined {
+  const { seen } = executions;
+  const code = codeOf(place);
+  const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));
+  const traced = new Set(
+    statementsOf(place)
+      .flatMap((one) => executions.of(one))
+      .flatMap(({ events }) => events),
+  );
+  const hidden = code
+    .flatMap((node) => executions.eventsIn(node))
+    .find((one) => one.kind === "hidden" || !traced.has(one));
+  if (hidden !== undefined) return { kind: "hidden", span: hidden.stack.at(-1) ?? seen.span(place.first) };
+  const [shared] = [
+    ...missing.map(({ node }) => node),
+    ...scopeOf(place.method, seen.context.checker).locals.flatMap(({ declaration, occurrences }) =>
+      isInside(declaration) ? occurrences.filter((one) => !isInside(one)) : [],
+    ),
+    ...code.flatMap((node) => nodesIn(node)).filter((node) => ts.isIdentifier(node) && node.text === "arguments"),
+  ];
+  return shared && { kind: "variable", span: seen.span(shared) };
+}
+
+function findWaitObstacle(
+  place: Place,
+  span: Span,
+  nodes: readonly ts.Node[],
+  executions: Executions,
+): CutObstacle | undefined {
+  if (place.promise === undefined) return undefined;
+  const events = codeOf(place).flatMap((node) => executions.eventsIn(node));
+  const late = events.find((one) => one.kind === "effect" && !executions.isImmediate(one, place.first, span));
+  if (late !== undefined) return { kind: "late send", span: late.stack.at(-1) ?? span };
+  return findOutcomeObstacle(
+    place.promise,
+    nodes,
+    events.some(({ kind }) => kind === "write"),
+    executions,
+  );
+}

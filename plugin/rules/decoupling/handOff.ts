@@ -1,0 +1,106 @@
+/**
+ * A hand-off moves requests to a component C2, together with the code that waits for their replies. It is the proxy
+ * leader of Chu et al. (section 5) for code with promises. The moved code is a *cut* of one of two kinds:
+ *
+ * - A *tail* is the rest of a method whose outcome no code of the role uses. It takes the right to reply with it.
+ * - A *wait* computes one promise. C2 returns the outcome to the instance of C1 that forwarded it, where the handler
+ *   has remained suspended, and goes on with its state.
+ *
+ * Precondition:
+ * - The cut has no effect but sends, none of them to a `@Fifo` handler, and reads neither state nor the clock. C1
+ *   evaluates in advance the reads that certainly precede the cut's first `await`.
+ * - It shares no variable with other code, except as plain data that nothing changes or compares by identity.
+ * - Every handler that runs its text has the same cut, and no handler is opaque.
+ * - A wait sends only in its first activation, draws nothing, and no code can tell its outcome from a copy.
+ * - A wait does not settle in its first activation. Whether it does depends only on the configuration and on the
+ *   *deciding* primitives. The runtime enforces this: C1 runs the wait itself until it has seen it suspend with those.
+ *
+ * τ(a) is the instant at which the fragment of a in C1 ran. An activation that only resumes a cut has none, and takes
+ * effect when it runs in C2; but if it follows the activation r that settles a wait, then no earlier than just after
+ * τ(r). For the original, the return trip is thus a delay of the reply or the timer that began r, and of the later ones.
+ * - Conflict order: only fragments in C1 access state, one at a time, and each activation has at most one, because a
+ *   wait suspends. Those that resume one cut conflict on its locals, and keep the order in which C2 ran them. They
+ *   follow the activation that forwarded the cut.
+ * - Causal and external order: no activation takes effect before it consumes its message, and none sends before it
+ *   takes effect. The second is why a wait must not send once it has been resumed.
+ * - Channel order: as in functional decoupling.
+ *
+ * Quiescence: losing the forward of a tail omits its sends, which are all that it can do. A wait travels on reliable
+ * channels, because the original would resume the handler at a deadline even if all messages were lost.
+ *
+ * Durability: the forward passes the output gate of C1, and a cut depends on no later record. Both components have
+ * continuations, so a crash of either begins a new incarnation, which has no cuts, like that of the original. A return
+ * that the crash discards was unobserved: the original has lost the reply.
+ */
+import { names } from "../../analysis/quote.ts";
+import { tryCuts, type TriedCut } from "../../analysis/slicing/chooseCuts.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Proof } from "../../model/component.ts";
+import { findHandler } from "../../model/protocol.ts";
+import { continuingFragments, verdict, type DecouplingRule, type DecouplingStep, type HandlerSlice } from "../rule.ts";
+import { forwardedValues } from "../wording.ts";
+import { refuseOpaqueEffect } from "./functional.ts";
+import { refuseCuts } from "./refusals/cutRefusals.ts";
+import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
+
+export const handOff: DecouplingRule = {
+  name: "hand-off decoupling",
+  mechanism: "The handler forwards its locals, and another component sends the requests and waits for their replies.",
+  obligation: "continuations",
+  concerns: (step) => continuingFragments(step).length > 0,
+  decide: (step) => {
+    const { slices, refusals } = cutFragments(step);
+    return verdict(refusals, () => ({ proof: prove(step, slices), outcome: { slices, parks: {} } }));
+  },
+};
+
+/** Cuts out each requested send. For a forced plan, the slices include one refused cut for each refusal. */
+export function cutFragments(step: DecouplingStep): {
+  readonly slices: readonly HandlerSlice[];
+  readonly refusals: readonly Diagnostic[];
+} {
+  const slices: HandlerSlice[] = [];
+  const refusals: Diagnostic[] = [];
+  const earlier = [step, ...step.others].flatMap(({ left }) => left);
+  const isMoved = (handler: string, id: number): boolean =>
+    [...earlier, ...slices].some((one) => one.handler === handler && one.slice.effects.includes(id));
+  const unlessMoved = (tried: TriedCut): TriedCut =>
+    tried.slices.some(
+      ({ handler, slice }) =>
+        slice.effects.some((id) => isMoved(handler, id)) || step.handlers.some((one) => one.handler === handler),
+    )
+      ? { ...tried, obstacle: tried.obstacle ?? { kind: "moved", span: tried.cut.span } }
+      : tried;
+  for (const fragment of continuingFragments(step)) {
+    const handler = findHandler(step.role, fragment.handler);
+    for (const send of handler?.body?.effects ?? []) {
+      if (handler === undefined || !fragment.effects.includes(send.id) || isMoved(handler.name, send.id)) continue;
+      const tried = tryCuts(step.protocol, step.role, handler, send.id).map(unlessMoved);
+      const orderOf = ({ cut: { effects } }: TriedCut): readonly Diagnostic[] =>
+        refuseOrderedFragment(step, { ...fragment, effects }, handler);
+      const free = tried.filter(({ obstacle }) => obstacle === undefined);
+      const chosen = free.find((one) => orderOf(one).length === 0) ?? free[0];
+      const own = chosen === undefined ? [refuseCuts(step, fragment, send.span, tried)] : orderOf(chosen);
+      refusals.push(...[...refuseOpaqueEffect(step, fragment, handler), ...own].slice(0, 1));
+      slices.push(...((chosen ?? tried.find(({ obstacle }) => obstacle?.kind !== "state") ?? tried[0])?.slices ?? []));
+    }
+  }
+  return { slices, refusals };
+}
+
+function prove({ component }: DecouplingStep, slices: readonly HandlerSlice[]): Proof {
+  const facts = slices.map(({ handler, slice }) => {
+    const values = forwardedValues(slice);
+    const carried = values.length === 0 ? "no values" : names(values);
+    if (slice.handOff?.kind === "wait")
+      return `\`${handler}\` hands off a wait with ${carried}, and goes on when its outcome returns. The wait sends nothing once it has suspended.`;
+    const reply = slice.handOff?.replies === undefined ? "" : ` \`${component}\` replies to the asker.`;
+    return `\`${handler}\` hands off its tail with ${carried}.${reply}`;
+  });
+  const handlers = names([...new Set(slices.map(({ handler }) => handler))]);
+  return {
+    rule: handOff.name,
+    statement: `The code that moves from ${handlers} to \`${component}\` only sends and waits, and uses no mutable state.`,
+    facts,
+  };
+}

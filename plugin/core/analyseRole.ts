@@ -6,7 +6,8 @@ import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import { declaredType, withDeclared } from "./domain/declaredTypes.ts";
-import { escape } from "./memory/publish.ts";
+import { refutedMoves } from "./memory/moves.ts";
+import { escape, share } from "./memory/publish.ts";
 import { isEmptyCollection, isOfModule, isWritten, reachable, type HeapObject } from "./domain/heap.ts";
 import { NOTHING, pointerTo, primitive, UNDEFINED, type Type } from "./domain/types.ts";
 import type { Binding, Data, Value } from "./domain/values.ts";
@@ -478,6 +479,7 @@ function activate(
     );
   }
   run.entryLoops = run.loopWatch && describeLoops(run, run.loopWatch);
+  for (const moved of refutedMoves(run)) share(run, moved);
   accountForUntracked(run);
   // A view outlives its activation only if that activation stores it.
   for (const [object, span] of run.viewed)

@@ -1,6 +1,7 @@
 /** Describes the components that a plan produces, and their proofs, as plain JSON. */
 import { rotates, type Component, type Forward, type Rewrite, type RoutingKey } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
+import { printLoan } from "../model/printLoan.ts";
 
 export type PlannedRole = { readonly role: string; readonly components: readonly PlannedComponent[] };
 
@@ -16,6 +17,8 @@ export type PlannedComponent = {
   readonly replicatedFields: readonly string[];
   /** Handlers that every partition runs, in an order that a coordinator decides. */
   readonly replicatedHandlers: readonly string[];
+  /** What each borrowing handler takes from the partitions, such as `transfer (rows[m.from, m.to])`. */
+  readonly loans?: readonly string[];
   readonly proofs: readonly { readonly rule: string; readonly statement: string; readonly facts: readonly string[] }[];
 };
 
@@ -32,6 +35,10 @@ function isPlanned({ name, partitioning }: Component): boolean {
 
 function describeComponent(component: Component): PlannedComponent {
   const { name, handlers, forwards, partitioning, proofs } = component;
+  const loans = Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}).map(
+    ([handler, { loan, escalates }]) =>
+      `${handler}${escalates ? " if it escalates" : ""} (${printLoan(loan).join(", ").replaceAll("`", "")})`,
+  );
   return {
     name,
     handlers,
@@ -43,6 +50,7 @@ function describeComponent(component: Component): PlannedComponent {
     partitionedFields: Object.keys(partitioning?.positions ?? {}),
     replicatedFields: partitioning?.replication?.fields ?? [],
     replicatedHandlers: Object.keys(partitioning?.replication?.handlers ?? {}),
+    ...(loans.length > 0 && { loans }),
     proofs,
   };
 }

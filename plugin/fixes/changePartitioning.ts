@@ -49,11 +49,19 @@ export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): r
 }
 
 /** Prints the options of a component without `by`. */
-function printOptions(context: FixContext, { moves, hold, into }: RequestedComponent, isPartitioned: boolean): string {
+function printOptions(
+  context: FixContext,
+  { moves, hold, into, order, borrows }: RequestedComponent,
+  isPartitioned: boolean,
+): string {
   const options = [
     ...(moves === undefined ? [] : [`moves: [${moves.map(({ span }) => textOf(context, span)).join(", ")}]`]),
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
+    ...(isPartitioned && order !== undefined ? ['order: "any"'] : []),
+    ...(isPartitioned && borrows !== undefined
+      ? [`borrows: ${JSON.stringify(borrows && borrows.map(({ text }) => text))}`]
+      : []),
   ];
   return options.length === 0 ? "{}" : `{ ${options.join(", ")} }`;
 }

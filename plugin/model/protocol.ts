@@ -83,6 +83,8 @@ export interface Field {
 export interface Copying {
   /** A noun phrase for a value that has no faithful copy, such as "a function". */
   readonly obstacle?: string;
+  /** The classes of the objects, each with the module that exports it under its name, if one does. */
+  readonly classes: readonly { readonly name: string; readonly file?: string }[];
   /** The deepest objects that handlers change in place: the field's own object, or those inside it. */
   readonly mutable: "nothing" | "container" | "parts";
   /** One of those objects may be reachable in two ways. */

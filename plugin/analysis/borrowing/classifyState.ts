@@ -1,15 +1,15 @@
 /** Decides, for given routes, where each field is kept, and which accesses no partition can make alone. */
-import type { Merge } from "../../model/component.ts";
+import type { Borrowing } from "../../model/component.ts";
 import { findTimer, type Handler } from "../../model/protocol.ts";
 import { inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { isOwn, type Routing } from "./assignRoutes.ts";
-import { findMerge, writesTo } from "./mergedNumbers.ts";
+import { findMerges, writesTo } from "./mergedNumbers.ts";
 import { hasGroups, usesAsIndex } from "./secondIndex.ts";
 
 export interface Classification extends Routing {
   /** The handlers, apart from the timers that share no state with messages. */
   readonly handlers: readonly Handler[];
-  readonly merges: ReadonlyMap<string, Merge>;
+  readonly merges: ReadonlyMap<string, Borrowing["merges"]>;
   readonly indexes: ReadonlySet<string>;
   /** The fields that are not divided in any way. Each is replicated, or only lent. */
   readonly undivided: ReadonlySet<string>;
@@ -25,7 +25,7 @@ export function classifyState(routing: Routing, handlers: readonly Handler[]): C
   const others = [...fields].filter((field) => !partitioned.has(field) && findTimer(role, field) === undefined);
   const keyed = handlers.filter((handler) => accessesOf(handler).some((access) => isOwn(routing, access)));
   const merges = new Map(
-    others.flatMap((field) => [findMerge(role, field, keyed) ?? []].flat().map((merge) => [field, merge] as const)),
+    others.flatMap((field) => [findMerges(role, field, keyed) ?? []].flat().map((merge) => [field, merge] as const)),
   );
   const isIndex = (field: string): boolean =>
     hasGroups(role, field) &&

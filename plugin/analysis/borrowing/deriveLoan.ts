@@ -7,15 +7,17 @@ import { inferFootprint, stateFields } from "../footprints/inferFootprints.ts";
 import type { Classification } from "./classifyState.ts";
 
 export function deriveLoan(
-  { problem, partitioned, indexes }: Classification,
+  { problem, partitioned, indexes, merges }: Classification,
   handler: Handler,
 ): BorrowingHandler["loan"] {
   const footprint = inferFootprint(problem.role, handler);
   return Object.fromEntries(
-    stateFields(footprint).map((field) => {
-      const cells = footprint.accesses.map(({ cell }) => cell).filter((cell) => cell.field === field);
-      return [field, partitioned.has(field) || indexes.has(field) ? extentOf(handler, cells) : "whole"];
-    }),
+    stateFields(footprint)
+      .flatMap((field) => Object.keys(merges.get(field) ?? { [field]: true }))
+      .map((field) => {
+        const cells = footprint.accesses.map(({ cell }) => cell).filter((cell) => cell.field === field);
+        return [field, partitioned.has(field) || indexes.has(field) ? extentOf(handler, cells) : "whole"];
+      }),
   );
 }
 

@@ -1,23 +1,55 @@
 /** Finds the numbers that keyed handlers only add to, raise or lower, so that each partition can keep a share. */
-import type { Merge } from "../../model/component.ts";
+import type { Borrowing, Merge } from "../../model/component.ts";
 import type { HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
-import { findColumn, findStateField, type Handler, type Role } from "../../model/protocol.ts";
-import { cellsRead, type Term } from "../../model/term.ts";
+import { findColumn, findStateField, type Handler, type Role, type Shape } from "../../model/protocol.ts";
+import { cellsRead, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import { hasOnlyOwnWrites, shapeOf } from "../replication/partitionedState.ts";
 
-/** Returns the one way in which these handlers update a number, provided that they never observe it. */
-export function findMerge(role: Role, field: string, keyed: readonly Handler[]): Merge | undefined {
+/**
+ * Returns the one way in which these handlers update a number, or each number in a record such as `stats`, by its path.
+ * Returns undefined if they may observe one.
+ */
+export function findMerges(role: Role, field: string, keyed: readonly Handler[]): Borrowing["merges"] | undefined {
   const shape = shapeOf(role, field);
   const initial = findStateField(role, field)?.initial;
-  const isNumber = shape?.kind === "scalar" && shape.gives === "number" && shape.optional !== true;
-  if (!isNumber || !hasOnlyOwnWrites(shape) || initial === undefined) return undefined;
   if (keyed.some(({ body }) => body === undefined || observes(body, field))) return undefined;
-  const updatesIn = (handlers: readonly Handler[]) =>
-    handlers.flatMap((handler) => writesTo(handler, field).map((write) => ({ write, as: updateOf(handler, write) })));
-  const [update, ...others] = new Set(updatesIn(keyed).map(({ as }) => as));
+  const updates = role.handlers.flatMap((handler) =>
+    writesTo(handler, field).map((write) => ({
+      write,
+      as: updateOf(handler, write),
+      isKeyed: keyed.includes(handler),
+    })),
+  );
+  if (shape?.kind !== "record" || initial?.kind !== "record") {
+    const merge = mergeOf(shape, initial, updates);
+    return merge && { [field]: merge };
+  }
+  if (shape.lattice !== undefined || updates.some(({ write }) => nameIn(write.cell) === undefined)) return undefined;
+  const merges = Object.entries(shape.fields).flatMap(([name, part]) => {
+    const own = updates.filter(({ write }) => nameIn(write.cell) === name);
+    const merge = name.includes(".") ? undefined : mergeOf(part, initial.fields[name], own);
+    return merge === undefined ? [] : [[`${field}.${name}`, merge] as const];
+  });
+  return merges.length === Object.keys(shape.fields).length ? Object.fromEntries(merges) : undefined;
+}
+
+interface Update {
+  readonly write: WriteEffect;
+  readonly as: ReturnType<typeof updateOf>;
+  readonly isKeyed: boolean;
+}
+
+function nameIn({ keys: [key] }: Cell): string | undefined {
+  return key && writtenKey(key);
+}
+
+function mergeOf(shape: Shape | undefined, initial: Term | undefined, updates: readonly Update[]): Merge | undefined {
+  const isNumber = shape?.kind === "scalar" && shape.gives === "number" && shape.optional !== true;
+  if (!isNumber || !hasOnlyOwnWrites(shape)) return undefined;
+  const [update, ...others] = new Set(updates.filter(({ isKeyed }) => isKeyed).map(({ as }) => as));
   if (others.length > 0) return undefined;
-  const resets = updatesIn(role.handlers).filter(({ as }) => as !== update);
+  const resets = updates.filter(({ as }) => as !== update);
   const startsAt = (test: (value: number) => boolean): boolean =>
     isNumberLiteral(initial, test) &&
     resets.every(({ write }) => write.operation === "set" && isNumberLiteral(write.value, test));
@@ -47,7 +79,8 @@ function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | 
   const { operation, value, cell, guard } = write;
   if (value === undefined) return undefined;
   if (operation === "increment") return isCount(handler, value) ? "sum" : undefined;
-  const isOld = (term: Term | undefined): boolean => term?.kind === "read" && term.cell.field === cell.field;
+  const isOld = (term: Term | undefined): boolean =>
+    term?.kind === "read" && term.cell.field === cell.field && nameIn(term.cell) === nameIn(cell);
   const mentions = (term: Term): boolean => cellsRead(term).some(({ field }) => field === cell.field);
   const [test, ...moreTests] = guard.filter(({ term }) => mentions(term));
   if (test !== undefined) {

@@ -1,5 +1,5 @@
 /** Decides whether the outcome of a handler may depend on the order in which it finds the entries of a collection. */
-import { comprehensionOf, loopOf, sortOf, TOTAL_SIZE, type Item } from "../../model/comprehension.ts";
+import { comprehensionOf, loopOf, sortOf, TOTAL_SIZE, tupleOf, type Item } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import type { Handler } from "../../model/protocol.ts";
@@ -40,6 +40,7 @@ export function observesOrder(handler: Handler, scanned: Scanned): boolean {
   const isLoop = ({ term, ofLoop, negated }: Condition): boolean =>
     ofLoop === true && !negated && isSource(term, scanned);
   const actsInOrder = (effect: Effect): boolean => {
+    if (isCopy(effect, scanned)) return effect.guard.some(({ term }) => sees(term));
     const [loop, inner] = effect.guard.filter(isLoop);
     if (termsOf({ ...effect, guard: effect.guard.filter((one) => !isLoop(one)) }).some(sees)) return true;
     return inner !== undefined || (loop !== undefined && !commutes(body, effect, loop.term, scanned));
@@ -47,6 +48,22 @@ export function observesOrder(handler: Handler, scanned: Scanned): boolean {
   // Each draw inside a loop goes to whichever entry is next.
   const draws = body.inputs?.some(({ source }) => source === "random") === true;
   return draws || throwsInOrder || (reply !== undefined && sees(reply.value)) || body.effects.some(actsInOrder);
+}
+
+/** Recognises `this.old = new Map(this.young)`, if no handler ever scans `old`. */
+function isCopy(effect: Effect, scanned: Scanned): boolean {
+  if (effect.kind !== "write" || effect.cell.keys.length > 0 || effect.value === undefined) return false;
+  const { kind, items: [item, second] = [] } = comprehensionOf(effect.value) ?? {};
+  const [loop, inner] = item?.loops ?? [];
+  if (item === undefined || loop === undefined || (second ?? inner) !== undefined || kind === "array") return false;
+  const [key = item.element] = tupleOf(item.element) ?? [];
+  const target = { ...scanned, field: effect.cell.field };
+  return (
+    key === loop &&
+    ![item.element, ...item.conditions].some(dependenceOn(scanned)) &&
+    scanned.state.role.handlers.every(({ body }) => !body?.reads.some(({ cell }) => isScan(cell, target))) &&
+    scanned.state.fields.has(target.field)
+  );
 }
 
 function isSource(term: Term, scanned: Scanned): boolean {

@@ -5,8 +5,8 @@
 import type { Reason } from "../../model/reason.ts";
 import { sequentially, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
-import type { Effect, HandlerBody, SendEffect, ThrowSite } from "../../model/effect.ts";
-import { type Handler, memberOfField } from "../../model/protocol.ts";
+import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
+import { findStateField, type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
@@ -231,6 +231,7 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
         return touches(effect, state) ? { kind: "replica-from-entries", effect } : undefined;
       }
       if (isWhole(effect.cell)) {
+        if (isMove(effect, state)) return undefined;
         const empties = effect.value === undefined || isEmpty(effect.value);
         return empties && !touches(effect, state) ? undefined : { kind: "other-entry", effect };
       }
@@ -241,6 +242,17 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
       return (loop === undefined ? findUnclearValue(effect, state) : undefined) ?? { kind: "other-entry", effect };
     }
   }
+}
+
+/** Recognises `this.old = this.young`, if that leaves no alias. Each partition then moves its own entries. */
+function isMove({ value, guard }: WriteEffect, state: PartitionedState): boolean {
+  if (value?.kind !== "read" || !isWhole(value.cell) || value.cell.aspect !== "value") return false;
+  const { field } = value.cell;
+  return (
+    state.fields.has(field) &&
+    findStateField(state.role, field)?.copying?.hasAliases === false &&
+    !guard.some(({ term }) => dependsOnPartitioned(term, state))
+  );
 }
 
 /** Finds an over-approximated value that alone keeps an effect from belonging to the current entry of a loop. */

@@ -1,6 +1,7 @@
 /** Finds what happens to the objects in a field when a loan replaces them by copies. */
 import type { Copying } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
+import { classNamesOf, prototypesOf } from "../domain/classes.ts";
 import { isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import type { Type } from "../domain/types.ts";
 import { unencodable } from "../memory/observe.ts";
@@ -17,14 +18,19 @@ export function examineCopying({ objects }: Type, role: Span): Copying {
   return {
     ...(obstacle !== undefined && { obstacle }),
     mutable: hasMutableParts ? "parts" : mutable.length > 0 ? "container" : "nothing",
+    classes: [...new Set(all.flatMap(classNamesOf))].map((name) => ({ name })),
     hasAliases: mutable.some(({ flags }) => flags.has("shared")),
     isMapOrSet: objects.length > 0 && objects.every(({ kind }) => kind === "map" || kind === "set"),
   };
 }
 
 function findObstacle(object: HeapObject, role: Span): string | undefined {
-  if (typeof object.prototype === "object" || latticeOf(object) !== undefined) return "an instance of a class";
+  if (latticeOf(object) !== undefined) return "a lattice";
+  const isOfOwnClass = object.kind === "record" && prototypesOf(object) !== undefined;
   if (observationsOf(object, "").some(({ isSuspected }) => isSuspected !== true))
     return "an object whose identity matters";
-  return unencodable(object) ?? (lostContent(object, "", role) && "an object that a copy would not reproduce");
+  return (
+    (isOfOwnClass ? undefined : unencodable(object)) ??
+    (lostContent(object, "", role) && "an object that a copy would not reproduce")
+  );
 }

@@ -76,6 +76,8 @@ export interface Instance {
   precision?: Precision;
   /** The payload of each handler that has one. */
   payloads?: Map<string, Type>;
+  /** The collections that handlers move out of each field; see moves.ts. */
+  moved?: Map<string, Data>;
   /** The names of the durable fields. */
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
@@ -213,6 +215,7 @@ export class Activation {
   readonly startedAt: number;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
+  readonly moves: { readonly from: string; readonly to: string; readonly value: Data }[] = [];
   /** The byte arrays of which the activation has created a view. */
   readonly viewed = new Map<HeapObject, Span>();
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */

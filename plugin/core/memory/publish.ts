@@ -28,6 +28,7 @@ import {
 import { LIBRARY_FILE } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
+import { noteMove } from "./moves.ts";
 import { nested } from "./observe.ts";
 import { isAt, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
@@ -171,6 +172,7 @@ function visitData(walk: Walk, value: Data, path: readonly Term[] | undefined): 
       fix: "store the `id` of a node, and find the node with `peers(…).at(id)`",
     });
   }
+  if (noteMove(run, value, path)) return type;
   const isRepeated =
     loops.length > 0 || run.scope !== undefined || value.objects.some((object) => run.published.has(object));
   // Only the log of a local object proves that no other entry holds the value.

@@ -38,7 +38,7 @@ import {
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { indented } from "../text/objects.ts";
 import type { KeyCode } from "./keyCode.ts";
-import { printBorrows } from "./loanRoutes.ts";
+import { printBorrows, printLending } from "./loanRoutes.ts";
 import { printOwners } from "./owners.ts";
 import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
@@ -179,6 +179,7 @@ function printComponent(
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),
+    ...printLending(role, component, names),
     ...shares,
   ]);
 }

@@ -1,18 +1,27 @@
 /** Prints the routing entries of borrowing handlers, and of the components that lend their state. */
-import type { Borrowing, Component, LoanExtent, LoanKey } from "../../model/component.ts";
+import type { Component, LoanExtent, LoanKey } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { findStateField, type Role } from "../../model/protocol.ts";
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
 import { printList, printObject } from "../text/objects.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
 /** Prints properties such as `lent: ["staged"]` and `merges: { committed: "sum" }`. */
-export function printLending({ lent, ordered, merges }: Borrowing): readonly string[] {
+export function printLending(role: Role, { partitioning }: Component, names: RoutingNames): readonly string[] {
+  if (partitioning?.replication?.borrowing === undefined) return [];
+  const { handlers, lent, ordered, merges } = partitioning.replication.borrowing;
+  const classes = Object.values(handlers)
+    .flatMap(({ loan }) => Object.keys(loan))
+    .flatMap((field) => findStateField(role, field)?.copying?.classes ?? [])
+    .flatMap(({ name, file }) => (file === undefined ? [] : names.declared(file, name)));
   const merged = Object.entries(merges).map(([field, merge]) => `${printTableKey(field)}: "${merge}"`);
   return [
     ...Object.entries({ lent, ordered })
       .filter(([, fields]) => fields.length > 0)
       .map(([name, fields]) => `${name}: ${printList(fields.map((field) => JSON.stringify(field)))}`),
     ...(merged.length === 0 ? [] : [`merges: ${printObject(merged)}`]),
+    ...(classes.length === 0 ? [] : [`classes: () => [${[...new Set(classes)].join(", ")}]`]),
+    "copiesShared: true",
   ];
 }
 

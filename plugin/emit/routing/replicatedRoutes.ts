@@ -3,19 +3,17 @@ import type { Component, Replication, SealedColumn } from "../../model/component
 import { lookUp } from "../../model/lookUp.ts";
 import { printList, printObject } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
-import { printLending } from "./loanRoutes.ts";
 
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
 export function printReplication(replication: Replication | undefined): readonly string[] {
   if (replication === undefined) return [];
-  const { coordinator, fields, startsEmpty, anyOrder, borrowing } = replication;
+  const { coordinator, fields, startsEmpty, anyOrder } = replication;
   const print = (names: readonly string[]): string => `[${names.map((name) => JSON.stringify(name)).join(", ")}]`;
   return [
     `coordinator: ${JSON.stringify(coordinator)}`,
     `replicates: ${print(fields)}`,
     ...(startsEmpty === undefined ? [] : [`startsEmpty: ${print(startsEmpty)}`]),
     ...(anyOrder === undefined ? [] : ['order: "any"']),
-    ...(borrowing === undefined ? [] : printLending(borrowing)),
   ];
 }
 

@@ -76,7 +76,8 @@ export function printSinks(role: Role, component: Component, components: readonl
 
 function printShare(role: Role, partitioning: Partitioning | undefined, name: string, names: RoutingNames): string {
   const { lent = [], merges = {} } = partitioning?.replication?.borrowing ?? {};
-  if (partitioning === undefined || lent.includes(name) || Object.hasOwn(merges, name)) return '"whole"';
+  const isMerged = Object.keys(merges).some((path) => path === name || path.startsWith(`${name}.`));
+  if (partitioning === undefined || lent.includes(name) || isMerged) return '"whole"';
   const positions = lookUp(partitioning.positions, name);
   const field = findStateField(role, name);
   if (positions === undefined || field === undefined) return '"first"';

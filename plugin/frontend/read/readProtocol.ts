@@ -2,6 +2,7 @@
 import {
   memberOfField,
   type Column,
+  type Copying,
   type Field,
   type Handler,
   type Protocol,
@@ -67,6 +68,13 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     ];
   }
 
+  function locateClass({ name }: { readonly name: string }): Copying["classes"][number] {
+    const node = analysis.classNamed(name);
+    return node?.getSourceFile().getSymbol()?.getExport(name) === undefined
+      ? { name }
+      : { name, file: span(node).file };
+  }
+
   function readField(field: FieldDeclaration, name: string): Field {
     const unknown = {
       kind: "opaque",
@@ -75,9 +83,11 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
       why: "a field of an external role",
       span: span(field),
     } as const;
+    const copying = analysed?.fields.get(name)?.copying;
     return {
       name,
       ...(analysed?.fields.get(name) ?? { is: { kind: "configuration" }, initial: unknown }),
+      ...(copying && { copying: { ...copying, classes: copying.classes.map(locateClass) } }),
       durable: durable.has(memberOfField(name)),
       type: visible(cache?.typeTexts, field, () => typeText(field.getType(), field)),
       span: span(field),

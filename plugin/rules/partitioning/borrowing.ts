@@ -100,7 +100,8 @@ function attempt(step: PartitioningStep): Attempt | undefined {
     ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
     ...refuseUseless(step, arranged),
   ];
-  const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merges), ordered };
+  const merged = [...merges.values()].flatMap((paths) => Object.entries(paths));
+  const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merged), ordered };
   const startsEmpty = [...new Set([...(replication.startsEmpty ?? []), ...starting.injected])];
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
@@ -182,7 +183,7 @@ function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): 
 const MERGED = { sum: "add integers to", max: "raise", min: "lower" } as const;
 
 function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, rest: Proof): Proof {
-  const { merges, indexes, ordered, lent } = arranged;
+  const { indexes, ordered, lent } = arranged;
   return {
     rule: borrowing.name,
     statement: `The partitions of \`${step.component}\` lend their state to a coordinator where ${names(Object.keys(loans.handlers), "or")} needs more than one of them.`,
@@ -192,7 +193,7 @@ function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, 
           ? `\`${name}\` pauses all partitions, and borrows ${list(printLoan(loan))}.`
           : `\`${name}\` runs on one partition. If it changes a replica or needs another partition, it starts again, and borrows ${list(printLoan(loan))}.`,
       ),
-      ...[...merges].map(
+      ...Object.entries(loans.merges).map(
         ([field, merge]) => `Keyed handlers only ${MERGED[merge]} \`${field}\`, so each partition keeps a share.`,
       ),
       ...[...indexes].map(

@@ -12,7 +12,7 @@
  *   throws on all partitions at the same statement, or on none, so each runs the same prefix of it.
  * - Its writes to R depend only on R, the message and configuration.
  * - It accesses K only in loops over whole fields, where each iteration accesses its own entry and nothing that other
- *   iterations change. It may also clear a field of K, or list one in a message (sealing.ts).
+ *   iterations change. It may also clear a field of K, move it to another, or list it in a message (sealing.ts).
  * - Each of its other sends is either independent of K, so that one partition sends it, or inside such a loop, so that
  *   each partition sends its own.
  * - Fields that are iterated or listed are partitioned by their first key and start empty. Those that one key, effect

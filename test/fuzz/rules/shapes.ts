@@ -181,6 +181,57 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ main: { by: "id", into: 2 } }`,
   },
+  "a rare path that leaves its key": {
+    rule: "borrowing",
+    members: `
+      «1:¦@Durable()» private floor = 0;
+      «1:¦@Durable()» private puts = «0¦3¦0.1»;
+      «1:¦@Durable()» private readonly rows = new Map<string, { value: number }>();
+      @Ask() put(m: { id: string; other: string; value: number }): number {
+        «¦this.rows.delete(m.id);¦if (!this.rows.has(m.id) && this.rows.size > 1) throw new Error("full");»
+        «if (m.value > this.floor) this.floor = m.value;¦try { if (m.value > 1) this.floor++; } catch { return -1; }¦if (m.value > 1) this.rows.delete(m.other);¦»
+        const row = this.rows.get(m.id);
+        if (row) row.value += this.floor;
+        else this.rows.set(m.id, { value: m.value });
+        «this.puts++;¦this.puts += m.value;¦this.puts = Math.max(this.puts, m.value);¦if (m.value > this.puts) this.puts = m.value;¦this.puts = 1 - this.puts;»
+        return «row?.value ?? 0¦this.floor¦this.puts»;
+      }
+      @Ask() move(m: { from: string; to: string }): void {
+        const row = this.rows.get(m.from);
+        if (row) this.rows.set(m.to, «{ ...row }¦{ value: this.puts }¦row»);
+        «this.rows.delete(m.from);¦¦this.puts = 0;»
+      }
+      @Ask() scan(): unknown {
+        let n = 0;
+        for (const [id, row] of this.rows) { «n = Math.max(n, row.value);¦n = row.value;¦row.value++;¦row.value = n++;¦this.rows.delete(id); break;¦this.floor = row.value;¦if (row.value > this.rows.size) this.rows.delete(id);¦n = Math.max(n, row.value); row.value = n;» }
+        return [n, this.puts, «0¦[...this.rows.keys()].sort()¦[...this.rows.keys()]¦[...this.rows].sort((a, b) => a[1].value - b[1].value)¦[...this.rows.values()].some((row) => row.value > 1)¦[...this.rows.keys()].indexOf("a")»];
+      }
+      «¦@Ask() list(): string[] { return [...this.rows.keys()]; }¦@Ask() list(): string[] { return [...this.rows.keys(), ...this.rows.keys()]; }»`,
+    plan: `{ main: { by: "id", into: 2, borrows: ["put"]«¦, order: "any"» } }`,
+  },
+  "a second index": {
+    rule: "borrowing",
+    members: `
+      private readonly tags = new Map<string, string>();
+      private readonly index = new Map<string, Set<string>>();
+      @Ask() tag(m: { id: string; tag: string }): unknown {
+        this.tags.set(m.id, m.tag);
+        const ids = this.index.get(m.tag);
+        «if (ids) ids.add(m.id); else this.index.set(m.tag, new Set([m.id]));¦if (ids) ids.add(m.id); else this.index.set(m.tag, new Set());¦this.index.set(m.tag, (ids ?? new Set<string>()).add(m.id));¦if (!ids?.has(m.id)) this.index.set(m.tag, new Set([m.id]));»
+        return «0¦0¦ids === undefined¦ids?.size ?? 0»;
+      }
+      @Ask() untag(m: { id: string; tag: string }): unknown {
+        this.tags.delete(m.id);
+        const ids = this.index.get(m.tag);
+        const had = ids?.delete(m.id);
+        «¦if (ids?.size === 0) this.index.delete(m.tag);¦if (ids?.size === 1) this.index.delete(m.tag);¦if (had) ids?.clear();»
+        return «had ?? false¦had»;
+      }
+      @Ask() find(m: { tag: string }): unknown {
+        return «[...(this.index.get(m.tag) ?? [])].sort()¦[...(this.index.get(m.tag) ?? [])]¦this.index.get(m.tag)?.size ?? 0¦this.index.get(m.tag)?.size¦this.index.size¦this.index.delete(m.tag)»;
+      }`,
+    plan: `{ main: { by: "id", into: 2 } }`,
+  },
   "durable state on both sides": {
     rule: "logged forwards",
     members: `

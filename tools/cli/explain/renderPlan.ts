@@ -27,6 +27,7 @@ function renderComponent(component: PlannedComponent, colours: Colours): string 
     ...renderEntry("partitioned state", component.partitionedFields),
     ...renderEntry("replicated state", component.replicatedFields),
     ...renderEntry("runs on all partitions", component.replicatedHandlers),
+    ...renderEntry("loans", component.loans ?? []),
     ...proofs.flatMap(({ rule, statement, facts }) => [
       wrap(`safe by ${rule}: ${statement}`, "    ", "      "),
       ...facts.map((fact) => wrap(`- ${fact}`, "      ", "        ")),

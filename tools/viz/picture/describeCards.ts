@@ -74,12 +74,12 @@ function rowOf(role: Role, name: string): CardRow {
 function coordinatorOf({ role, partitioning }: Component): readonly Card[] {
   const replication = partitioning?.replication;
   if (replication === undefined) return [];
-  const { coordinator, handlers } = replication;
+  const { coordinator, handlers, borrowing } = replication;
   return [
     {
       ...{ id: cardId(role, coordinator), role, component: coordinator, provided: true, partitions: 1 },
       ...{ decoupledBy: null, partitionedBy: null, proofs: [] },
-      rows: Object.keys(handlers).map((name) => ({
+      rows: Object.keys({ ...handlers, ...borrowing?.handlers }).map((name) => ({
         ...{ name, handler: name, kind: "fragment", key: null, replicated: false, code: null },
       })),
     },

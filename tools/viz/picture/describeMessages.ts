@@ -86,7 +86,7 @@ function internalRoutes(rewrite: Rewrite): readonly Route[] {
     components.flatMap(({ name: component, forwards, partitioning }): readonly Route[] => {
       const to = cardId(role, component);
       const shared = { kind: "internal", when: "after", to } as const;
-      const { coordinator = "", handlers = {} } = partitioning?.replication ?? {};
+      const { coordinator = "", handlers = {}, borrowing } = partitioning?.replication ?? {};
       return [
         ...forwards.map(({ name, handler, from, channel }): Route => {
           const key = partitioning?.keys[name];
@@ -95,9 +95,9 @@ function internalRoutes(rewrite: Rewrite): readonly Route[] {
             ...{ sender: `${role}.${handler}`, receiver: `${role}.${handler}`, channel: channel ?? "once" },
           };
         }),
-        ...Object.keys(handlers).map((name): Route => {
+        ...Object.keys({ ...handlers, ...borrowing?.handlers }).map((name): Route => {
           const handler = `${role}.${name}`;
-          const channel = "to all partitions";
+          const channel = name in handlers ? "to all partitions" : "a loan from all partitions";
           return {
             ...shared,
             name,

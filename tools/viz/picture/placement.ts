@@ -24,7 +24,9 @@ export function placementOf({ role, components }: RewrittenRole): Placement {
     ofArrival: (handler) => {
       const component = entering(handler);
       const replication = component?.partitioning?.replication;
-      return replication !== undefined && handler in replication.handlers
+      const borrowing = replication?.borrowing?.handlers[handler];
+      const alwaysBorrows = borrowing !== undefined && borrowing.escalates === undefined;
+      return replication !== undefined && (handler in replication.handlers || alwaysBorrows)
         ? cardId(role, replication.coordinator)
         : card(component);
     },

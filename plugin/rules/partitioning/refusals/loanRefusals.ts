@@ -62,6 +62,14 @@ function findUncopyable(
       because: "the handler would run in another process, on copies.",
       help: "keep such values in a field that this handler does not use.",
     };
+  const hidden = copying?.classes.find(({ file }) => file === undefined)?.name;
+  if (hidden !== undefined)
+    return {
+      span,
+      label: `\`${field}\` may hold an instance of \`${hidden}\``,
+      because: "the routing table must import that class to give the copies their methods.",
+      help: `export the class \`${hidden}\` by name.`,
+    };
   if (!unknownOwners.includes(field) && !(partitioned.has(field) && shapeOf(role, field)?.kind === "array"))
     return undefined;
   return {

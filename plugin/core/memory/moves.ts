@@ -1,0 +1,65 @@
+/**
+ * A handler may move a collection to another field, as in `this.old = this.young; this.young = new Map()`. That gives
+ * it no second path, provided that no code uses it between the two statements or by its old path afterwards.
+ */
+import type { Term } from "../../model/term.ts";
+import type { Data } from "../domain/values.ts";
+import type { Activation } from "./activation.ts";
+import type { Event } from "./events.ts";
+import { fieldOf } from "./state.ts";
+
+/** Notes a store that may be a move, and returns whether it is one. {@link refutedMoves} decides later. */
+export function noteMove(run: Activation, value: Data, path: readonly Term[] | undefined): boolean {
+  const from = value.place?.path.length === 1 ? fieldOf(value.place) : undefined;
+  const to = path?.length === 1 ? fieldOf({ path }) : undefined;
+  const isCollection = value.objects.every(
+    ({ kind, prototype, helper }) =>
+      helper === undefined && (prototype === "Map" || prototype === "Set" || (kind === "record" && isTable(value))),
+  );
+  if (run.phase !== "handler" || run.scope !== undefined || from === undefined || to === undefined) return false;
+  if (isCollection) run.moves.push({ from, to, value });
+  return isCollection;
+}
+
+function isTable({ objects }: Data): boolean {
+  return objects.every(({ properties, prototype }) => properties.size === 0 && typeof prototype !== "object");
+}
+
+/** Returns, at the end of an activation, the moved collections that may have two paths after all. */
+export function refutedMoves(run: Activation): readonly Data[] {
+  const { moves, instance, heap, log } = run;
+  if (moves.length > 0 && !areClean(run)) return moves.map(({ value }) => value);
+  for (const { from, value } of moves) {
+    if (instance.moved?.has(from) !== true) heap.version += 1;
+    (instance.moved ??= new Map()).set(from, value);
+  }
+  if (instance.moved === undefined) return [];
+  // A continuation may keep a collection across its move, and an untracked access is listed under its first field.
+  const losesTrack = log.events.some(({ kind }) => ["continues", "wait", "touch", "opaque"].includes(kind));
+  return losesTrack ? [...instance.moved.values()] : [];
+}
+
+function areClean({ moves, log: { events } }: Activation): boolean {
+  const fields = new Set(moves.flatMap(({ from, to }) => [from, to]));
+  const cellOf = (event: Event) => {
+    if (event.kind === "read") return event.access.onlyLocates ? undefined : event.access.cell;
+    return event.kind === "effect" && event.action.kind === "write" ? event.action.cell : undefined;
+  };
+  const uses = events.filter((event) => fields.has(cellOf(event)?.field ?? ""));
+  const assignments = uses
+    .filter((event) => event.kind === "effect")
+    .filter(({ action }) => action.kind === "write" && action.operation === "set" && action.cell.keys.length === 0);
+  const [first] = assignments;
+  if (first === undefined) return false;
+  const isReplacedAfterLoad = ({ from, value }: (typeof moves)[number]): boolean =>
+    assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.place?.after ?? Infinity));
+  return (
+    events.every((event) => event.kind !== "inexact" || event.sequential === "reply" || event.sequential === "async") &&
+    events.slice(events.indexOf(first)).every(({ kind }) => kind !== "throw") &&
+    uses.length - uses.indexOf(first) === assignments.length &&
+    assignments.length === fields.size &&
+    assignments.every(({ guard }) => guard === first.guard) &&
+    new Set(moves.map(({ from }) => from)).size === moves.length &&
+    moves.every(isReplacedAfterLoad)
+  );
+}

@@ -1,0 +1,288 @@
+/** Rewrites the accepted fixtures of borrowing in other styles, and into twins that break one condition each. */
+import { compileProject } from "../../../../plugin/pipeline.ts";
+import { readFixture, removeScratchFolder, toChecked } from "../../../support/fixtures.ts";
+import { verifyGenerated } from "../../../support/generatedClients.ts";
+import { openInMemory } from "../../../support/openInMemory.ts";
+
+type Edit = readonly [from: string | RegExp, to: string];
+
+const ACCEPTOR = "acceptor-raises-its-ballot";
+const BROKER = "broker-with-a-topic-limit";
+const TOTALS = "coordinator-reports-totals";
+const GOSSIP = "gossip-with-two-generations";
+const LOCKS = "locks-indexed-by-session";
+const ROWS = "participant-locks-several-rows";
+
+const member = (text: string): Edit => [/\}\n$/, `${text}\n}\n`];
+const top = (text: string): Edit => ["@Role({", `${text}\n@Role({`];
+const option = (text: string): Edit => ["into: 3", `into: 3, ${text}`];
+const DURABLE: readonly Edit[] = [
+  ["{ Role,", "{ Durable, Role,"],
+  [/private (readonly )?\w+ = (new|0)/g, "@Durable() $&"],
+];
+const ANY_ORDER = option('order: "any"');
+const RAISE = "if (m.ballot > this.promised) this.promised = m.ballot;";
+const LAST = "return Math.max(-1, ...this.votes.keys());";
+const INDEX = /if \(!this.bySession.has[^]*?add\(m.name\);/;
+const UNINDEX = "this.bySession.get(m.session)?.delete(m.name);";
+const VOTES_IN_A_RECORD: readonly Edit[] = [
+  ["votes = new Map<number, Vote>()", "votes: Record<number, Vote> = {}"],
+  ["this.votes.values()", "Object.values(this.votes)"],
+  ["this.votes.set(m.slot, m)", "this.votes[m.slot] = m"],
+  ["this.votes.delete(slot)", "delete this.votes[slot]"],
+  [/this.votes.keys\(\)/g, "Object.keys(this.votes).map(Number)"],
+];
+
+function build(fixture: string, edits: readonly Edit[], forceUnsafe = false) {
+  const files = edits.reduce((before, [from, to]) => {
+    const found = Object.entries(before).find(([, text]) => text.replace(from, to) !== text);
+    if (found === undefined) throw new Error(`${fixture} lacks ${String(from)}`);
+    return { ...before, [found[0]]: found[1].replace(from, to) };
+  }, readFixture(fixture).files);
+  const result = compileProject(openInMemory(files), { forceUnsafe, typeCheckOutput: false });
+  const checked = toChecked(result);
+  return {
+    codes: [...new Set(result.diagnostics.map(({ code }) => code))],
+    errors: checked.errors.map(({ code, message, label }) => `${code} ${message}: ${label ?? ""}`).join("\n"),
+    routing: result.files.find(({ path }) => path.endsWith("routing.ts"))?.text,
+    verify: (title: string, budget: number) =>
+      verifyGenerated({ name: title.replaceAll(/\W/g, "-"), files }, checked, budget),
+  };
+}
+
+afterAll(removeScratchFolder);
+
+it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
+  [
+    "a durable acceptor with an early return",
+    ACCEPTOR,
+    '"before writing"',
+    ...DURABLE,
+    [RAISE, "if (m.ballot < this.promised) return { promised: this.promised }; this.promised = m.ballot;"],
+  ],
+  [
+    "a ballot that rises after the vote, without `by`",
+    ACCEPTOR,
+    '"anywhere"',
+    [
+      RAISE,
+      "if (m.ballot >= this.promised) this.votes.set(m.slot, m); this.promised = Math.max(this.promised, m.ballot);",
+    ],
+    ['by: "slot", ', ""],
+  ],
+  [
+    "state in a helper",
+    ACCEPTOR,
+    '"disk.votes"',
+    [/private promised[^]*?\(\);/, "private readonly disk = new Disk();"],
+    [/this\.(?=votes|promised)/g, "this.disk."],
+    top("class Disk { promised = 0; votes = new Map<number, Vote>(); }"),
+  ],
+  ["votes in a record", ACCEPTOR, "escalates", ...VOTES_IN_A_RECORD],
+  [
+    "a maximum by reduce",
+    ACCEPTOR,
+    "escalates",
+    [LAST, "return [...this.votes.values()].reduce((most, { slot }) => Math.max(most, slot), -1);"],
+  ],
+  [
+    "a maximum in shares",
+    ACCEPTOR,
+    'high: "max"',
+    member("private high = -1;"),
+    [RAISE, "$& this.high = Math.max(this.high, m.slot);"],
+    [LAST, "return this.high;"],
+  ],
+  [
+    "a maximum by comparison",
+    ACCEPTOR,
+    'high: "max"',
+    member("private high = 0;"),
+    [RAISE, "$& if (m.slot > this.high) this.high = m.slot;"],
+    [LAST, "return this.high;"],
+  ],
+  [
+    "a sealed list and a first key in any order",
+    ACCEPTOR,
+    'sealed: [{ path: ["value", "votes"] }]',
+    ANY_ORDER,
+    [/\.sort\(.*slot\)/, ""],
+    [LAST, "return [...this.votes.keys()][0] ?? -1;"],
+  ],
+  ["a counter that the plan allows", ACCEPTOR, "escalates", [RAISE, "this.promised++;"], option('borrows: ["accept"]')],
+  ["a durable broker", BROKER, 'ordered: ["topics"]', ...DURABLE],
+  [
+    "topics of a class",
+    BROKER,
+    "classes: () => [Topic]",
+    [
+      /interface Topic[^}]*\}/,
+      "export class Topic { bodies: string[] = []; readers = new Set<string>(); constructor(readonly id: number) {} }",
+    ],
+    [/topic = \{ id.*/, "topic = new Topic(++this.created);"],
+  ],
+  [
+    "durable sums with a start and a reset",
+    TOTALS,
+    'committed: "sum"',
+    ...DURABLE,
+    ["committed = 0", "committed = 7"],
+    ["this.committed++", "this.committed = this.committed + 2"],
+    member("@On() reset(): void { this.committed = 1; }"),
+  ],
+  [
+    "sums in a record",
+    TOTALS,
+    '"stats.aborted": "sum"',
+    [/private committed[^]*?aborted = 0;/, "private readonly stats = { committed: 0, aborted: 0 };"],
+    [/return \{ committed.*/, "return { ...this.stats };"],
+    [/this\.(?=committed|aborted)/g, "this.stats."],
+  ],
+  [
+    "durable generations that are swapped at once",
+    GOSSIP,
+    "replicated: {}",
+    ...DURABLE,
+    [/this.old = [^]*?Map\(\);/, "[this.old, this.young] = [this.young, new Map()];"],
+  ],
+  [
+    "a generation that is copied",
+    GOSSIP,
+    "borrows",
+    [/this.old = [^]*?Map\(\);/, "this.old = new Map(this.young); this.young.clear();"],
+  ],
+  [
+    "a durable index with a default",
+    LOCKS,
+    "at: [1]",
+    ...DURABLE,
+    [
+      INDEX,
+      "const names = this.bySession.get(m.session) ?? new Set<string>(); names.add(m.name); this.bySession.set(m.session, names);",
+    ],
+  ],
+  [
+    "an index without empty groups",
+    LOCKS,
+    "at: [1]",
+    [
+      INDEX,
+      "let names = this.bySession.get(m.session); if (!names) { names = new Set(); this.bySession.set(m.session, names); } names.add(m.name);",
+    ],
+    [
+      UNINDEX,
+      "const names = this.bySession.get(m.session); if (names) { names.delete(m.name); if (names.size === 0) this.bySession.delete(m.session); }",
+    ],
+    [
+      /return \[\.\.\.\(.*/,
+      "const names = this.bySession.get(m.session); if (names === undefined) return []; return Array.from(names).sort();",
+    ],
+  ],
+  [
+    "durable rows and a batch",
+    ROWS,
+    'm.rows["0"]?.key',
+    ...DURABLE,
+    member(
+      "@Ask() async load(m: { rows: { key: string }[] }): Promise<void> { for (let i = 0; i < m.rows.length; i++) this.rows.set(m.rows[i]!.key, String(i)); }",
+    ),
+  ],
+])("accepts %s", async (title, fixture, route, ...edits) => {
+  const { errors, routing, verify } = build(fixture, edits);
+  expect(errors).toBe("");
+  expect(routing).toContain(route);
+  const { counterexample, brokenOutput, runs } = await verify(title, 2000);
+  expect(counterexample?.problem ?? brokenOutput).toBeUndefined();
+  expect(runs).toBeGreaterThan(0);
+});
+
+it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
+  ["a counter in every message", ACCEPTOR, "each `accept` would pause", [RAISE, "this.promised++;"]],
+  [
+    "a sum of fractions",
+    ACCEPTOR,
+    "RVN361",
+    [LAST, "let sum = 0; for (const slot of this.votes.keys()) sum += slot; return sum;"],
+  ],
+  ["a sort with ties", ACCEPTOR, "RVN361", ["a.slot - b.slot", "a.ballot - b.ballot"]],
+  ["a sweep that stops at a size", ACCEPTOR, "RVN361", ["slot < m.below", "this.votes.size > m.below"]],
+  ["a sweep of other entries", ACCEPTOR, "RVN361", ["delete(slot)", "delete(slot + 1)"]],
+  [
+    "an error that names an entry",
+    ACCEPTOR,
+    "RVN361",
+    [LAST, "for (const slot of this.votes.keys()) if (slot > 0) throw new Error(String(slot)); return 0;"],
+  ],
+  [
+    "a timer in an escalating handler",
+    ACCEPTOR,
+    "outlasts",
+    [RAISE, "$& setTimeout(() => this.votes.delete(m.slot), 5);"],
+  ],
+  ["mixed durability", ROWS, "volatile", ["{ Role,", "{ Durable, Role,"], ["private readonly rows", "@Durable() $&"]],
+  ["a comparison by identity", ACCEPTOR, "identity", [LAST, "return Number(this.votes.get(1) === this.votes.get(2));"]],
+  [
+    "a share that a keyed handler reads",
+    TOTALS,
+    "`run` cannot borrow",
+    ["return state;", "return state + String(this.committed);"],
+  ],
+  ["a share of fractions", TOTALS, "`run` cannot borrow", ["this.committed++", "this.committed += m.cents"]],
+  [
+    "an entry that a continuation may hold",
+    TOTALS,
+    "while it waits",
+    member(
+      "@On() stamp(m: { ids: string[] }): void { for (const id of m.ids) { const one = this.transactions.get(id); if (one) one.stamp++; } }",
+    ),
+  ],
+  ["a generation in two fields", GOSSIP, "two ways", ["this.young = new Map();", "if (this.old.size > 1) $&"]],
+  [
+    "an index whose groups are counted",
+    LOCKS,
+    "would pause",
+    [INDEX, "$& if (this.bySession.get(m.session)!.size > 1) return false;"],
+  ],
+  [
+    "an index whose groups are tested",
+    LOCKS,
+    "would pause",
+    [UNINDEX, "$& if (!this.bySession.has(m.session)) return false;"],
+  ],
+  [
+    "an index whose groups are replaced",
+    LOCKS,
+    "would pause",
+    [INDEX, "this.bySession.set(m.session, new Set([m.name]));"],
+  ],
+  ["the order within a group", LOCKS, "RVN361", ANY_ORDER, [".sort()", ""]],
+])("refuses %s", (_, fixture, error, ...edits) => {
+  expect(build(fixture, [...edits, option("borrows: []")]).errors).toContain(error);
+});
+
+it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
+  ["the oldest entry", ROWS, "RVN361", member("@Ask() oldest(): string { return [...this.rows.keys()].join(); }")],
+  [
+    "one object under two keys",
+    BROKER,
+    "two ways",
+    option("borrows: []"),
+    member(
+      "@Ask() link(m: { a: { topic: string }; b: { topic: string } }): void { this.topics.set(m.b.topic, this.open(m.a.topic)); }",
+    ),
+  ],
+])("refuses %s, which the verifier catches when forced", async (title, fixture, error, ...edits) => {
+  const { errors, routing, verify } = build(fixture, edits, true);
+  expect(errors).toContain(error);
+  expect(routing).toContain("borrows");
+  expect((await verify(title, 20_000)).counterexample).toBeDefined();
+});
+
+it.each([
+  ['borrows: ["accept"]', ["RVN350"]],
+  ['borrows: ["accept", "lastSlot"]', []],
+  ['borrows: ["acept"]', ["RVN450"]],
+  ["borrows: false", ["RVN330", "RVN332"]],
+])("reports for %s the codes %j", (text, codes) => {
+  expect(build(ACCEPTOR, [option(text)]).codes).toEqual(codes);
+});

@@ -85,9 +85,7 @@ export interface Copying {
   readonly obstacle?: string;
   /** The classes of the objects, each with the module that exports it under its name, if one does. */
   readonly classes: readonly { readonly name: string; readonly file?: string }[];
-  /** The deepest objects that handlers change in place: the field's own object, or those inside it. */
-  readonly mutable: "nothing" | "container" | "parts";
-  /** One of those objects may be reachable in two ways. */
+  /** A mutable object may be reachable in two ways. */
   readonly hasAliases: boolean;
   /** Unlike a record, which lists its integer names first, such a collection can have any order. */
   readonly isMapOrSet: boolean;

@@ -3,11 +3,11 @@ import { comprehensionOf, loopOf, sortOf, TOTAL_SIZE, tupleOf, type Item } from 
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, memoise, sameTerm, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
-import { isOwnKey } from "../replication/entryLists.ts";
-import { isEmpty, type PartitionedState } from "../replication/partitionedState.ts";
+import { isElementOf, isOwnKey } from "../replication/entryLists.ts";
+import { columnOf, isEmpty, type PartitionedState } from "../replication/partitionedState.ts";
 import { isText, sortOrder } from "../replication/totalOrder.ts";
 import { writesTo } from "./mergedNumbers.ts";
 
@@ -89,8 +89,32 @@ function commutes({ reads, effects }: HandlerBody, effect: Effect, source: Term,
   return field !== scanned.field && read.length === 0 && written.every(({ operation }) => operation === "delete");
 }
 
-function isKeyIn(term: Term, source: Term, { state }: Scanned): boolean {
-  return (term.kind === "element" && term.of === source) || isOwnKey(term, source, state);
+function isKeyIn(term: Term, source: Term, scanned: Scanned): boolean {
+  const { state } = scanned;
+  const name = argumentOf(argumentOf(term, "String"), "Number");
+  if (name !== undefined) return isKeyIn(name, source, scanned) && isNamedByNumbers(scanned);
+  return isElementOf(term, source) || isOwnKey(term, source, state);
+}
+
+function argumentOf(term: Term | undefined, name: string): Term | undefined {
+  return term?.kind === "pure" && term.name === name ? term.args[0] : undefined;
+}
+
+/**
+ * Tests for a record that handlers fill only as in `votes[m.slot] = m`, with a number for a name.
+ *
+ * @param column Requires also that each entry keeps its number in this property.
+ */
+function isNamedByNumbers({ field, depth, state: { role } }: Scanned, column?: string): boolean {
+  return role.handlers.every((handler) =>
+    writesTo(handler, field).every(({ cell: { keys }, value }) => {
+      if (keys[1] !== undefined) return depth === 0 && (!column || ![undefined, column].includes(writtenKey(keys[1])));
+      if (value === undefined || (keys.length === 0 && isEmpty(value))) return true;
+      const number = argumentOf(keys[0], "String");
+      if (number === undefined || primitiveOfTerm(handler, number) !== "number") return false;
+      return column === undefined || sameTerm(number, columnOf(value, column) ?? value);
+    }),
+  );
 }
 
 /** The functions whose result is the same for each permutation of the list that is their only argument. */
@@ -113,6 +137,8 @@ function dependenceOn(scanned: Scanned): (term: Term) => boolean {
     if (first === undefined) return false;
     const loop = loopOf(term);
     if (loop !== undefined) return sees(loop.of);
+    // `keys.map(Number)` also passes the index.
+    if (name === "Number" || name === "String") return sees(first);
     if (SYMMETRIC.has(name)) return inElements(first);
     if (name === "Math.max" || name === "Math.min")
       return args.some((arg) => (arg.kind === "pure" && arg.name === "..." ? arg.args.some(inElements) : sees(arg)));
@@ -141,7 +167,14 @@ function isTotallySorted(term: Term, scanned: Scanned): boolean {
   if (sort.comparison === undefined && list.items.every(isString)) return true;
   const [loop, ...others] = list.items.flatMap(({ loops }) => loops);
   if (loop === undefined || others.length > 0 || list.items.length > 1) return false;
-  return sortOrder(scanned.state, sort, (column) => isOwnKey(column, loop.of, scanned.state)) !== undefined;
+  const isUnique = (column: Term): boolean => {
+    if (isOwnKey(column, loop.of, scanned.state)) return true;
+    const [key, property, deeper] =
+      column.kind === "read" && column.cell.field === scanned.field ? column.cell.keys : [];
+    const name = deeper === undefined ? property && writtenKey(property) : undefined;
+    return key !== undefined && name !== undefined && isKeyIn(key, loop.of, scanned) && isNamedByNumbers(scanned, name);
+  };
+  return sortOrder(scanned.state, sort, isUnique) !== undefined;
 }
 
 /** Tests for an inner key of a second index into which handlers put only strings. */

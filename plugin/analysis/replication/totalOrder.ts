@@ -54,7 +54,7 @@ export function sortOrder(
     term: asRead(role, column.term),
   }));
   const typed = (order ?? []).flatMap((column) => {
-    const type = (isUnique(column.term) ? typeOf(keyBeside(column.term)) : undefined) ?? typeOf(column.term);
+    const type = typeOf(column.term) ?? (isUnique(column.term) ? typeOf(keyBeside(column.term)) : undefined);
     return type === undefined || (column.isSubtracted && type !== "number") ? [] : [{ ...column, type }];
   });
   return typed.length === order?.length ? typed : undefined;

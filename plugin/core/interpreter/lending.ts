@@ -1,4 +1,4 @@
-/** Finds what happens to the objects in a field when a loan replaces them by copies. */
+/** Finds whether a handler could run on copies of the objects in a field. */
 import type { Copying } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { classNamesOf, prototypesOf } from "../domain/classes.ts";
@@ -11,15 +11,11 @@ import { lostContent, observationsOf } from "./recovery.ts";
 /** @param role Stands for a use whose place is unknown. */
 export function examineCopying({ objects }: Type, role: Span): Copying {
   const all = [...reachable(objects)];
-  const parts = objects.flatMap((one) => [one.elements, ...one.properties.values()]).flatMap((type) => type.objects);
   const obstacle = all.map((object) => findObstacle(object, role)).find((one) => one !== undefined);
-  const mutable = all.filter((object) => isWritten(object));
-  const hasMutableParts = [...reachable(parts)].some((object) => isWritten(object));
   return {
     ...(obstacle !== undefined && { obstacle }),
-    mutable: hasMutableParts ? "parts" : mutable.length > 0 ? "container" : "nothing",
     classes: [...new Set(all.flatMap(classNamesOf))].map((name) => ({ name })),
-    hasAliases: mutable.some(({ flags }) => flags.has("shared")),
+    hasAliases: all.some((object) => isWritten(object) && object.flags.has("shared")),
     isMapOrSet: objects.length > 0 && objects.every(({ kind }) => kind === "map" || kind === "set"),
   };
 }

@@ -3,6 +3,7 @@
  * it no second path, provided that no code uses it between the two statements or by its old path afterwards.
  */
 import type { Term } from "../../model/term.ts";
+import { beyond } from "../domain/guard.ts";
 import type { Data } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import type { Event } from "./events.ts";
@@ -39,7 +40,7 @@ export function refutedMoves(run: Activation): readonly Data[] {
   return losesTrack ? [...instance.moved.values()] : [];
 }
 
-function areClean({ moves, log: { events } }: Activation): boolean {
+function areClean({ terms, moves, log: { events } }: Activation): boolean {
   const fields = new Set(moves.flatMap(({ from, to }) => [from, to]));
   const cellOf = (event: Event) => {
     if (event.kind === "read") return event.access.onlyLocates ? undefined : event.access.cell;
@@ -58,7 +59,9 @@ function areClean({ moves, log: { events } }: Activation): boolean {
     events.slice(events.indexOf(first)).every(({ kind }) => kind !== "throw") &&
     uses.length - uses.indexOf(first) === assignments.length &&
     assignments.length === fields.size &&
-    assignments.every(({ guard }) => guard === first.guard) &&
+    assignments.every(
+      ({ guard }) => beyond(terms, guard, first.guard).length + beyond(terms, first.guard, guard).length === 0,
+    ) &&
     new Set(moves.map(({ from }) => from)).size === moves.length &&
     moves.every(isReplacedAfterLoad)
   );

@@ -91,8 +91,10 @@ function borrowerOf(
   strays: readonly StateAccess[],
 ): Borrower {
   const { accesses } = inferFootprint(step.role, handler);
+  // A handler that continues cannot borrow either. It keeps its key, so that the refusal can say so.
   const canStartAgain =
-    handler.body?.defers !== true && !accesses.some((one) => classified.problem.drawn.includes(one));
+    (handler.body?.defers !== true || handler.body.continues !== undefined) &&
+    !accesses.some((one) => classified.problem.drawn.includes(one));
   const hasKey = accesses.some((access) => isOwn(classified, access));
   const route = canStartAgain && !hasKey ? routeByList(step, classified, handler, strays) : undefined;
   return { handler, strays, escalates: canStartAgain && (hasKey || route !== undefined), route };

@@ -11,8 +11,9 @@
  *   sends to no `@Fifo` handler, uses no timer or journal, and ends within its activation.
  * - An escalating handler also runs nothing after its synchronous start, and the ownership check can compute the owner
  *   of each entry that it uses.
- * - No code can tell a lent object from its copy (core/interpreter/lending.ts). If a loan may replace a mutable object,
- *   neither a second path nor a continuation refers to that object, because they would keep the old one.
+ * - No code can tell a lent object from its copy (core/interpreter/lending.ts). No loan gives a mutable object to a
+ *   second key, or replaces a partitioned collection that a continuation may hold. Changes return as edits of the
+ *   partition's own objects, so the other aliases and continuations see them.
  * - No loan observes the order of partitioned entries (observedOrder.ts), unless only loans insert them, or the plan
  *   gives that order up. The borrowed partitioned fields start empty.
  * - Either all state is durable or none is.

@@ -1,8 +1,9 @@
 /** Checks the conditions that borrowing.ts puts on loans, and words their refusals. */
-import { firstKeys } from "../../../analysis/borrowing/assignRoutes.ts";
+import { firstKeys, isOwn } from "../../../analysis/borrowing/assignRoutes.ts";
 import { alwaysEscalates } from "../../../analysis/borrowing/escalation.ts";
 import { inferFootprint, stateFields, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Partitioning } from "../../../model/component.ts";
@@ -19,10 +20,11 @@ type Obstacle = Pick<Refusal, "span" | "label" | "help"> & { readonly because: s
 export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed: Partitioning): readonly Diagnostic[] {
   return arranged.borrowers.flatMap(({ handler }) => {
     const inAccess = (access: StateAccess): Obstacle | undefined =>
-      findUncopyable(step, arranged, keyed, access) ?? findStaleReference(step, arranged, access);
+      findUncopyable(step, arranged, keyed, access) ?? findHeldCollection(step, arranged, access);
     const obstacle =
       findMisplaced(step, handler) ??
       inferFootprint(step.role, handler).accesses.map(inAccess).find(Boolean) ??
+      findAlias(step, arranged, handler) ??
       findMixedDurability(step, arranged);
     if (obstacle === undefined) return [];
     const summary = `\`${handler.name}\` cannot borrow the state that it needs`;
@@ -80,33 +82,44 @@ function findUncopyable(
   };
 }
 
-/** Finds a reference that would keep an object after the loan has replaced it. A removal replaces nothing. */
-function findStaleReference(
+/** Finds a store that may give a mutable object to two keys, or an alias in a field that all keys share. */
+function findAlias({ role }: PartitioningStep, arranged: Arrangement, handler: Handler): Obstacle | undefined {
+  const isAliased = (field: string): boolean => findStateField(role, field)?.copying?.hasAliases === true;
+  const accesses = inferFootprint(role, handler).accesses.filter(({ cell }) => isAliased(cell.field));
+  const hasOneKey = accesses.every((access) => isOwn(arranged, access) || access.cell.aspect === "size");
+  const storesObject = ({ cell, write }: StateAccess): boolean =>
+    write !== undefined && write !== "delete" && write !== "clear" && shapeAt(role, cell)?.kind !== "scalar";
+  const found = [...arranged.undivided].some(isAliased)
+    ? accesses.find(({ write }) => write !== undefined)
+    : accesses.find((access) => !hasOneKey && storesObject(access));
+  return (
+    found && {
+      span: found.span,
+      label: `a mutable object in \`${found.cell.field}\` may be reachable in two ways`,
+      because: "two partitions would each get a copy of the object, and a later change would reach only one.",
+      help: "store a copy of the object, or its key.",
+    }
+  );
+}
+
+/** A partition refills its collection when a loan replaces it, which a continuation that holds it would notice. */
+function findHeldCollection(
   { role }: PartitioningStep,
-  { partitioned, handlers }: Arrangement,
+  { partitioned, indexes, handlers }: Arrangement,
   { cell: { field, keys }, span, write }: StateAccess,
 ): Obstacle | undefined {
-  const { hasAliases, mutable } = findStateField(role, field)?.copying ?? {};
-  const isEntry = partitioned.has(field) && (keys.length > 0 || write === "clear");
-  const isRemoval = isEntry && (keys.length === 0 || (keys.length === 1 && write === "delete"));
-  if (write === undefined || isRemoval) return undefined;
-  if (hasAliases === true)
-    return {
-      span,
-      label: `a mutable object in \`${field}\` may be reachable in two ways`,
-      because: "the loan would replace the object by a copy, and a later change would reach only one of the two.",
-      help: "store a copy of the object, or its key.",
-    };
+  if (write !== "set" || keys.length > 0 || !(partitioned.has(field) || indexes.has(field))) return undefined;
   const holder = handlers.find(
     (one) => one.body?.continues !== undefined && stateFields(inferFootprint(role, one)).includes(field),
   );
-  if (holder === undefined || mutable === "nothing" || (mutable === "container" && isEntry)) return undefined;
-  return {
-    span,
-    label: `\`${holder.name}\` may hold an object of \`${field}\` while it waits`,
-    because: `the loan would replace the object by a copy, and \`${holder.name}\` would continue with the old one.`,
-    help: `replace the objects in \`${field}\` instead of changing them.`,
-  };
+  return (
+    holder && {
+      span,
+      label: `\`${holder.name}\` may hold \`${field}\` while it waits`,
+      because: `\`${holder.name}\` would continue with the new entries instead of the old ones.`,
+      help: `change the entries of \`${field}\` instead of replacing it.`,
+    }
+  );
 }
 
 function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangement): Obstacle | undefined {

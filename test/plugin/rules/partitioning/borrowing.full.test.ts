@@ -110,6 +110,23 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     [LAST, "return [...this.votes.keys()][0] ?? -1;"],
   ],
   ["a counter that the plan allows", ACCEPTOR, "escalates", [RAISE, "this.promised++;"], option('borrows: ["accept"]')],
+  [
+    "an entry that a continuation may hold",
+    TOTALS,
+    "escalates",
+    member(
+      "@On() stamp(m: { ids: string[] }): void { for (const id of m.ids) { const one = this.transactions.get(id); if (one) one.stamp++; } }",
+    ),
+  ],
+  [
+    "a stored message that is changed later",
+    ACCEPTOR,
+    "escalates",
+    member(
+      "@On() mark(m: { slot: number }): void { const vote = this.votes.get(m.slot); if (vote) vote.value += '!'; }",
+    ),
+    ANY_ORDER,
+  ],
   ["a durable broker", BROKER, 'ordered: ["topics"]', ...DURABLE],
   [
     "topics of a class",
@@ -229,12 +246,11 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   ],
   ["a share of fractions", TOTALS, "`run` cannot borrow", ["this.committed++", "this.committed += m.cents"]],
   [
-    "an entry that a continuation may hold",
+    "a collection that a continuation may hold",
     TOTALS,
     "while it waits",
-    member(
-      "@On() stamp(m: { ids: string[] }): void { for (const id of m.ids) { const one = this.transactions.get(id); if (one) one.stamp++; } }",
-    ),
+    ["readonly transactions", "transactions"],
+    member("@On() reset(): void { this.transactions = new Map(); this.aborted = 0; }"),
   ],
   ["a generation in two fields", GOSSIP, "two ways", ["this.young = new Map();", "if (this.old.size > 1) $&"]],
   [

@@ -300,5 +300,5 @@ function createWorld(
       ),
     call: (run, callee, receiver, args) => call(run, inline, callee, receiver, args),
   };
-  return Object.assign(world, { loading: initializeModules(world, span) });
+  return Object.assign(world, { loading: initializeModules(world, declarations.topLevel, span) });
 }

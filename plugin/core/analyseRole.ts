@@ -64,6 +64,7 @@ import type {
   AnalysedKey,
 } from "./declarations.ts";
 import { describeLoops } from "./memory/entryLoops.ts";
+import { storedGenerators } from "./interpreter/generators.ts";
 
 /** The heap is finite and only grows, so this bound is only a safeguard. */
 const MAX_PASSES = 64;
@@ -298,6 +299,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
     handlers,
     // Bytes are never frozen.
     changedPayloads: payloadsWith(instance, (part) => isWritten(part) && part.kind !== "bytes"),
+    listedPayloads: payloadsWith(instance, ({ flags }) => flags.has("listed")),
     closedPayloads: payloadsWith(instance, ({ flags }) => flags.has("closed")),
     timers: timers.map(({ name, span, milliseconds }) => ({ name, span, milliseconds })),
     ...(role.omitted && { omitted: role.omitted }),
@@ -323,6 +325,7 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
       ...(instance.leaked ? [instance.leaked] : []),
       ...constructed.written,
       ...used,
+      ...storedGenerators(instance, role.span),
       ...privateMembers(instance, role.span),
       ...compared.map(({ span, isUndeclared }) => ({
         why: isUndeclared ? COMPARED_UNDECLARED : COMPARED_CONSTANT,

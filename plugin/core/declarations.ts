@@ -152,6 +152,8 @@ export interface AnalysedRole {
   readonly changedPayloads: readonly string[];
   /** The result holds only if clients add no undeclared properties to the payloads of these handlers. */
   readonly closedPayloads: readonly string[];
+  /** See `Handler.isPayloadListed`. */
+  readonly listedPayloads: readonly string[];
   /** The handlers that stand for the timers of the constructor. */
   readonly timers: readonly Omit<TimerHandler, "timers">[];
   /** Those of the whole program. */

@@ -162,6 +162,8 @@ export interface Handler {
   readonly isPayloadChanged?: true;
   /** The analysis of the role holds only if clients add no undeclared properties to the payload. */
   readonly isPayloadClosed?: true;
+  /** The analysis holds only if each literal type in the payload has one of its values. */
+  readonly isPayloadListed?: true;
   readonly role: string;
   readonly name: string;
   /** Set if the handler is a method specialised for one variant of its payload. */

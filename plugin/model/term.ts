@@ -102,7 +102,7 @@ export type Term =
 /** A value that an activation takes from its host, which records it for replays. */
 export interface Input {
   /** All readings of the clock in one activation agree. Each draw is a new value. */
-  readonly source: "clock" | "random";
+  readonly source: "clock" | "random" | "environment";
   /** The function, as authors write it: `Date.now`, `new Date`, `Math.random`, `randomUUID`. */
   readonly name: string;
   /** The least number of random bits in the value. Zero for the clock, and for a length that is not constant. */

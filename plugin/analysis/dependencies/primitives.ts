@@ -1,6 +1,7 @@
-import { findColumn, type Handler, mayBeMissing } from "../../model/protocol.ts";
+import { findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { type Primitive as KnownPrimitive, type Term, mapSubterms, memoise } from "../../model/term.ts";
+import { lookUp } from "../../model/lookUp.ts";
 
 export type Primitive = KnownPrimitive | "unknown";
 
@@ -19,6 +20,8 @@ export function primitiveOfTerm(handler: Handler | undefined, term: Term): Primi
     }
     case "pure":
       return primitiveOfResult(handler, term);
+    case "element":
+      return primitiveOfElement(handler, term);
     case "opaque":
       return term.input?.gives ?? "unknown";
     default:
@@ -36,6 +39,25 @@ export function primitiveIfPresent(handler: Handler | undefined, term: Term): Pr
     default:
       return primitiveOfTerm(handler, term);
   }
+}
+
+/** Infers the type of an element of a list in the message, or of a property of such an element. */
+function primitiveOfElement(handler: Handler | undefined, term: Term): Primitive {
+  const shape = shapeInMessage(handler, term);
+  return shape?.kind === "scalar" && shape.optional !== true ? (shape.gives ?? "unknown") : "unknown";
+}
+
+function shapeInMessage(handler: Handler | undefined, term: Term): Shape | undefined {
+  if (term.kind === "payload") return findColumn(handler, term.path)?.collection;
+  if (term.kind === "element") {
+    const list = shapeInMessage(handler, term.of);
+    return list?.kind === "array" ? list.value : undefined;
+  }
+  if (term.kind !== "pure" || term.args[0] === undefined) return undefined;
+  const form = pureForm(term.name, term.args.length);
+  const owner = shapeInMessage(handler, term.args[0]);
+  const isRecord = owner?.kind === "record" && owner.optional !== true;
+  return form?.kind === "property" && isRecord ? lookUp(owner.fields, form.name) : undefined;
 }
 
 const STRING_METHODS: ReadonlySet<string> = new Set([
@@ -74,7 +96,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
       if (types[0] === "number" && NUMBER_FORMATS.has(form.name)) return "string";
       return types[0] === "string" && STRING_METHODS.has(form.name) ? "string" : "unknown";
     case "property":
-      return types[0] === "string" && form.name === "length" ? "number" : "unknown";
+      return types[0] === "string" && form.name === "length" ? "number" : primitiveOfElement(handler, term);
     case "language":
       if (form.name === "String") return "string";
       if (form.name === "JSON.stringify" && args.length === 1 && (isTuple(args[0]) || isTextOfList(handler, term)))

@@ -20,6 +20,9 @@ export type Flag =
   // It stands for at most one object per node. Only then can it be a helper, or all stores would count as one field.
   //   store = new Store();
   | "single"
+  // The analysis relies on the literals in the type of this part of a message, so a sender's cast must not add another.
+  //   this[m.op](m.id);
+  | "listed"
   // It is a helper only until it is shared. Unmarked, a write through `last` would not count for `tables.users`.
   //   tables = { users: new Map() };
   //   this.last = this.tables;

@@ -43,6 +43,9 @@ const PROTOTYPES: { readonly [kind in ObjectKind]?: string } = {
   timeout: "Timeout",
 };
 
+/** The prototype of the iterators that generator functions return. */
+export const GENERATOR = "Generator";
+
 export function defaultPrototype(kind: ObjectKind): string | undefined {
   return PROTOTYPES[kind];
 }

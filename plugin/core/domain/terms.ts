@@ -129,7 +129,11 @@ export class Terms {
   }
 
   configuration(field: string, suffix = ""): Term {
-    const path = `this.${field}${suffix}`;
+    return this.setting(field, `this.${field}${suffix}`);
+  }
+
+  /** Returns configuration that `path` denotes in the source. In place of a field, it may name a module's constant. */
+  setting(field: string, path: string): Term {
     return this.#intern(`configuration ${JSON.stringify([field, path])}`, { kind: "configuration", field, path });
   }
 
@@ -163,7 +167,7 @@ export class Terms {
   project(term: Term, name: string): Term {
     if (term.kind === "payload") return this.payload([...term.path, name]);
     if (term.kind === "configuration" && /^[\p{ID_Continue}$]+$/u.test(name)) {
-      return this.configuration(term.field, `${term.path.slice(`this.${term.field}`.length)}.${name}`);
+      return this.setting(term.field, `${term.path}.${name}`);
     }
     if (term.kind === "record" && term.fields[name] !== undefined) return term.fields[name];
     // The name of a term must not be mistaken for a method, which has the same notation.

@@ -73,6 +73,8 @@ export interface Binding {
   createdAt?: Span | undefined;
   /** The binding belongs to the initial heap. */
   settled?: true;
+  /** The value is a setting, or holds one; see memory/settings.ts. */
+  hasSetting?: true;
   /** A continuation can reach the variable. */
   isCaptured?: true;
   isReassigned?: true;
@@ -189,6 +191,8 @@ export interface HeapObject {
   readonly createdAt: Span | undefined;
   /** The fields from which the object is reachable when the constructor returns. */
   readonly homes: string[];
+  /** The properties that are settings. The processes of a node may differ in those that no role uses. */
+  settings?: Map<string, "used" | "unused">;
   /** The values that each discriminant of a message's variant may have. */
   tags?: ReadonlyMap<string, readonly (string | number | boolean)[]>;
   /**

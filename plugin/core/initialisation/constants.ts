@@ -54,10 +54,18 @@ export function constantsUsed(world: World, loading: Loading, topLevel: TopLevel
   // After `const lookUp = finder(TABLES.plans)`, a role uses a part of a constant that it never names.
   const covered = new Set(direct.flatMap(({ parts }) => parts));
   const indirect = declarations.filter(({ parts }) => parts.some((part) => used.has(part) && !covered.has(part)));
-  return [...direct, ...indirect].map(({ slot, roots }) => ({
+  const settings = topLevel.freezable.flatMap((slot) => {
+    const binding = world.globals.get(slot);
+    const isSetting = binding?.hasSetting === true && objectsIn(binding).length === 0;
+    return isSetting && world.readVariables.has(binding) ? [{ slot, roots: objectsIn(binding) }] : [];
+  });
+  return [...direct, ...indirect, ...settings].map(({ slot, roots }) => ({
     variable: slot.global ?? slot.name,
     // The runtime finds the handlers in the prototype of a role, and components have prototypes of their own.
-    except: roots.flatMap((root) => [...(roles.has(root) ? [["prototype"]] : []), ...unknownPaths(root, [])]),
+    except: roots.flatMap((root) => [
+      ...(roles.has(root) ? [["prototype"]] : []),
+      ...unknownPaths(root, [], roots.length === 1),
+    ]),
     onlyMethods: roots.some(({ exposure }) => exposure !== undefined),
   }));
 }
@@ -146,11 +154,18 @@ function isUnknown(object: HeapObject): boolean {
   return !isDescribed(object);
 }
 
-function unknownPaths(object: HeapObject, ancestors: readonly HeapObject[]): readonly (readonly string[])[] {
-  if (ancestors.includes(object) || ![...reachable([object])].some(isUnknown)) return [];
+/** @param hasOnePath No other object has the path of this one, so exempting its unused settings exempts no used one. */
+function unknownPaths(
+  object: HeapObject,
+  ancestors: readonly HeapObject[],
+  hasOnePath: boolean,
+): readonly (readonly string[])[] {
+  const mayDiffer = (part: HeapObject): boolean => isUnknown(part) || part.settings !== undefined;
+  if (ancestors.includes(object) || ![...reachable([object])].some(mayDiffer)) return [];
   return visibleEdges(object).flatMap(([name, parts]) => {
-    if (parts.some(isUnknown)) return [[name]];
-    const inner = parts.filter(isFreezableData).flatMap((part) => unknownPaths(part, [...ancestors, object]));
+    if (parts.some(isUnknown) || (hasOnePath && object.settings?.get(name) === "unused")) return [[name]];
+    const isOnly = hasOnePath && name !== ANY_KEY && parts.length === 1;
+    const inner = parts.filter(isFreezableData).flatMap((part) => unknownPaths(part, [...ancestors, object], isOnly));
     return inner.map((path) => [name, ...path]);
   });
 }

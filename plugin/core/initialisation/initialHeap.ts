@@ -5,8 +5,8 @@ import type { Span } from "../../model/span.ts";
 import { dependsOnAnything, type Term } from "../../model/term.ts";
 import { declaredType } from "../domain/declaredTypes.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
-import { pointerTo, primitive, UNDEFINED, union } from "../domain/types.ts";
-import { EVERY_KEY, isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
+import { NULLISH, pointerTo, primitive, UNDEFINED, union, type Type } from "../domain/types.ts";
+import { bitsOf, EVERY_KEY, isPrimitive, single, type Binding, type Local, type Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import { Activation, type Instance, type World } from "../memory/activation.ts";
 import { dispatch } from "../memory/dispatch.ts";
@@ -31,6 +31,9 @@ import {
   partsOfHelper,
   usableFrom,
 } from "../memory/helpers.ts";
+import { isSetting } from "../memory/settings.ts";
+import { primitiveOf, UNSTABLE } from "../memory/state.ts";
+import { freezableObjects, objectsIn, withParts, type TopLevel } from "./constants.ts";
 
 /** Repeats an initialisation until it leaves the heap unchanged, because it may have relied on a smaller heap. */
 function untilStable<T>({ heap }: World, execute: () => T): T {
@@ -55,7 +58,7 @@ function spreadEscapes(run: Activation): void {
 }
 
 /** Evaluates the top level of each module. Afterwards every global variable refers to the heap only. */
-export function initializeModules(world: World, span: Span): Loading {
+export function initializeModules(world: World, topLevel: TopLevel, span: Span): Loading {
   const completed: Span[] = [];
   const instance: Instance = { key: "modules", root: undefined, state: new Set(), moduleObjects: new Map() };
   const run = untilStable(world, () => {
@@ -77,9 +80,38 @@ export function initializeModules(world: World, span: Span): Loading {
   });
   const loading = describeLoading(run, completed);
   world.decorators = [...world.decorators, ...finishDecorators(run)];
-  for (const [slot, binding] of world.globals) settle(run, binding, slot.global ?? slot.name);
+  for (const [slot, binding] of world.globals) {
+    const value = run.refine(binding.value ?? run.never);
+    if (isSetting(value) && topLevel.freezable.includes(slot))
+      settleSetting(run, binding, slot, primitive(bitsOf(value)));
+    else settle(run, binding, slot.global ?? slot.name);
+  }
   finish(run);
+  settleHoldersOfSettings(run, topLevel);
   return loading;
+}
+
+function settleSetting(run: Activation, binding: Binding, { name, global = name }: Slot, type: Type): void {
+  const gives = (type.bits & NULLISH) === 0 ? primitiveOf(type) : undefined;
+  binding.settled = true;
+  binding.hasSetting = true;
+  binding.value = run.data(run.terms.typed(run.terms.setting(global, name), gives), type);
+}
+
+/** Makes a constant such as `{ limit: Number(process.env.LIMIT) }` configuration, if the runtime can compare it. */
+function settleHoldersOfSettings(run: Activation, topLevel: TopLevel): void {
+  const { world, heap, span } = run;
+  const holders = [...heap.all()].filter(({ settings }) => settings !== undefined);
+  if (holders.length === 0) return;
+  const comparable = freezableObjects(world, topLevel);
+  const captured = withParts([...heap.all()].flatMap(capturedBy).flatMap(objectsIn));
+  for (const holder of holders.filter((object) => !comparable.has(object) || captured.has(object)))
+    heap.markEscaped(holder, { why: UNSTABLE, span: holder.createdAt ?? span, reported: false });
+  for (const [slot, binding] of world.globals) {
+    const parts = withParts(objectsIn(binding));
+    if (binding.value?.kind === "data" && holders.some((holder) => parts.has(holder)))
+      settleSetting(run, binding, slot, binding.value);
+  }
 }
 
 /** Replaces the value of a variable that outlives initialisation by a constant of this name. */

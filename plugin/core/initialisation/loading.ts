@@ -14,8 +14,8 @@ export interface Loading {
   readonly uses: ReadonlyMap<Span, ReadonlySet<Span>>;
   /** The code that may make further changes. */
   readonly unanalysed: readonly Span[];
-  /** The code that reads the clock or draws a random value. */
-  readonly inputs: readonly Span[];
+  /** The expressions that have read a variable of the environment. */
+  readonly environment: readonly Span[];
   /** The code whose objects and variables unanalysed code may change. */
   readonly escaped: readonly Span[];
   /** The modules that have run to their end, in that order. */
@@ -35,7 +35,7 @@ export function describeLoading({ log: { events }, uses, heap, world }: Activati
     uses,
     changes: changesIn(events),
     unanalysed: events.filter(({ kind }) => kind === "opaque").map(placeOf),
-    inputs: events.filter(({ kind }) => kind === "input").map(placeOf),
+    environment: events.filter(({ kind }) => kind === "input").map(({ span }) => span),
     escaped: [...heap.all(), ...world.globals.values()].flatMap((one) =>
       (one.escape ?? ("id" in one ? one.exposure : undefined)) === undefined ? [] : (one.createdAt ?? []),
     ),

@@ -62,7 +62,7 @@ function noteWrites(world: World, closure: Closure): void {
   const code = closure.code();
   for (const use of directUses(code))
     for (const subject of changedBy(world, closure, use)) if (!modified.has(subject)) modified.set(subject, use.span);
-  // Code without a translation, such as a generator, may assign any variable that it names.
+  // Code without a translation, such as a tagged template, may assign any variable that it names.
   for (const { mentions, why, span } of untranslatedUses(code)) {
     const variables = mentions.filter(isAssignable).flatMap((slot) => bindingOf(world, closure, slot) ?? []);
     for (const variable of variables) variable.escape ??= { why, span, reported: false };

@@ -18,7 +18,7 @@ import { Widened } from "../memory/widening.ts";
 import { allArguments, type Given, ANY_USE, type Usage } from "../operations/arguments.ts";
 import { unanalysed } from "../operations/operators.ts";
 
-/** Executes a function's body. `target` is `new.target`. */
+/** Executes a function's body. `target` is `new.target`, or the result of a generator function. */
 export type Inline = (
   run: Activation,
   closure: Closure,

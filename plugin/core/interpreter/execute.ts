@@ -9,6 +9,7 @@ import { isWritten, type Escape } from "../domain/heap.ts";
 import { FUNCTION, pointerTo, PRIMITIVE, primitive, STRING } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import {
+  ENVIRONMENT,
   LIBRARY_FILE,
   type Arguments,
   type Code,
@@ -31,7 +32,7 @@ import { escape, loseTrack } from "../memory/publish.ts";
 import { boundByPath, nativeAlias } from "../memory/unanalysed/nativeAliases.ts";
 import { noteUnanalysed } from "../memory/unanalysed/unanalysedCode.ts";
 import { allArguments, argumentAt, restFrom, type Given, ANY_USE } from "../operations/arguments.ts";
-import { awaitValue } from "../operations/continuations.ts";
+import { awaitValue, settle } from "../operations/continuations.ts";
 import { spread } from "../operations/copies.ts";
 import { useDecorated } from "../operations/decorators.ts";
 import { append, forEach, knownElements, mayGrow } from "../operations/iteration.ts";
@@ -50,6 +51,8 @@ import { noteIfInert, onlyCallsSink } from "./inertStatements.ts";
 import { superviseInstruction } from "./supervise.ts";
 import { type Frame, targetOf, use, bindingOf, read, write, isUnused, usesOf } from "./frame.ts";
 import { noteUse } from "../memory/entryLoops.ts";
+import { callGenerator } from "./generators.ts";
+import { readEnvironment } from "../memory/settings.ts";
 
 /** The number of instructions after which an activation becomes opaque. */
 const MAX_STEPS = 400_000;
@@ -74,6 +77,11 @@ export function observeResults(observe: typeof observer): void {
 
 /** Runs the body of a function in place of its call. */
 export const inline: Inline = (run, closure, receiver, args, usage, target) => {
+  if (closure.code().isGenerator === true) {
+    return callGenerator(run, closure, [receiver, ...allArguments(args)], (generator) =>
+      runBody(run, closure, receiver, args, ANY_USE, generator),
+    );
+  }
   if (closure.code().isAsync !== true) return runBody(run, closure, receiver, args, usage, target);
   // `list.map(async (item) => …)` also passes the list, which that function cannot reach.
   const { kind, parameters, rest } = closure.code();
@@ -106,6 +114,7 @@ const runBody: Inline = (run, closure, receiver, args, { discards, awaits }, tar
     discards,
     isAwaited: awaits && !isModel && target === undefined,
     unrolls,
+    generator: code.isGenerator && target,
   };
   if (!isModel && !run.speculates) run.calls.push({ run, code, temps: own.temps, bindings: own.bindings });
   const given = code.parameters.map((_, i) => argumentAt(run, args, i));
@@ -320,6 +329,7 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
     case "set":
       return write(run, frame, instruction.slot, value(instruction.value), instruction.initializes === true);
     case "library":
+      if (instruction.name === ENVIRONMENT && run.phase === "module") return readEnvironment(run);
       return libraryValue(run, instruction.name);
     case "closure": {
       const reference = run.local("function", run.site("function"));
@@ -420,6 +430,10 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       if (run.phase === "handler") return awaitValue(run, operand);
       return unanalysed(run, "`await` at the top of a module", [operand]);
     }
+    case "yield":
+      for (const generator of objectsOf(run, frame.generator ?? run.never))
+        settle(run, generator, value(instruction.value), false);
+      return;
     case "construct": {
       const [callee, args] = [value(instruction.callee), given(run, frame, instruction.args)];
       const result = construct(run, inline, callee, args, optional(instruction.target));

@@ -25,6 +25,8 @@ export interface Frame {
   readonly isAwaited: boolean;
   /** The function is a model without a callback, so a loop over a list of known length can be unrolled. */
   readonly unrolls: boolean;
+  /** Receives the values that the function yields. */
+  readonly generator: Value | undefined;
 }
 
 export function targetOf({ targets }: Frame, label: Label): object {
@@ -67,6 +69,7 @@ export function read(run: Activation, frame: Frame, slot: Slot): Value {
   if (shared !== undefined) return useSharedVariable(run, shared, binding?.value);
   if (binding?.value === undefined) return run.giveUp(`the variable ${slot.name}, before it has a value`);
   checkInitialised(run, binding);
+  if (binding.hasSetting === true) run.record({ kind: "zone" });
   if (binding.settled === true) run.world.readVariables.add(binding);
   return run.refine(binding.value);
 }

@@ -129,7 +129,7 @@ function passesArguments(object: Local | HeapObject, constructs: boolean): boole
     return row?.class === "memory" && WRAPPERS.has(row.primitive);
   }
   const closure = "log" in object ? object.closure : callee?.kind === "closure" ? callee.closure : undefined;
-  return closure !== undefined && closure.code().isAsync !== true;
+  return closure !== undefined && closure.code().isAsync !== true && closure.code().isGenerator !== true;
 }
 
 /** Names the first unanalysed construct, because that is what the author has to change. */

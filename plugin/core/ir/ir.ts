@@ -167,6 +167,8 @@ type Call =
     }
   /** Suspends an `async` function. */
   | { readonly op: "await"; readonly to: Temp; readonly value: Temp }
+  /** Suspends a generator. A loop resumes it without a value. */
+  | { readonly op: "yield"; readonly value: Temp }
   /** `Reflect.construct(callee, args, target ?? callee)`. `super(...)` passes its `new.target`. */
   | {
       readonly op: "construct";
@@ -178,7 +180,7 @@ type Call =
     }
   /**
    * A construct without a translation. It may do anything with `values` and with the variables that it `mentions`,
-   * including assigning them. `why` is a noun phrase for diagnostics, such as "a generator function".
+   * including assigning them. `why` is a noun phrase for diagnostics, such as "a dynamic import".
    */
   | {
       readonly op: "opaque";
@@ -248,6 +250,7 @@ export interface Code {
   /** A `base` constructor receives a new object as `this`. A `derived` one initialises `self` from `super(...)`. */
   readonly kind: "arrow" | "function" | "method" | "base" | "derived";
   readonly isAsync?: true;
+  readonly isGenerator?: true;
   /** `this`. An arrow function captures it instead. */
   readonly self?: Slot;
   /** `new.target`, in a constructor. */
@@ -269,6 +272,9 @@ export interface Program {
   /** Returns the model of a library member whose row has the class `model`. */
   readonly model: (name: string) => Code;
 }
+
+/** The name in the library of any variable of the environment. */
+export const ENVIRONMENT = "process.env";
 
 /** The `file` of the spans in models. */
 export const LIBRARY_FILE = "<library>";

@@ -65,6 +65,7 @@ function instructionLines(step: Instruction): readonly string[] {
     case "construct":
       return [line(application(step), named("target", step.target))];
     case "await":
+    case "yield":
     case "throw":
       return [line(temp(step.value))];
     case "opaque":

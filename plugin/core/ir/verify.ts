@@ -103,6 +103,7 @@ export function operandsOf(instruction: Instruction): readonly (Temp | undefined
     case "br":
     case "throw":
     case "await":
+    case "yield":
       return [instruction.value];
     case "alloc":
       return [instruction.prototype];

@@ -71,8 +71,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
   /**
-   * A result depends on the time zone or the locale of the node. With a `why`, the handler is inexact unless it only
-   * logs that result.
+   * A result depends on the time zone, the locale or a setting of the node. With a `why`, the handler is inexact
+   * unless it only logs that result.
    */
   | { readonly kind: "zone"; readonly why?: Reason }
   /**

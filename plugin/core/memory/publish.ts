@@ -15,6 +15,7 @@ import {
 import { isWithin, type Iteration } from "../domain/terms.ts";
 import { ABSENT, NOTHING, pointerTo, primitive, union, type Type } from "../domain/types.ts";
 import {
+  bitsOf,
   isPrimitive,
   loopsOf,
   valuesOf,
@@ -25,7 +26,7 @@ import {
   type Value,
   EVERY_KEY,
 } from "../domain/values.ts";
-import { LIBRARY_FILE } from "../ir/ir.ts";
+import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { noteMove } from "./moves.ts";
@@ -34,6 +35,7 @@ import { isAt, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
 import { demoteShared } from "./helpers.ts";
+import { isSetting } from "./settings.ts";
 
 interface Walk {
   readonly run: Activation;
@@ -126,7 +128,7 @@ function visit(walk: Walk, given: Value, path: readonly Term[] | undefined): Typ
     const unknown = isInitial
       ? termsWithin(value.term).filter((one) => one.kind === "opaque" && one.inputs === undefined)
       : [];
-    const isDrawn = unknown.some((one) => "input" in one);
+    const isDrawn = run.phase === "constructor" && unknown.some((one) => "input" in one);
     const isNoted = isDrawn && walk.draw !== undefined && unknown.every((one) => "input" in one);
     if (isNoted) walk.draw();
     const objects = run.phase === "module" ? value.objects.flatMap((one) => keptByModule(run, one)) : undefined;
@@ -349,6 +351,10 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     const loops = loopsOf(entry);
     const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
     const name = entry.kind === "put" && kind === "record" ? nameOf(entry.key) : undefined;
+    if (run.phase === "module" && isSetting(value) && entry.kind === "put" && !isKeyed) {
+      const property = nameOf(entry.key);
+      if (property?.includes(PRIVATE_MEMBER) === false) return noteSetting(site, property, value);
+    }
     const draw = (): unknown => (site.drawn ??= new Set()).add(name ?? EVERY_KEY);
     const member = name === undefined ? undefined : arrowMember(run, object, value);
     if (member !== undefined) return pointerTo(member);
@@ -434,6 +440,11 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
   mergeProperties(run, site, properties);
   if (isFirst && run.phase === "module" && !isKeyed && object.scope === undefined)
     site.constants = constantsOf(entries);
+}
+
+function noteSetting(owner: HeapObject, name: string, value: Value): Type {
+  (owner.settings ??= new Map()).set(name, "unused");
+  return primitive(bitsOf(value));
 }
 
 /** Lists the literal properties of an object that was built by unconditional assignments alone. */

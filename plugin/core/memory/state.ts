@@ -235,6 +235,7 @@ export function inspect(
 ): readonly HeapObject[] {
   for (const object of objects) {
     run.noteUse(object);
+    useSettings(run, object, name);
     const { drawn } = object;
     const mayBeDrawn =
       name === undefined ? drawn !== undefined : drawn?.has(name) === true || drawn?.has(EVERY_KEY) === true;
@@ -245,6 +246,15 @@ export function inspect(
       run.instance.moduleObjects.set(object, span);
   }
   return objects.filter((object) => object.escape !== undefined || isWritten(object, name));
+}
+
+function useSettings(run: Activation, object: HeapObject, name: Name): void {
+  const { settings } = object;
+  if (settings === undefined || (name !== undefined && !settings.has(name))) return;
+  // The heap has no terms, so a module that took a setting out of it would compute a constant that nothing compares.
+  if (run.phase === "module") return run.heap.abandon(object, { why: UNSTABLE, span: run.span, reported: false });
+  for (const used of name === undefined ? settings.keys() : [name]) settings.set(used, "used");
+  run.record({ kind: "zone" });
 }
 
 /** Returns the reason why unanalysed code may change a property. */

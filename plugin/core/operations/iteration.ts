@@ -8,7 +8,7 @@ import type { Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import { describeBuiltInMethod } from "../domain/classes.ts";
 import { assume, conjunct, type Conjunct } from "../domain/guard.ts";
-import { isAsReceived, isWritten, type HeapObject } from "../domain/heap.ts";
+import { GENERATOR, isAsReceived, isWritten, type HeapObject } from "../domain/heap.ts";
 import {
   ABSENT,
   isEmpty,
@@ -34,17 +34,18 @@ import {
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Activation } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
-import { withGuard } from "../memory/branches.ts";
+import { branch, withGuard } from "../memory/branches.ts";
 import { dispatch, required, type Case } from "../memory/dispatch.ts";
 import { pick, renaming } from "../memory/instantiate.ts";
 import { copied, layoutOf, liveEntries, mayHaveHoles, nameOf, resolve } from "../memory/locals.ts";
 import { repeat, type Loop } from "../memory/loops.ts";
 import { peek } from "../memory/observe.ts";
-import { mayEqual, isState, query, useEscaped } from "../memory/state.ts";
+import { inspect, mayEqual, isState, query, useEscaped } from "../memory/state.ts";
 import { allocate, memberOf, peersTerm } from "./objects.ts";
 import { mayBeRole, objectsOf, unanalysed } from "./operators.ts";
 import { isError, kindOf, load } from "./properties.ts";
 import { variantsOf } from "../memory/variants.ts";
+import { held } from "../memory/sharing.ts";
 
 const NO_COLLECTION = {
   what: "a value that may be no collection",
@@ -279,6 +280,7 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const isTypedArray = kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
   const hasElements = isText || kind === "array" || isTypedArray;
   if (first?.escape !== undefined && kind === "foreign") return unknownSource(run, useEscaped(run, first.escape));
+  if (one.kind === "data" && first?.prototype === GENERATOR && view === undefined) return generatorSource(run, one);
   if (view?.mode === "own" && isError(one))
     return unknownSource(run, unanalysed(run, "the properties of an error", [one]));
   if (view?.mode === "own" && kind !== "record" && !hasElements) {
@@ -328,6 +330,25 @@ function unknownSource(run: Activation, unknown: Data): Source {
     mayHaveHoles: false,
     enter: () => unknown,
   };
+}
+
+function generatorSource(run: Activation, generator: Data): Source | undefined {
+  resumeGenerator(run, generator);
+  const values = generator.objects.map(({ elements }) => elements).reduce(union);
+  return isEmpty(values) ? undefined : { ...unknownSource(run, generator), enter: () => held(run, values) };
+}
+
+/** Accounts for the exceptions of a generator's body; see interpreter/generators.ts. */
+export function resumeGenerator(run: Activation, { objects }: Data): void {
+  const why = "a step of a generator";
+  run.inexact(why);
+  inspect(run, objects, undefined);
+  run.mayThrow("the generator may throw");
+  const fail = (): Value => {
+    run.exit(undefined, held(run, objects.map(({ keys }) => keys).reduce(union)), run.span);
+    return run.never;
+  };
+  branch(run, run.terms.unknown(why), () => run.undefined, fail);
 }
 
 function peersSource(run: Activation, peers: HeapObject): Source {
@@ -434,7 +455,7 @@ function localSource(run: Activation, object: Local, view: NonNullable<View>, sp
     const value = (): Value => {
       if (object.kind === "set") return key();
       const inputs = [element, ...layoutOf(entries)];
-      const all = entries.flatMap((entry) => heldBy(run, entry).map((held) => pick(run, loopsOf(entry), held, inputs)));
+      const all = entries.flatMap((entry) => heldBy(run, entry).map((part) => pick(run, loopsOf(entry), part, inputs)));
       const leaves = [...all, ...(holes && view.mode === "iterable" ? [run.undefined] : [])].flatMap((one) =>
         leavesOf(terms, one),
       );

@@ -46,6 +46,8 @@ import {
 } from "./operators.ts";
 import { noteDiscriminant, tagOfVariant, variantsOf } from "../memory/variants.ts";
 import { helperOf } from "../memory/helpers.ts";
+import { branch } from "../memory/branches.ts";
+import { listedValues } from "../memory/listedValues.ts";
 
 export function kindOf(one: Case): HeapObject["kind"] | undefined {
   return one.kind === "local" ? one.object.kind : one.objects[0]?.kind;
@@ -210,6 +212,9 @@ export function access(
   writes: boolean,
   operation: (one: Case, key: Data) => Value,
 ): Value {
+  const names = memberNames(run, object, key);
+  if (names !== undefined)
+    return forEachName(run, peek(run, key), names, (name) => access(run, object, name, operands, writes, operation));
   const read = !writes && key.kind === "data" && isPrimitive(key) ? nameOf(key) : undefined;
   return dispatch(
     run,
@@ -236,6 +241,27 @@ export function access(
     },
     writes,
     read === undefined ? undefined : ({ properties }) => !properties.has(read),
+  );
+}
+
+/** Lists the names that a computed key may have, if it selects a member and not an entry of a dictionary. */
+function memberNames(run: Activation, object: Value, key: Value): readonly string[] | undefined {
+  if (run.phase !== "handler" || !isPrimitive(key) || (key.kind === "data" && nameOf(key) !== undefined))
+    return undefined;
+  const hasMembers = (owner: HeapObject): boolean =>
+    owner === run.instance.root || owner.helper !== undefined || ["handle", "map", "set"].includes(owner.kind);
+  return objectsOf(run, object).some(hasMembers) ? listedValues(run, peek(run, key)) : undefined;
+}
+
+function forEachName(run: Activation, key: Term, names: readonly string[], use: (name: Data) => Value): Value {
+  const [first, ...others] = new Set(names);
+  const name = run.constant(first);
+  if (others.length === 0) return use(name);
+  return branch(
+    run,
+    run.terms.pure("===", [key, name.term]),
+    () => use(name),
+    () => forEachName(run, key, others, use),
   );
 }
 

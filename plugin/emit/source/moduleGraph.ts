@@ -30,8 +30,6 @@ export class ModuleGraph {
   readonly items: readonly Item[];
   /** The classes of the roles, and their base classes. */
   readonly roleClasses: ReadonlySet<ts.Node>;
-  /** The items that may yield another value each time that they run. */
-  readonly unrepeatable: ReadonlySet<Item>;
   /** An item that changes the prototype of one of those classes. */
   readonly patches = new Map<ts.Node, Item>();
   /** The modules that the analysis has executed, in that order. */
@@ -40,7 +38,7 @@ export class ModuleGraph {
   /** The items whose variables and objects each item has read while the modules loaded. */
   private readonly used = new Map<Item, Set<Item>>();
   /** The items whose changes are not all known. */
-  private readonly unanalysed: Set<Item>;
+  readonly unanalysed: Set<Item>;
   /** The items whose objects or variables unanalysed code has obtained, or that the analysis has not executed. */
   private readonly escaped: ReadonlySet<Item>;
   private readonly edges = new Map<Item, readonly Edge[]>();
@@ -49,7 +47,7 @@ export class ModuleGraph {
   constructor(
     private readonly sources: Sources,
     roles: readonly ts.ClassDeclaration[],
-    { changes, uses, unanalysed, inputs, escaped, modules }: Loading,
+    { changes, uses, unanalysed, escaped, modules }: Loading,
   ) {
     this.roleClasses = new Set(roles.flatMap((role) => lineage(role, sources.checker)));
     this.items = [...sources.modules]
@@ -70,7 +68,6 @@ export class ModuleGraph {
       ...unanalysed.flatMap((span) => itemAt(span) ?? []),
       ...this.items.filter((item) => !this.order.includes(item.getSourceFile()) && !isInert(item, sources)),
     ]);
-    this.unrepeatable = new Set([...this.unanalysed, ...inputs.flatMap((span) => itemAt(span) ?? [])]);
     this.escaped = new Set([
       ...escaped.flatMap((span) => itemAt(span) ?? []),
       ...this.items.filter((item) => !this.order.includes(item.getSourceFile())),

@@ -111,7 +111,7 @@ function missingItems(copied: ReadonlySet<Item>, imported: readonly Edge[], scop
     return [
       // Even a primitive differs from its copy if it is drawn. Only code that is not fully analysed can use such a
       // value.
-      ...reached.filter((one) => isIncomplete && graph.unrepeatable.has(one)),
+      ...reached.filter((one) => isIncomplete && graph.unanalysed.has(one)),
       ...itemsAt(compared).filter((one) => reached.includes(one)),
       ...reached.flatMap(exposed).filter((one) => isIncomplete || differs(one)),
     ].find((one) => copied.has(one));

@@ -1,11 +1,12 @@
 /** Property accesses, calls and optional chains. */
 import { ts } from "ts-morph";
-import type { Arguments, Label, Temp } from "../../core/ir/ir.ts";
+import { ENVIRONMENT, type Arguments, type Label, type Temp } from "../../core/ir/ir.ts";
 import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
 import { arrayOf } from "./literals.ts";
 import { contains, isAccess, thisContainer, unwrap, type Access } from "./nodes.ts";
 import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./places.ts";
+import { callOf } from "../syntax/references.ts";
 
 type Link = Access | ts.CallExpression;
 
@@ -50,9 +51,19 @@ function link(b: Builder, node: Link, exit: Exit | undefined): Reference {
   const declared = b.bindings.packageEnumValue(node);
   if (declared !== undefined) return { value: b.constant(node, declared) };
   if (b.bindings.quotedGlobal(node) !== undefined) return { value: b.opaque(node, "a quoted member of `globalThis`") };
+  if (isEnvironment(b, unwrap(node.expression)) && callOf(node) === undefined) {
+    b.unary(node, "string", accessKey(b, node));
+    return { value: b.compute(node, { op: "library", name: ENVIRONMENT }) };
+  }
   if (isSuper(node.expression)) return loadSuper(b, node);
   const receiver = operand(b, node, exit).value;
   return { value: loadProperty(b, node, receiver, accessKey(b, node)), receiver };
+}
+
+function isEnvironment(b: Builder, node: ts.Expression): boolean {
+  if (!ts.isPropertyAccessExpression(node)) return false;
+  const owner = b.bindings.ofPath(node.expression);
+  return owner?.kind === "library" && `${owner.name}.${node.name.text}` === ENVIRONMENT;
 }
 
 /** Evaluates what precedes the dot, bracket or parenthesis of a link, and leaves the chain if `?.` says so. */

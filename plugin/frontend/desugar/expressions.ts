@@ -58,6 +58,7 @@ function operation(b: Builder, node: ts.Expression): Temp | undefined {
   if (ts.isBinaryExpression(node)) return isAssignment(node) ? assignment(b, node) : binary(b, node);
   if (ts.isDeleteExpression(node)) return deletion(b, node);
   if (ts.isAwaitExpression(node)) return b.compute(node, { op: "await", value: b.value(node.expression) });
+  if (ts.isYieldExpression(node)) return yielding(b, node);
   if (ts.isTypeOfExpression(node)) return b.unary(node, "typeof", b.value(node.expression));
   if (ts.isPrefixUnaryExpression(node)) {
     const operator = UNARY.find((text) => text === ts.tokenToString(node.operator));
@@ -74,6 +75,15 @@ function operation(b: Builder, node: ts.Expression): Temp | undefined {
     () => b.value(node.whenTrue),
     () => b.value(node.whenFalse),
   );
+}
+
+function yielding(b: Builder, node: ts.YieldExpression): Temp | undefined {
+  // The value of `yield*` is what the other generator returns, which a loop does not see.
+  if (node.asteriskToken !== undefined && !isUnused(node)) return undefined;
+  const value = node.expression === undefined ? b.constant(node, undefined) : b.value(node.expression);
+  if (node.asteriskToken === undefined) b.emit(node, { op: "yield", value });
+  else b.each(node, value, (item) => b.emit(node, { op: "yield", value: item }));
+  return b.constant(node, undefined);
 }
 
 function functionExpression(b: Builder, node: ts.FunctionExpression): Temp {

@@ -46,6 +46,7 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
     return {
       ...head,
       ...(hasModifier(node, ts.SyntaxKind.AsyncKeyword) && { isAsync: true }),
+      ...(node.asteriskToken && { isGenerator: true }),
       parameters,
       ...(last && { rest: argumentSlot(b, last) }),
       label: RETURN,
@@ -63,7 +64,8 @@ export function completeCode(b: Builder, head: Head, node: ts.FunctionLikeDeclar
 }
 
 function whyOpaque(b: Builder, node: ts.FunctionLikeDeclaration): Reason | undefined {
-  if (node.asteriskToken !== undefined) return { what: "a generator function", fix: "collect the values in an array" };
+  if (node.asteriskToken !== undefined && hasModifier(node, ts.SyntaxKind.AsyncKeyword))
+    return { what: "an async generator function", fix: "collect the values in an array" };
   if (b.unit.mentions.inside(node).includes(b.bindings.hidden(node, "arguments"))) {
     return "a function that uses `arguments` or `eval`";
   }

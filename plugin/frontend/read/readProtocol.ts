@@ -144,6 +144,7 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
       from: from && { ...parameter(from, root), roles: rolesOf(from.getType()) },
       ...(analysed?.changedPayloads.includes(name) === true && { isPayloadChanged: true }),
       ...(analysed?.closedPayloads.includes(name) === true && { isPayloadClosed: true }),
+      ...(analysed?.listedPayloads.includes(name) === true && { isPayloadListed: true }),
       ...assumptionsOf(method.getName(), methods),
       body: result && { ...analysis.body(owner, method, result), members: closeOverMembers(members, used) },
     };

@@ -1,4 +1,5 @@
 /** Lists the top-level declarations of a protocol's modules, and says how the runtime can find each. */
+import { isDeepStrictEqual } from "node:util";
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { FrozenConstant, TopLevel } from "../../core/declarations.ts";
 import type { Slot } from "../../core/ir/ir.ts";
@@ -60,8 +61,12 @@ export function readTopLevel(
     isOnlyCalledByRuntime: ({ span }) => isOnlyCalledByRuntime(desugared.nodeOf(span), roleClasses),
     locate: (constants) =>
       located.flatMap((variable) => {
-        const constant = constants.find((used) => used.variable === variable.slot.global);
-        return constant === undefined ? [] : [{ ...variable, ...constant }];
+        const [constant, ...others] = constants.filter((used) => used.variable === variable.slot.global);
+        if (constant === undefined) return [];
+        // Each role lists the settings that it does not use.
+        const isExempt = (path: readonly string[]): boolean =>
+          others.every(({ except }) => except.some((other) => isDeepStrictEqual(path, other)));
+        return [{ ...variable, ...constant, except: constant.except.filter(isExempt) }];
       }),
   };
 }

@@ -165,7 +165,7 @@ function maySendAnyType(protocol: Protocol, sender: string, receiver: Handler): 
   if (role === undefined || role.external) return false;
   const isUnproven = (effect: Effect): boolean =>
     effect.kind === "send" &&
-    effect.unproven === true &&
+    (effect.unproven === true || receiver.isPayloadListed === true) &&
     effect.message === messageOf(receiver) &&
     effect.roles.includes(receiver.role);
   return !isFollowed(role) || role.handlers.some(({ body }) => body?.effects.some(isUnproven));

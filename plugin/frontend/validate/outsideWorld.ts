@@ -37,7 +37,7 @@ const GLOBALS: { readonly [path: string]: Restriction } = {
   process: {
     code: "RVN102",
     because: machine,
-    help: "read the value in `run.ts`, and pass it to the constructor in a parameter without a default. If it configures a logger, wrap the logger in `sink`.",
+    help: "read `process.env.NAME` into a top-level constant, or read the value in `run.ts` and pass it to the constructor. If it configures a logger, wrap the logger in `sink`.",
   },
   "process.hrtime": { code: "RVN102", because: machine, help: "use `performance.now()`." },
   "process.stdout": PRINTS,

@@ -14,11 +14,14 @@ import { classOf, isInstance, kindOf } from "../../kernel/wire/codec/plainData.t
 
 /** The process must have constructed each component of the node, as `nodeShapeOf` does. */
 export function startingValuesOf(deployment: Deployment, node: DeployedNode): readonly StartingValue[] {
-  const constants = deployment.constants.flatMap((constant) => {
+  return [...argumentsOf(deployment, node), ...digestsOfConstants(deployment.constants), ...initialStateOf(node)];
+}
+
+export function digestsOfConstants(constants: Deployment["constants"]): readonly StartingValue[] {
+  return constants.flatMap((constant) => {
     const nameOf = (path: readonly string[]): string => `${[constant.name, ...path].join(".")} of ${constant.file}`;
     return digestsOf(findConstant(constant).value, nameOf, (_, path) => mayChange(constant, path));
   });
-  return [...argumentsOf(deployment, node), ...constants, ...initialStateOf(node)];
 }
 
 function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonly StartingValue[] {

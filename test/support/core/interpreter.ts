@@ -289,6 +289,7 @@ class Interpreter {
       case "throw":
         throw value(step.value);
       case "await":
+      case "yield":
         throw new Halt("The reference interpreter cannot suspend.");
       case "opaque":
         throw new Halt(`The program contains ${printReason(step.why)}.`);

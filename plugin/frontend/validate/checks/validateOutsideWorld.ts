@@ -1,6 +1,6 @@
 import { Node, SyntaxKind, ts, type CallExpression, type NewExpression, type VariableDeclaration } from "ts-morph";
 import { ENGLISH } from "../../../core/library/pureRows.ts";
-import type { Span } from "../../../model/span.ts";
+import { contains, type Span } from "../../../model/span.ts";
 import { isEvaluated } from "../../syntax/declarationOf.ts";
 import { externalName, printExternal } from "../../syntax/externalName.ts";
 import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
@@ -16,6 +16,8 @@ export const validateOutsideWorld: Validator = (check) => {
   // Senders may evaluate a `pure` function, in their own time zones, and the analysis may not see all of its code.
   const report: Check["report"] = (code, message, place, details) => {
     const span = Node.isNode(place) ? spanOf(place, check.open.root) : place;
+    const isSetting = check.analysis.loading.environment.some((read) => contains(read, span));
+    if (code === "RVN102" && isSetting && !(isInPure ??= findPureCode(check))(span)) return;
     // A configuration object reads many variables of the environment, but the author has to change only its uses.
     const settings = code === "RVN102" && Node.isNode(place) ? constantAround(place) : undefined;
     if (settings !== undefined) {

@@ -100,6 +100,13 @@ export interface ComponentStep<R = object> {
    * @defaultValue The order is kept, or the partitioning is refused.
    */
   readonly order?: "any";
+  /**
+   * Partitions a role although Riven cannot analyse all of its code. An activation that uses the state of another key
+   * then fails, and has no effect. A conflict that the compiler finds remains an error.
+   *
+   * @defaultValue The compiler must prove the partitioning.
+   */
+  readonly checked?: "at run time";
 }
 
 /** The components of one role. */

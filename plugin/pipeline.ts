@@ -245,7 +245,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
         ...warnOfUnreachableRecovery(protocol),
-        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics),
+        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, requested.plans),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
         ...reviewPlans(protocol, requested.plans, applied).filter(

@@ -893,6 +893,13 @@ const entries = {
     label: "this no longer visits the oldest entry first",
     help: "sort the entries if their order matters here.",
   },
+  RVN375: {
+    name: "unconfined-opaque-code",
+    severity: "error",
+    group: "partitioning",
+    label: "the run-time check does not cover this",
+    help: "keep all state in the fields of the role.",
+  },
   RVN400: {
     name: "cannot-open-project",
     severity: "error",

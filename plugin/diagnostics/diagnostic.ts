@@ -21,7 +21,7 @@ export interface Fix {
   readonly title: string;
   /** The edits do not overlap. */
   readonly edits: readonly Edit[];
-  /** Set if the fix declares an assumption about other nodes that the compiler cannot check. `--fix` skips such fixes. */
+  /** Set if the fix declares an assumption that the compiler cannot check. `--fix` skips such fixes. */
   readonly addsAssumption?: true;
   /** Set if the fix only adds or removes a disabling comment, or gives up a partitioning. `--fix` skips such fixes. */
   readonly suppresses?: true;

@@ -80,7 +80,8 @@ export function emitComponents(
     selections.find((one) => one.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
   // Without a rewritten role, no proof relies on a constant.
-  const constants = classes.length === 0 ? [] : analysis.constants;
+  const checked = rewrite.roles.filter((role) => role.components.some(({ partitioning }) => partitioning?.isChecked));
+  const constants = classes.length === 0 ? [] : analysis.constants(checked.map(({ role }) => role));
   const tables = [
     "routing",
     ...(options.schema === undefined ? [] : ["schema"]),

@@ -41,6 +41,20 @@ export function separateField(diagnostic: Diagnostic, context: FixContext): read
   return [{ title: `Move the handlers that use \`${field}\` to an unpartitioned component`, edits: [edit] }];
 }
 
+export function checkAtRunTime(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
+  const { component } = refusedPartitioning(diagnostic, context.plans) ?? {};
+  if (component?.into === undefined || component.isChecked === true) return [];
+  const { file, end } = component.into.span;
+  const edit = insertAt(context, file, end, ', checked: "at run time"');
+  return [
+    {
+      title: `Add \`checked: "at run time"\` to \`${component.name}\` in the plan`,
+      edits: [edit],
+      addsAssumption: true,
+    },
+  ];
+}
+
 export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   const { component } = refusedPartitioning(diagnostic, context.plans) ?? {};
   if (component?.span === undefined) return [];

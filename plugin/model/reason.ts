@@ -17,6 +17,7 @@ export type ReasonKind =
   | "continuation"
   | "drawn"
   | "escaped-module-object"
+  | "private-member"
   | "reply"
   | "stale-function"
   | "stored-call"
@@ -56,4 +57,9 @@ export function isSameReason(first: Reason | undefined, second: Reason): boolean
 export function printReason(reason: Reason): string {
   const { what, fix } = reasonParts(reason);
   return fix === undefined ? what : `${what}; instead, ${fix}`;
+}
+
+/** Tests for a reason that makes a whole role opaque, but that `checked: "at run time"` may overcome. */
+export function isCheckable(reason: Reason): boolean {
+  return hasKind(reason, "private-member") || hasKind(reason, "escaped-module-object");
 }

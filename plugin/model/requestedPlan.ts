@@ -37,6 +37,8 @@ export interface RequestedComponent {
   readonly borrows?: readonly RequestedMove[] | false | undefined;
   /** The place of `order: "any"`. */
   readonly order?: Span | undefined;
+  /** Set by `checked: "at run time"`. */
+  readonly isChecked?: true | undefined;
   /** Refuses a partitioning that replicates state. Only the optimizer sets this, to learn why state has no key. */
   readonly forbidsReplication?: true | undefined;
 }

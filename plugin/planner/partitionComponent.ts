@@ -56,6 +56,7 @@ export function partitionComponent(
     borrows: request.borrows,
     order: request.order,
     partitions: request.into.partitions,
+    isChecked: request.isChecked,
     request: request.into.span,
   };
   const refusals: (readonly Diagnostic[])[] = [];
@@ -68,6 +69,7 @@ export function partitionComponent(
     // The refusal of a rule that nearly holds is more useful than that of an earlier, stricter rule.
     if (verdict.nearMiss === true) refusals.unshift(verdict.refusals);
     else refusals.push(verdict.refusals);
+    if (verdict.isFinal === true) break;
   }
   const diagnostics = withOtherRefusals(refusals.find((one) => one.length > 0) ?? [], refusals);
   return { partitioning: force ? forcePartitioning(step) : undefined, proofs: [], diagnostics };

@@ -19,6 +19,8 @@ export type Verdict<Outcome> =
       readonly refusals: readonly Diagnostic[];
       /** True if a small change would satisfy the rule. The planner prefers to report such a refusal. */
       readonly nearMiss?: boolean;
+      /** True if no later rule could hold, or explain the refusal better. */
+      readonly isFinal?: boolean;
     };
 
 export interface Rule<Step, Outcome> {
@@ -157,6 +159,7 @@ export interface PartitioningStep extends Pick<RequestedComponent, "borrows" | "
   readonly forwarding?: readonly string[];
   readonly by: RequestedComponent["by"];
   readonly partitions: number;
+  readonly isChecked?: true | undefined;
   /** The span of the plan's request, or undefined in a search. */
   readonly request: Span | undefined;
 }

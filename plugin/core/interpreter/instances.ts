@@ -84,7 +84,11 @@ export function privateMembers(instance: Instance, span: Span): readonly OpaqueC
   return [...objectsByField(instance)]
     .filter(([, objects]) => objects.some(hasPrivate))
     .map(([field]) => ({
-      why: { what: `an instance with a \`#\` member in \`${field}\``, fix: "declare it `private`" },
+      why: {
+        kind: "private-member",
+        what: `an instance with a \`#\` member in \`${field}\``,
+        fix: "declare it `private`",
+      },
       span,
     }));
 }

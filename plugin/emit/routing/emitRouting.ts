@@ -175,7 +175,9 @@ function printComponent(
       ? []
       : [`durable: [${[...new Set(fields.map((field) => JSON.stringify(memberOfField(field.name))))].join(", ")}]`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
-    ...(fields.length > 0 && role.observesRestart !== undefined ? ["observesRestart: true"] : []),
+    ...(fields.length > 0 && (role.observesRestart ?? partitioning?.isChecked) !== undefined
+      ? ["observesRestart: true"]
+      : []),
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
     ...printReplication(partitioning?.replication),

@@ -38,6 +38,7 @@ export function printShares(
     `${printTableKey(name)}: ${printShare(role, partitioning, field, names)}`;
   const state = role.fields.flatMap(({ name, is }) => {
     if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
+    if (partitioning?.isChecked === true) return Object.hasOwn(partitioning.positions, name) ? [print(name, name)] : [];
     const owner = findOwner(role, name, components);
     // No handler writes the field under this name, so it is a second name of state, whose own rule applies.
     if (owner === undefined)
@@ -53,6 +54,7 @@ export function printShares(
   const isPrivate = (field: string): boolean =>
     components.every((other) => other === component || !membersOf(other).has(field));
   return [
+    ...(partitioning?.isChecked === true ? ['checked: "at run time"'] : []),
     `state: ${state.length === 0 ? "{}" : printObject(state)}`,
     ...(role.mayDiffer ? [`mayDiffer: [${role.mayDiffer.map((name) => JSON.stringify(name)).join(", ")}]`] : []),
     ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),

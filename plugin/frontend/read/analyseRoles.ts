@@ -1,11 +1,12 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
 import { alternativesOf, type NamedSchema, type Omitted, type Schema } from "../../../decorators/schema.ts";
-import { analyse, analyseComponents } from "../../core/analyse.ts";
+import { analyse, analyseComponents, analyseConfinement } from "../../core/analyse.ts";
 import type {
   Analysed,
   AnalysedKey,
   AnalysedRole,
+  Declarations,
   HandlerDeclaration,
   Identities,
   Loading,
@@ -41,6 +42,8 @@ import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
 import { classesOf, errorClassesOf } from "./classesOf.ts";
 import { describePortMethod, portDeclarations } from "./readPorts.ts";
+import type { Confinement } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
 
 /** A class to analyse. */
 export interface Subject {
@@ -72,7 +75,9 @@ export interface ProjectAnalysis {
   readonly droppedCallbacks: readonly Span[];
   readonly unanalysedCalls: readonly Span[];
   readonly executed: readonly Span[];
-  readonly constants: readonly UsedConstant[];
+  /** @param checked The roles that are checked at run time, whose opaque code may use further constants. */
+  constants(checked: readonly string[]): readonly UsedConstant[];
+  confinementOf(role: string): Confinement | undefined;
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -295,40 +300,45 @@ export function analyseClasses(
     const known = subject.precision === "precise" && cached?.role.isSummary === true ? undefined : cached;
     return { ...declareRole(subject), beforeHandler, ...(known && { known }) };
   });
+  const declarations: Declarations = {
+    roles: declared,
+    errors: errorClassesOf(open),
+    definitions,
+    payloadOf: (role, message) => {
+      const owner = roles.find(({ name }) => name === role)?.node;
+      return owner ? payloadOf(owner, message) : portMethod(role, message)?.payload;
+    },
+    parameterNames: namesOf,
+    hasMember: (role, member) => {
+      // In generated code, the name may also be that of a component.
+      if (!areComponents && ports.get(role)?.methods.has(member) === false) return false;
+      const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
+      return owner === undefined || memberType(owner, member) !== undefined;
+    },
+    replyOf,
+    classNamed: (name) => {
+      const node = own.get(name);
+      return node && desugared.classSlot(node);
+    },
+    topLevel,
+    trustedResult: (call) => {
+      const signature = signatureAt(call);
+      return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
+    },
+    trustedParameter: (call, position) => {
+      const declared = signatureAt(call)?.getTypeParameterAtPosition(position);
+      return declared === undefined ? [] : admittedBy(declared, checker, describe);
+    },
+  };
   const analysis = (areComponents ? analyseComponents : analyse)(
     desugared,
-    {
-      roles: declared,
-      errors: errorClassesOf(open),
-      definitions,
-      payloadOf: (role, message) => {
-        const owner = roles.find(({ name }) => name === role)?.node;
-        return owner ? payloadOf(owner, message) : portMethod(role, message)?.payload;
-      },
-      parameterNames: namesOf,
-      hasMember: (role, member) => {
-        // In generated code, the name may also be that of a component.
-        if (!areComponents && ports.get(role)?.methods.has(member) === false) return false;
-        const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
-        return owner === undefined || memberType(owner, member) !== undefined;
-      },
-      replyOf,
-      classNamed: (name) => {
-        const node = own.get(name);
-        return node && desugared.classSlot(node);
-      },
-      topLevel,
-      trustedResult: (call) => {
-        const signature = signatureAt(call);
-        return signature === undefined ? { kind: "unknown" } : describe(signature.getReturnType());
-      },
-      trustedParameter: (call, position) => {
-        const declared = signatureAt(call)?.getTypeParameterAtPosition(position);
-        return declared === undefined ? [] : admittedBy(declared, checker, describe);
-      },
-    },
+    declarations,
     placeIn({ text: "" }, 0, 0, ""),
   );
+  const confine = memoise((role: (typeof declared)[number]) =>
+    analyseConfinement(desugared, declarations, { ...role, omitted: analysis.roles[declared.indexOf(role)]?.omitted }),
+  );
+  const confined = (name: string) => declared.filter((role) => role.name === name).map((role) => confine(role));
 
   function signatureAt(expression: Span): ts.Signature | undefined {
     const node = desugared.nodeOf(expression);
@@ -457,7 +467,9 @@ export function analyseClasses(
     droppedCallbacks: analysis.droppedCallbacks,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
-    constants: topLevel.locate(analysis.constants),
+    constants: (checked) =>
+      topLevel.locate([...checked.flatMap(confined), analysis].flatMap(({ constants }) => constants)),
+    confinementOf: (role) => confined(role)[0]?.confinement,
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,

@@ -15,7 +15,7 @@ const EMPTY_PLAN = {
   help: "add a component, or remove the plan.",
 };
 
-const STEP_PROPERTIES = ["moves", "by", "into", "hold", "borrows", "order"];
+const STEP_PROPERTIES = ["moves", "by", "into", "hold", "borrows", "order", "checked"];
 
 /** A component's name becomes part of a file name and of a class name. */
 const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
@@ -51,6 +51,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
   const { root } = open;
   let moves: RequestedComponent["moves"];
   let by: RequestedComponent["by"];
+  let isChecked: RequestedComponent["isChecked"];
   let into: RequestedComponent["into"];
   let borrows: RequestedComponent["borrows"];
   let order: RequestedComponent["order"];
@@ -63,6 +64,9 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
         break;
       case "by":
         by = readBy(property.value, open, report);
+        break;
+      case "checked":
+        isChecked = readChecked(property.value, report);
         break;
       case "into":
         into = readInto(property.value, root, report);
@@ -89,7 +93,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
     }
   }
   const span = spanOf(withoutAssertions(value), root);
-  return { name, nameSpan: spanOf(nameNode, root), span, moves, by, hold, into, borrows, order };
+  return { name, nameSpan: spanOf(nameNode, root), span, moves, by, hold, into, borrows, order, isChecked };
 }
 
 function readMoves(value: Expression, component: string, root: string, report: Report): readonly RequestedMove[] {
@@ -126,6 +130,16 @@ function readMoves(value: Expression, component: string, root: string, report: R
     }
     return [{ text: literal.value, span: spanOf(element, root) }];
   });
+}
+
+function readChecked(value: Expression, report: Report): true | undefined {
+  const literal = literalOf(value);
+  if (literal.kind === "literal" && literal.value === "at run time") return true;
+  report("RVN410", '`checked` must be `"at run time"`', value, {
+    label: "not a valid value",
+    help: 'write `checked: "at run time"`, or remove `checked`.',
+  });
+  return undefined;
 }
 
 function readInto(value: Expression, root: string, report: Report): RequestedComponent["into"] {

@@ -244,7 +244,9 @@ export class Activations {
 
   /** Runs the reactions that the activation has queued. */
   #drain(continuations: Scheduler): void {
-    const { options } = this.#parts;
+    const { options, ownership } = this.#parts;
+    // The activation will be undone, which a continuation of an earlier one would prevent.
+    if (ownership?.violation !== undefined) return;
     if (options.guard === undefined) continuations.drain();
     else options.guard(() => continuations.drain());
     continuations.conclude();
@@ -284,8 +286,12 @@ export class Activations {
    * @param isFatal True if the activation has used untracked state or has run continuations. Neither can be undone.
    */
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
-    const { counters, durability, channels } = this.#parts;
-    const violation = this.#parts.ownership?.violation;
+    const { counters, durability, channels, ownership } = this.#parts;
+    const violation = ownership?.violation;
+    if (violation !== undefined && ownership?.survivesViolations === true) {
+      ownership.violation = undefined;
+      return this.#abort(handler, violation, isFatal, request);
+    }
     if (this.#parts.isServer) restoreBuiltIns();
     this.#failures.length = 0;
     const rejection =

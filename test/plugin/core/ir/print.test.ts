@@ -7,7 +7,7 @@ const project = openInMemory({
     async function calls(f: any, ...all: any[]) { await f.g(...all); return new Map(); }
     function control(all: any[]) { for (const x of all) while (x) try { throw x; } catch { break; } }
     function classes() { return class Local extends Error { get size() { return 0; } run() {} }; }
-    function* unsupported(a: number) { yield a; }
+    async function* unsupported(a: number) { yield a; }
     export const other = { run() {} };`,
 });
 

@@ -12,7 +12,7 @@ import { BODIES } from "./bodies.ts";
 /** Each source, with the reason of its first opaque instruction and the variables that this mentions. */
 const OPAQUE: readonly (readonly [string, RegExp, string])[] = [
   ["async function* f(p) { await a; }", /generator function/, "a arguments p this"],
-  ["function* f() { yield () => a; }", /generator function/, "a arguments this"],
+  ["async function* f() { yield () => a; }", /generator function/, "a arguments this"],
   ["function f(p) { return () => arguments[a]; }", /`arguments`/, "a arguments p this"],
   ["eval('a');", /`eval`/, "a b"],
   ["{ using x = a; }", /using/, "a x"],

@@ -7,7 +7,9 @@ const BY_ID = '{ main: { by: "id", into: 3 } }';
 it("recommends branches for a computed method of a set, and accepts them", () => {
   const members = (change: string): string => `private readonly online = new Set<string>();
     @Ask() mark(m: { id: string; on: boolean }): void { ${change}; }`;
-  const { errors } = checkFixture(serverFixture(members('this.online[m.on ? "add" : "delete"](m.id)'), BY_ID));
+  const { errors } = checkFixture(
+    serverFixture(members('this.online[(m.on ? "add" : "delete").trim() as "add"](m.id)'), BY_ID),
+  );
   expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("call each method by its name")]);
   expect(codesOf(members("if (m.on) this.online.add(m.id); else this.online.delete(m.id)"), BY_ID)).toEqual([]);
 });

@@ -337,7 +337,7 @@ describe("opaque code", () => {
       "private n = 0; @On() h(): void { register(this); }",
       "declare function register(x: object): void;",
     ],
-    ["a computed field", 'private n = 0; @On() h(m: { f: "n" }): void { this[m.f] = 1; }', ""],
+    ["a computed field", 'private n = 0; @On() h(m: { f: string }): void { this[m.f as "n"] = 1; }', ""],
     [
       "a package function",
       "private n = 0; @On() h(): void { this.n = outside(1); }",

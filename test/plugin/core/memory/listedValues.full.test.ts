@@ -43,3 +43,14 @@ it("validates the name in a message from another server", () => {
     "Server",
   ]);
 });
+
+it("moves the listed fields with their handler, and no further", async () => {
+  const members = (
+    read: string,
+  ): string => `@Durable() private a = 0; @Durable() private b = 0; @Durable() private c = 0;
+    @Ask() count(m: { which: "a" | "b" }): number { return ++this[m.which]; }
+    @Ask() other(): number { return ++this.${read}; }`;
+  const plan = `{ counter: { moves: ["count"] } }`;
+  await expectVerified(members("c"), plan);
+  await expectCaught(members("b"), plan);
+});

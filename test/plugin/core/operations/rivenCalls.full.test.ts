@@ -63,7 +63,7 @@ describe("timers", () => {
 
   it("are opaque with a computed name", () => {
     expect(
-      analysed(`${FIELDS}@On() h(m: { name: "due" | "again" }): void { this.timers[m.name].set(1); }`).join(),
+      analysed(`${FIELDS}@On() h(m: { name: string }): void { this.timers[m.name as "due"].set(1); }`).join(),
     ).toContain("opaque: a computed property");
   });
 

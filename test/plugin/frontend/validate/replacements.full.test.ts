@@ -41,7 +41,7 @@ it.each(["this.lists.get(m.k)![m.n] = 1;", "await this.lists.get(m.k);"])(
   },
 );
 
-it.each(['this[m.n > 0 ? "yes" : "no"] += 1;', "(this as any)[m.k] += 1;", "this[m.k as 'up']();"])(
+it.each(['this[m.n > 0 ? "yes" : (m.k as "no")] += 1;', "(this as any)[m.k] += 1;", "this[m.k as 'up']();"])(
   "warns of the computed member in `%s`",
   (use) => {
     const fields = "private yes = 0; private no = 0; private up(): void { this.yes += 1; }";

@@ -153,7 +153,7 @@ describe("mutually independent decoupling", () => {
 @Role() export class Table {
   private limit = 3;
   private readonly rows = new Map<string, number>();
-  @On() set(m: { field: "limit"; value: number }): void { this[m.field] = m.value; }
+  @On() set(m: { field: string; value: number }): void { this[m.field as "limit"] = m.value; }
   @On() put(m: { id: string }): void { this.rows.set(m.id, 1); }
   @On() ask(m: { id: string }, from: Ref<Client>): void { if (this.limit > 2) from.granted({ id: m.id }); }
   @On() echo(m: { id: string }, from: Ref<Client>): void { from.granted({ id: m.id }); }

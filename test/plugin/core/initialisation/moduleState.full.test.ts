@@ -112,7 +112,7 @@ it.each([
     "new protocol.Names().of((table) => delete table.A);",
     withArrow("(change: (table: object) => void) => change(Kind)", TABLE),
   ],
-  ["new protocol.Names().of();", withArrow('() => (function* () { Kind.A = "b"; })().next()', TABLE)],
+  ["new protocol.Names().of();", withArrow('() => (function () { void arguments; Kind.A = "b"; })()', TABLE)],
 ])("leaves it to the runtime to stop `%s`", (application, service) => {
   const fixture = { name: "service", files: filesOf(service) };
   expect([isStopped(fixture), isStopped(fixture, application)]).toEqual([false, true]);

@@ -46,6 +46,7 @@ const layers = {
     "incremental",
     "project",
     "disabling",
+    "ahead",
     "read",
     "validate",
     "schema",
@@ -65,7 +66,7 @@ const layers = {
   "plugin/emit": ["text", "source", "component", "output", "routing"],
   runtime: ["kernel", "async", "coordination", "durable", "loading", "network"],
   "runtime/kernel": ["routing", "wire", "constants", "state", "schema", "system", "scope", "parts", "host", "client"],
-  "runtime/coordination": ["barriers", "channels"],
+  "runtime/coordination": ["ahead", "barriers", "channels"],
   "runtime/durable": ["storage", "durability"],
   "runtime/network": ["cluster", "transport", "relay", "process"],
   tools: [

@@ -4,9 +4,17 @@
  */
 import type { LoadedModules } from "./constants.ts";
 
+/** A function that `pure` or `injective` has returned. */
+export type PureFunction = (...operands: never) => unknown;
+
+/** Returns the result of a pure call, which `compute` makes. */
+export type CallPure = (declared: PureFunction, operands: readonly unknown[], compute: () => unknown) => unknown;
+
 export interface Ambient {
   /** The global object or, during an activation, the host's replacements for some of its members. */
   scope: object;
+  /** Present during the activations of a host that computes ahead, or whose calls are being timed. */
+  callPure?: CallPure | undefined;
   /** True once a loader has bound a module. */
   isLoaded?: true;
   /** Absent until a loader has bound a module. */

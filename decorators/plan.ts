@@ -63,9 +63,14 @@ export interface ComponentStep<R = object> {
    * The code to move into this component: handlers (`"voted"`), fields (`"votes"`) or single sends
    * (`"propose -> Participant.vote"`). The suffix `#2` selects the handler's second send of that message.
    *
-   * When this is omitted, the step describes the code that remains at the role's address.
+   * Without this and `ahead`, the step describes the code that remains at the role's address.
    */
   readonly moves?: readonly string[];
+  /**
+   * Makes this component a stateless front of the role, instead of moving code to it. It calls these `pure` functions
+   * for each arriving message, and the handler takes the results. Without `by`, its partitions take turns.
+   */
+  readonly ahead?: readonly string[];
   /**
    * Holds the outgoing messages of the rest of the role until this component has applied the preceding forwards, so
    * that no node can query it about an update that it has not yet received. This costs one internal round trip per

@@ -1,16 +1,23 @@
+import { ambient } from "./ambient.ts";
+
 /**
  * Declares the assumption that `fn` is deterministic, free of side effects, and total: it returns a result for every
  * argument of its type. Use it for code that the compiler cannot analyse, such as a library call. The compiler relies
  * on one declared result type, so call a generic or overloaded function from an arrow function with concrete types.
  *
- * @returns `fn` itself.
+ * @returns a function that behaves like `fn`, and that a plan can compute `ahead`.
  * @example
  * ```ts
  * export const checksum = pure((text: string) => createHash("sha256").update(text).digest("hex"));
  * ```
  */
 export function pure<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
-  return fn;
+  function declared(this: unknown, ...args: A): B {
+    const { callPure } = ambient;
+    if (callPure === undefined) return Reflect.apply(fn, this, args);
+    return callPure(declared, args, () => Reflect.apply(fn, this, args)) as B;
+  }
+  return Object.defineProperties(declared, { name: { value: fn.name }, length: { value: fn.length } });
 }
 
 /**
@@ -19,14 +26,14 @@ export function pure<A extends readonly unknown[], B>(fn: (...args: A) => B): (.
  *
  * Values are compared like the keys of a `Map`: `1` and `"1"` are distinct, but `0` and `-0` are not.
  *
- * @returns `fn` itself.
+ * @returns a function that behaves like `fn`.
  * @example
  * ```ts
  * const entryOf = injective((slot: number, name: string) => encodeEntry(slot, name));
  * ```
  */
 export function injective<A extends readonly unknown[], B>(fn: (...args: A) => B): (...args: A) => B {
-  return fn;
+  return pure(fn);
 }
 
 /**

@@ -43,10 +43,11 @@ import type { Rewrite } from "./model/component.ts";
 import type { Handler, Protocol, Role } from "./model/protocol.ts";
 import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
-import { applyPlans } from "./planner/applyPlans.ts";
+import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
+import { hasKind } from "./model/reason.ts";
 
 /** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
 export const PASSES = [
@@ -235,7 +236,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const requested = timed("readPlans", () => readPlans(open, roleDeclarations(open.sources)));
   const protocol = dropSinks(read, requested.plans);
   const exploration = options.explore === true ? timed("inferRewrites", () => inferRewrites(protocol)) : [];
-  const applied = timed("applyPlans", () => applyPlans(protocol, requested.plans, { force: isForced(options) }));
+  const applied = timed("applyPlans", () => applyWrittenPlans(protocol, requested.plans, isForced(options)));
   const unreadable = unreadableCode(open, language);
   const isUnreadable = unreadable.length > 0;
   const diagnostics = isUnreadable
@@ -278,7 +279,10 @@ function needsPrecision(result: CompileResult): boolean {
   if (!hasSummaries(result) || result.isUnreadable) return false;
   const isDoubtful = ({ body }: Handler): boolean =>
     body !== undefined && (body.opaque.length > 0 || body.mayHideWarning === true);
-  const hasDoubts = ({ opaque, handlers }: Role): boolean => opaque.length > 0 || handlers.some(isDoubtful);
+  // The precise analysis takes more steps still.
+  const isTooLong = ({ body }: Handler): boolean => body?.opaque.some(({ why }) => hasKind(why, "too-long")) === true;
+  const hasDoubts = ({ opaque, handlers }: Role): boolean =>
+    (opaque.length > 0 || handlers.some(isDoubtful)) && !handlers.some(isTooLong);
   return (
     result.diagnostics.some(({ severity }) => severity === "error") ||
     result.protocol.roles.some((role) => role.isSummary === true && hasDoubts(role))

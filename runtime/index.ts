@@ -188,3 +188,4 @@ export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage
 export { stateKeys } from "./kernel/state/hiddenProperties.ts";
 export { callPort, isPort } from "./async/ports.ts";
 export { copyPayload } from "./kernel/wire/codec/messageShapes.ts";
+export { describeResult, describeValues } from "./coordination/ahead/describeValues.ts";

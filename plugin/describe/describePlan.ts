@@ -42,7 +42,7 @@ function describeComponent(component: Component): PlannedComponent {
   return {
     name,
     handlers,
-    forwards: forwards.map(describeForward),
+    forwards: [...forwards.map(describeForward), ...(component.ahead?.functions ?? []).map((one) => `${one} (ahead)`)],
     partitions: partitioning?.partitions ?? 1,
     keys: Object.entries(partitioning?.keys ?? {}).map(
       ([message, key]) => `${message} by ${printKey(key, rotates(component, message))}`,

@@ -26,7 +26,7 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
     `  plan(${role.name}, {`,
     ...components.flatMap(({ comment, ...request }) => [
       ...(comment === undefined ? [] : [wrap(comment, "    // ")]),
-      `    ${request.name}: ${printOptions(request)},`,
+      `    ${request.name}: { ${printOptions(request)} },`.replace("{  }", "{}"),
     ]),
     "  }),",
   ]);
@@ -43,14 +43,16 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
   return `// Written by \`riven plan\` (${checksum(body)}). You may edit this file; replacing it then takes --force.\n${body}`;
 }
 
-function printOptions({ moves, hold, by, into }: ComponentRequest): string {
+/** Prints the properties of a component, without braces. */
+export function printOptions({ moves, ahead, hold, by, into }: ComponentRequest): string {
   const options = [
     ...(moves === undefined ? [] : [`moves: [${moves.map((move) => JSON.stringify(move)).join(", ")}]`]),
+    ...(ahead === undefined ? [] : [`ahead: [${ahead.map((name) => JSON.stringify(name)).join(", ")}]`]),
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(by === undefined ? [] : [`by: ${JSON.stringify(by)}`]),
     ...(into === undefined ? [] : [`into: ${String(into)}`]),
   ];
-  return options.length === 0 ? "{}" : `{ ${options.join(", ")} }`;
+  return options.join(", ");
 }
 
 /** Tests whether {@link printPlan} wrote a text, and at most a formatter has changed it since. */

@@ -605,6 +605,27 @@ const entries = {
     label: "this is forwarded once per receiver",
     help: "give the sends a loop of their own, so that the whole loop moves.",
   },
+  RVN260: {
+    name: "cannot-compute-ahead",
+    severity: "error",
+    group: "decoupling",
+    label: "a front cannot make this call",
+    help: "remove the function from `ahead`.",
+  },
+  RVN261: {
+    name: "cannot-pass-front",
+    severity: "error",
+    group: "decoupling",
+    label: "these messages cannot take the detour",
+    help: "remove the front, or the step that makes these messages wait.",
+  },
+  RVN262: {
+    name: "only-computes-ahead",
+    severity: "warning",
+    group: "decoupling",
+    label: "the handlers stay where they are",
+    help: "replace `moves` with `ahead`.",
+  },
   RVN265: {
     name: "no-hand-off",
     severity: "error",

@@ -9,7 +9,7 @@ import { asDeclared } from "../frontend/config/compilerOptions.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { withTexts } from "../frontend/project/withTexts.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
-import type { Rewrite } from "../model/component.ts";
+import { withoutFronts, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import { checkNames } from "./checkNames.ts";
@@ -102,7 +102,7 @@ function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Proble
 function generatedClasses({ protocol, rewrite, folder }: Translation): readonly GeneratedClass[] {
   return outputClasses(protocol, rewrite, folder).flatMap((output) => {
     const role = findRole(protocol, output.role);
-    const rewritten = rewrite.roles.find((one) => one.role === output.role);
+    const rewritten = withoutFronts(rewrite).roles.find((one) => one.role === output.role);
     const component = rewritten?.components.find(({ name }) => name === output.component);
     return role && rewritten && component ? [{ output, role, rewritten, component }] : [];
   });

@@ -1,7 +1,7 @@
 import type { ProtocolSchema } from "../../decorators/schema.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { analyseProject } from "../frontend/read/analyseRoles.ts";
-import type { Component, Rewrite } from "../model/component.ts";
+import { isRewritten, withoutFronts, type Component, type Rewrite } from "../model/component.ts";
 import { classRoles, findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { emitComponent } from "./component/emitComponent.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
@@ -18,6 +18,7 @@ import { selectCode } from "./component/selectCode.ts";
 import { ModuleGraph } from "./source/moduleGraph.ts";
 import { Sources } from "./source/sources.ts";
 import { importEnding, type ImportEnding } from "./text/specifiers.ts";
+import { emitFront } from "./emitFront.ts";
 
 /**
  * Emits a rewritten protocol as TypeScript: a class and a source map for every component of each rewritten role,
@@ -58,9 +59,9 @@ export function emitComponents(
     classRoles(protocol).map((role) => sources.classOf(role)),
     analysis.loading,
   );
-  const selections = rewrite.roles.flatMap((rewritten) => {
+  const selections = withoutFronts(rewrite).roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
-    if (role === undefined || !classes.some((output) => output.role === role.name)) return [];
+    if (role === undefined || role.external || !isRewritten(rewritten)) return [];
     const identities = analysis.identitiesOf(sources.classOf(role));
     return rewritten.components.map((component) => {
       const selected = selectCode(role, rewritten, component, sources, identities);
@@ -75,19 +76,26 @@ export function emitComponents(
   const components = selections.map((selection) =>
     emitComponent({ ...selection, sources, graph, folder, ending, viaPackage, classes }),
   );
+  const fronts = rewrite.roles.flatMap((rewritten) => {
+    const role = findRole(protocol, rewritten.role);
+    const front = rewritten.components.find(({ ahead }) => ahead !== undefined);
+    const output = classes.find((one) => one.role === role?.name && one.component === front?.name);
+    return role && front && output ? [emitFront(role, front, output, { folder, ending, viaPackage })] : [];
+  });
   // A role that is not rewritten has all of its fields.
   const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
     selections.find((one) => one.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
   // Without a rewritten role, no proof relies on a constant.
   const checked = rewrite.roles.filter((role) => role.components.some(({ partitioning }) => partitioning?.isChecked));
-  const constants = classes.length === 0 ? [] : analysis.constants(checked.map(({ role }) => role));
+  const constants = selections.length === 0 ? [] : analysis.constants(checked.map(({ role }) => role));
   const tables = [
     "routing",
     ...(options.schema === undefined ? [] : ["schema"]),
     ...(constants.length === 0 ? [] : ["constants"]),
   ];
   return [
+    ...fronts,
     ...components.flatMap(({ files }) => files),
     ...(constants.length === 0
       ? []

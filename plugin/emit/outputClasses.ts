@@ -1,5 +1,5 @@
 /** Decides which classes are generated and how they are named. */
-import type { Component, RewrittenRole, Rewrite } from "../model/component.ts";
+import { isRewritten, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
 import type { Sources } from "./source/sources.ts";
@@ -21,33 +21,26 @@ export function outputClasses(protocol: Protocol, rewrite: Rewrite, folder: stri
   // A generated class must not shadow a name that its statements use.
   const taken = new Set(protocol.modules.flatMap(({ declarations }) => declarations.map(({ name }) => name)));
   return rewrite.roles
-    .filter((rewritten) => isRewritten(rewritten) && findRole(protocol, rewritten.role)?.external === false)
+    .filter((rewritten) => findRole(protocol, rewritten.role)?.external === false)
     .flatMap(({ role, components }) =>
-      components.map(({ name: component }) => {
-        const name = freshName(componentClass(role, component), taken);
-        taken.add(name);
-        return {
-          role,
-          component,
-          name,
-          path: `${folder}/${componentFile(role, component)}${outputExtension(protocol)}`,
-        };
-      }),
+      components
+        .filter(({ ahead }) => ahead !== undefined || isRewritten({ role, components }))
+        .map(({ name: component }) => {
+          const name = freshName(componentClass(role, component), taken);
+          taken.add(name);
+          return {
+            role,
+            component,
+            name,
+            path: `${folder}/${componentFile(role, component)}${outputExtension(protocol)}`,
+          };
+        }),
     );
 }
 
 /** Keeps the output an ES module when the roles are: in a CommonJS package, a `.ts` file would not be one. */
 export function outputExtension({ roles }: Protocol): ".ts" | ".mts" {
   return roles.length > 0 && roles.every(({ file }) => file.endsWith(".mts")) ? ".mts" : ".ts";
-}
-
-function isRewritten({ components }: RewrittenRole): boolean {
-  const [only, ...others] = components;
-  return others.length > 0 || (only !== undefined && !isOriginal(only));
-}
-
-function isOriginal({ forwards, partitioning, proofs }: Component): boolean {
-  return forwards.length === 0 && partitioning === undefined && proofs.length === 0;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Warns of code that runs but rules out every rewrite, so that an author learns of it before writing a plan. */
+/** Warns of code that runs but rules out decoupling and partitioning, so that an author learns of it before writing a plan. */
 import { followsFrom, reachOf } from "../diagnostics/causes.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";

@@ -231,6 +231,11 @@ export interface Component {
   readonly partitioning: Partitioning | undefined;
   /** Handlers whose messages are parked until another component supplies an entry. @defaultValue none */
   readonly parks?: { readonly [handler: string]: AwaitedEntry };
+  /**
+   * Marks a front, which runs no handler and no fragment. The messages of `handlers` pass through it, and it computes
+   * their calls of `functions`. An empty key takes its partitions in turn.
+   */
+  readonly ahead?: { readonly functions: readonly string[]; readonly handlers: readonly string[] };
   readonly proofs: readonly Proof[];
 }
 
@@ -242,6 +247,21 @@ export interface RewrittenRole {
 /** A protocol after its plans are applied. A role without a plan has the single component `main`. */
 export interface Rewrite {
   readonly roles: readonly RewrittenRole[];
+}
+
+/** Returns the components that run the protocol's own code. */
+export function withoutFronts({ roles }: Rewrite): Rewrite {
+  return {
+    roles: roles.map((one) => ({ ...one, components: one.components.filter(({ ahead }) => ahead === undefined) })),
+  };
+}
+
+/** Tests whether generated classes replace that of a role. */
+export function isRewritten({ components }: RewrittenRole): boolean {
+  const isOriginal = ({ forwards, partitioning, proofs }: Component): boolean =>
+    forwards.length === 0 && partitioning === undefined && proofs.length === 0;
+  const running = components.filter(({ ahead }) => ahead === undefined);
+  return running.length > 1 || !running.every(isOriginal);
 }
 
 /** The facts on which the proofs of a rewrite rely, besides the analysis of every role. */
@@ -264,9 +284,10 @@ export function usesSender(segment: KeySegment): boolean {
 
 /** Tests whether the senders of a message or a forward take the partitions in turn. */
 export function rotates(
-  { partitioning, forwards }: Pick<Component, "partitioning" | "forwards">,
+  { partitioning, forwards, ahead }: Pick<Component, "partitioning" | "forwards" | "ahead">,
   name: string,
 ): boolean {
+  if (ahead !== undefined) return true;
   const isHandOff = forwards.some((one) => one.name === name && one.handOff !== undefined);
   return isHandOff ? partitioning?.keys[name]?.length === 0 : partitioning?.draws?.[name]?.rotates === true;
 }

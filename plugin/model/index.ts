@@ -4,4 +4,5 @@ export { rotates } from "./component.ts";
 export type { SendEffect } from "./effect.ts";
 export { type Field, type Protocol, type Role, findHandler } from "./protocol.ts";
 export { type Span, contains, isSpan, printPlace } from "./span.ts";
-export { receiversOf } from "./variants.ts";
+export { messageOf, receiversOf } from "./variants.ts";
+export { predictedFunctions } from "./predictor.ts";

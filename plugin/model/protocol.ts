@@ -4,6 +4,7 @@ import { regionsIn, type HandlerBody } from "./effect.ts";
 import type { Reason } from "./reason.ts";
 import { contains, type Span } from "./span.ts";
 import { memoise, type Primitive, type Term } from "./term.ts";
+import type { Predictions } from "./predictor.ts";
 
 /** The lattices of the library. */
 export type Lattice = "GrowSet" | "MaxReg" | "GrowMap" | "Counter" | "Tally" | "Once";
@@ -243,6 +244,8 @@ export interface Role {
    * together.
    */
   readonly observesRestart?: RestartObservation;
+  /** Present if a message handler reaches a pure function. */
+  readonly predictions?: Predictions;
   /** The fields that may start with another value in each instance. The runtime compares the others. */
   readonly mayDiffer?: readonly string[];
 }

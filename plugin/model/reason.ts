@@ -21,6 +21,7 @@ export type ReasonKind =
   | "reply"
   | "stale-function"
   | "stored-call"
+  | "too-long"
   | "try"
   | "unknown-member"
   | "zone";

@@ -26,6 +26,8 @@ export interface RequestedComponent {
   readonly span?: Span | undefined;
   /** Undefined for the component that remains at the role's address. */
   readonly moves: readonly RequestedMove[] | undefined;
+  /** The pure functions of a front, which has no `moves` either. */
+  readonly ahead?: readonly RequestedMove[] | undefined;
   readonly by:
     | { readonly kind: "everywhere"; readonly key: RequestedKey; readonly span: Span }
     | { readonly kind: "perHandler"; readonly keys: { readonly [handler: string]: RequestedKey }; readonly span: Span }

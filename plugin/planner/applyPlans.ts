@@ -19,6 +19,7 @@ import { decoupleComponent } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
 import { nameSharedForwards } from "../rules/composition/sharedForwards.ts";
 import { markLoggedForwards } from "../rules/composition/loggedForwards.ts";
+import { addFronts, asFront, withoutFront } from "./addFronts.ts";
 
 export interface ApplyOptions {
   /**
@@ -49,11 +50,38 @@ export function applyPlans(
     .map((role): RewrittenRole => {
       const plan = plans.find((candidate) => candidate.role === role.name);
       if (plan === undefined) return unrewritten(role);
-      const applied = applyPlan(protocol, role, plan, options);
+      const applied = applyPlan(protocol, role, withoutFront(plan), options);
       diagnostics.push(...applied.diagnostics);
       return applied.role;
     });
-  return { rewrite: { roles }, diagnostics };
+  const complete = addFronts(protocol, plans, roles, options.force === true);
+  return { rewrite: complete.rewrite, diagnostics: [...diagnostics, ...complete.diagnostics] };
+}
+
+/** Applies the plans of an author. Where handlers cannot move, their pure calls may; see {@link asFront}. */
+export function applyWrittenPlans(
+  protocol: Protocol,
+  written: readonly RequestedPlan[],
+  force: boolean,
+): ReturnType<typeof applyPlans> {
+  const applied = applyPlans(protocol, written, { force });
+  if (force || !hasError(applied.diagnostics)) return applied;
+  const refusalOf = (plan: RequestedPlan): Diagnostic | undefined =>
+    applyPlans(protocol, [plan]).diagnostics.find(({ severity }) => severity === "error");
+  const warnings: Diagnostic[] = [];
+  const plans = written.map((plan) => {
+    const role = protocol.roles.find(({ name }) => name === plan.role);
+    // The precise analysis may yet prove the plan as it is written.
+    if (role?.predictions === undefined || role.isSummary === true) return plan;
+    const refusal = refusalOf(plan);
+    const reread = refusal && asFront(role, plan, refusal);
+    if (reread === undefined || refusalOf(reread.plan) !== undefined) return plan;
+    warnings.push(reread.warning);
+    return reread.plan;
+  });
+  if (warnings.length === 0) return applied;
+  const { rewrite, diagnostics } = applyPlans(protocol, plans);
+  return { rewrite, diagnostics: [...warnings, ...diagnostics] };
 }
 
 function applyPlan(

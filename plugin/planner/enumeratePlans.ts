@@ -11,7 +11,7 @@ import { memoise } from "../model/term.ts";
 import { describeFragments } from "./describeFragments.ts";
 import type { Candidate, Heat } from "./findCandidates.ts";
 import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
-import { sendsOf } from "./steps.ts";
+import { aheadSteps, sendsOf } from "./steps.ts";
 
 /** The facts about the workload that guide the search. */
 export interface Guide {
@@ -22,6 +22,8 @@ export interface Guide {
   readonly cost: (components: readonly Component[], only?: string) => number;
   /** The handlers that must stay in the main component, which must then stay unpartitioned. */
   readonly entries: readonly string[];
+  /** Tests whether a pure function takes enough time to be computed ahead. */
+  readonly isCostly?: (name: string) => boolean;
   readonly beforeTrial?: () => void;
 }
 
@@ -54,7 +56,7 @@ export function enumeratePlans(
     guide.beforeTrial?.();
     return tryPlan(protocol, role, requests);
   };
-  const isEntry = ({ handlers }: Component): boolean => handlers.some((name) => guide.entries.includes(name));
+  const isEntry = (one: Component): boolean => (one.ahead ?? one).handlers.some((name) => guide.entries.includes(name));
   // Two plans may differ only in which part is `main`, so this test must precede the removal of duplicates.
   const keepsEntries = ({ components }: Trial): boolean =>
     components.filter(isEntry).every(({ name }) => name === "main");
@@ -104,7 +106,19 @@ export function enumeratePlans(
     });
     return partitionMost(trial, keyed, attempt);
   });
-  return { plans, isTruncated };
+  // A front may be illegal only because of a partitioning, so the unpartitioned role is tried as well.
+  const fronted = withFronts(role, [...all.slice(0, 1), ...plans], guide, attempt).filter(keepsEntries);
+  return { plans: [...plans, ...fronted], isTruncated };
+}
+
+/** Extends each plan by a front for the costly functions, where that is legal. */
+function withFronts(role: Role, plans: readonly Trial[], { isCostly }: Guide, attempt: Attempt): readonly Trial[] {
+  const front = { name: "front", into: INTO };
+  const ahead = aheadSteps(role)
+    .flatMap((step) => step.ahead)
+    .filter((name) => isCostly?.(name) === true && isLegal(attempt([{ ...front, ahead: [name] }])));
+  if (ahead.length === 0) return [];
+  return [...new Set(plans)].map(({ requests }) => attempt([...requests, { ...front, ahead }])).filter(isLegal);
 }
 
 type Key = Pick<ComponentRequest, "by">;

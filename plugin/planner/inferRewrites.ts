@@ -15,7 +15,7 @@ import { accessedKeys } from "./legalKeys.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
-import { handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usedFields, usersOf } from "./steps.ts";
+import { aheadSteps, handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usedFields, usersOf } from "./steps.ts";
 import type { Move, Send, TriedStep } from "./steps.ts";
 import { distinctDivisions, isLegal } from "./trial.ts";
 import { catalog } from "../diagnostics/catalog.ts";
@@ -33,6 +33,8 @@ export interface RoleRewrites {
   readonly sends: readonly SendOption[];
   /** State fields, with the verdict on moving each one and its effects to a new component. */
   readonly fields: readonly FieldOption[];
+  /** The pure functions that a front could compute. */
+  readonly ahead: readonly { readonly name: string; readonly proof: Proof }[];
   /** The partitioning keys of the whole role. */
   readonly keys: KeyOptions;
 }
@@ -123,6 +125,9 @@ function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
   return {
     role: role.name,
     groups,
+    ahead: [...trials.of(aheadSteps(role))].flatMap(
+      ({ step, component }) => component?.proofs.map((proof) => ({ name: step.ahead.join(), proof })) ?? [],
+    ),
     handlers: tryEach(sharing).flatMap((tried) => describeHandler(role, tried) ?? []),
     sets: distinctDivisions(tryAll(sets).filter(isLegal)).flatMap(({ step: { moves }, component }) => {
       const proof = component?.proofs[0];

@@ -10,6 +10,7 @@ import type { Handler, Protocol, Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
 import { contains, type Span } from "../model/span.ts";
 import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
+import { predictedFunctions } from "../model/predictor.ts";
 
 /** The number of partitions that a step requests. The choice does not affect its safety. */
 export const STEP_PARTITIONS = 3;
@@ -18,7 +19,7 @@ export const STEP_PARTITIONS = 3;
 export const TRIAL_NAME = "newComponent";
 
 /** A change to one component of a plan. `subject` is the handler or field that it concerns, or "" for the role. */
-export type Step = Move | { readonly kind: "partition"; readonly subject: string; readonly component: string };
+export type Step = Move | Ahead | { readonly kind: "partition"; readonly subject: string; readonly component: string };
 
 export interface Move {
   /** `move` creates the component, and `add` extends its `moves`. */
@@ -27,6 +28,14 @@ export interface Move {
   readonly component: string;
   readonly moves: readonly string[];
   readonly hold?: true;
+}
+
+/** Creates the role's front, with partitions. */
+interface Ahead {
+  readonly kind: "ahead";
+  readonly subject: "";
+  readonly component: string;
+  readonly ahead: readonly string[];
 }
 
 export interface TriedStep<Tried extends Step = Step> extends Decision {
@@ -90,9 +99,15 @@ export function moveOf(moves: readonly string[], subject = moves[0] ?? "", compo
   return { kind: "move", subject, component, moves };
 }
 
+/** Lists a step for each pure function whose calls can be predicted. */
+export function aheadSteps({ predictions }: Role, component = TRIAL_NAME): readonly Ahead[] {
+  return predictedFunctions(predictions).map((name) => ({ kind: "ahead", subject: "", component, ahead: [name] }));
+}
+
 /** The name of a new component does not affect the verdict. */
 function identify(step: Step): string {
   if (step.kind === "partition") return step.component;
+  if (step.kind === "ahead") return JSON.stringify(step.ahead);
   return JSON.stringify([step.kind === "add" && step.component, step.moves.toSorted(), step.hold]);
 }
 
@@ -105,6 +120,7 @@ function mayNeedHold({ code, severity }: Diagnostic): boolean {
 export function isOpen(step: Step, plan: RequestedPlan | undefined): boolean {
   const own = plan?.components.find(({ name }) => name === step.component);
   if (step.kind === "partition") return own?.into === undefined;
+  if (step.kind === "ahead") return own === undefined && plan?.components.some(({ ahead }) => ahead) !== true;
   const fitsComponent = (step.kind === "add") === (own !== undefined);
   return fitsComponent && step.moves.length > 0 && !step.moves.some((move) => movesIn(plan).includes(move));
 }
@@ -116,7 +132,7 @@ export function movesIn(plan: RequestedPlan | undefined): readonly string[] {
 
 function extend(role: Role, plan: RequestedPlan, step: Step): RequestedPlan {
   const name = step.component;
-  const request = step.kind === "partition" ? { name, into: STEP_PARTITIONS } : { ...step, name };
+  const request = "moves" in step ? { ...step, name } : { ...step, name, into: STEP_PARTITIONS };
   const components = toRequestedPlan(role, [request], plan.span).components.flatMap((added) => {
     const own = plan.components.find((component) => component.name === name);
     if (own === undefined) return [...plan.components, added];

@@ -11,6 +11,7 @@ export interface ComponentRequest {
   readonly name: string;
   /** Absent for the component that remains at the role's address. */
   readonly moves?: readonly string[];
+  readonly ahead?: readonly string[];
   readonly hold?: true;
   /** A column or `from.id`. If it is absent, the compiler chooses the key. */
   readonly by?: string;
@@ -55,10 +56,11 @@ export function toRequestedPlan(
   requests: readonly ComponentRequest[],
   span: Span = { ...role.nameSpan },
 ): RequestedPlan {
-  const components = requests.map(({ name, moves, hold, by, into, forbidsReplication }): RequestedComponent => ({
+  const components = requests.map(({ name, moves, ahead, hold, by, into, forbidsReplication }): RequestedComponent => ({
     name,
     nameSpan: span,
     moves: moves?.map((text) => ({ text, span })),
+    ahead: ahead?.map((text) => ({ text, span })),
     hold: hold && span,
     by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
     into: into === undefined ? undefined : { partitions: into, span },

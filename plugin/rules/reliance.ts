@@ -1,5 +1,5 @@
 /** Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that. */
-import type { Component, Reliance, Rewrite, SealedColumn } from "../model/component.ts";
+import { withoutFronts, type Component, type Reliance, type Rewrite, type SealedColumn } from "../model/component.ts";
 import { functional } from "./decoupling/functional.ts";
 import { handOff } from "./decoupling/handOff.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
@@ -23,8 +23,9 @@ const IGNORE_VALUES: ReadonlySet<string> = new Set(
   ].map(({ name }) => name),
 );
 
-/** Returns undefined if no role is rewritten. */
-export function relianceOf({ roles }: Rewrite): Reliance | undefined {
+/** Returns undefined if no role is rewritten. A front relies on nothing. */
+export function relianceOf(rewrite: Rewrite): Reliance | undefined {
+  const { roles } = withoutFronts(rewrite);
   const all = roles.flatMap(({ components }) => components);
   if (all.length === roles.length && all.every(({ partitioning }) => partitioning === undefined)) return undefined;
   const relying = all.filter(({ proofs }) => proofs.some(({ rule }) => !IGNORE_VALUES.has(rule)));

@@ -15,7 +15,8 @@ import { termsOf } from "../analysis/footprints/inferFootprints.ts";
 
 export function warnOfUselessSteps(protocol: Protocol, plan: RequestedPlan, { roles }: Rewrite): readonly Diagnostic[] {
   const role = findRole(protocol, plan.role);
-  const components = roles.find((one) => one.role === plan.role)?.components ?? [];
+  const components =
+    roles.find((one) => one.role === plan.role)?.components.filter(({ ahead }) => ahead === undefined) ?? [];
   return plan.components.flatMap((request) => {
     const component = components.find(({ name }) => name === request.name);
     if (role === undefined || component === undefined) return [];

@@ -18,6 +18,7 @@ export type { ClusterFile } from "../network/cluster/clusterFile.ts";
 export { start, type EmbeddedSystem, type StartOptions } from "../loading/start.ts";
 export type { ConnectOptions } from "../network/process/connect.ts";
 export type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
+export { unexported } from "../kernel/constants/moduleConstant.ts";
 export { partitionOf } from "../kernel/routing/partitionOf.ts";
 export type { Bound, KeyFunction, KeyValue, RoutingTable } from "../kernel/routing/routingTable.ts";
 export { InputError } from "../kernel/schema/inputRules.ts";

@@ -50,6 +50,6 @@ function hasLog({ components }: DeployedRole): boolean {
 /** Barriers and logged forwards count too, because their handlers have channels. */
 function holdsMessages({ handlers }: DeployedRole): boolean {
   return [...handlers.values()].some(
-    ({ channel, parks, wakes, sealedBy }) => (channel ?? parks ?? wakes ?? sealedBy) !== undefined,
+    ({ channel, parks, wakes, sealedBy, onward }) => (channel ?? parks ?? wakes ?? sealedBy ?? onward) !== undefined,
   );
 }

@@ -87,10 +87,10 @@ describe("references", () => {
 });
 
 describe("plans and assumptions", () => {
-  it("return their arguments unchanged", () => {
+  it("keep the meaning of their arguments", () => {
     const components = { collector: { moves: ["voted"], by: "id", into: 3 } };
     expect(plan(Leader, components)).toEqual({ role: Leader, components });
     const half = (n: number): number => n / 2;
-    expect(pure(half)).toBe(half);
+    expect([pure(half)(3), pure(half).name, pure(half).length]).toEqual([1.5, "half", 1]);
   });
 });

@@ -164,6 +164,18 @@ export interface HandlerProfile {
   readonly paths: readonly { readonly effects: readonly string[]; readonly activations: number }[];
   /** The hot values of each column of the payload, and of `from.id`. The hottest comes first. */
   readonly columns: { readonly [column: string]: readonly HotValue[] };
+  /** The calls of each pure function, if there are any. `microseconds` includes their time. */
+  readonly pure?: { readonly [name: string]: PureCalls };
+}
+
+export interface PureCalls {
+  readonly calls: number;
+  readonly microseconds: number;
+  /** How often a front would run the function for those calls. */
+  readonly evaluations: number;
+  /** The calls whose operands and result a front could forward, and the size of those. */
+  readonly usable: number;
+  readonly bytes: number;
 }
 
 export interface Traffic {

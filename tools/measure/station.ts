@@ -11,6 +11,7 @@ import {
 } from "../../runtime/index.ts";
 import { seededInputs } from "./seededInputs.ts";
 import { simulatePort } from "../workload/simulatePort.ts";
+import type { CallPure } from "../../decorators/ambient.ts";
 
 /** Everything that an instance can be given. The inputs of an instance determine its behaviour. */
 export type Input =
@@ -33,6 +34,7 @@ export interface Surroundings {
   /** Receives one line for each failed activation and each undeliverable message. */
   readonly onProblem: (line: string) => void;
   readonly observer?: StateObserver | undefined;
+  readonly callPure?: CallPure | undefined;
 }
 
 /** The pending timers of one handler, in the order in which they were set. */
@@ -63,6 +65,7 @@ export class Station {
       instance,
       emit,
       observer,
+      callPure: surroundings.callPure,
       onFailure: ({ handler, error }) => onProblem(`${instance.role}.${handler} threw: ${String(error)}`),
       onDeadLetter: ({ handler, reason }) => onProblem(`a message to ${handler} was dropped, because ${reason}`),
       onRejected: onProblem,

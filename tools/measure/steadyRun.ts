@@ -6,6 +6,7 @@
  */
 import type { DeployedInstance, Deployment, Outgoing, StateObserver } from "../../runtime/index.ts";
 import { Station, type Input } from "./station.ts";
+import type { CallPure } from "../../decorators/ambient.ts";
 
 /** A run consists of this many windows, with equal numbers of commands and one virtual second each. */
 export const WINDOWS = 6;
@@ -29,6 +30,7 @@ export interface Load {
 /** Watches the instances that are not clients. */
 export interface Probe {
   readonly observer?: StateObserver;
+  readonly callPure?: CallPure;
   readonly beginTurn?: (station: Station) => void;
   readonly applied?: (station: Station, input: Input) => void;
   readonly sent?: (station: Station, messages: readonly Outgoing[]) => void;
@@ -151,6 +153,7 @@ class SteadyRun {
     const station: Station = new Station(deployment, instance, {
       now: () => this.#now,
       observer: probe?.observer,
+      callPure: probe?.callPure,
       onProblem: (line) => {
         this.#problem ??= line;
         this.#failures++;

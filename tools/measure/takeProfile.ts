@@ -11,6 +11,7 @@ import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant } fr
 import type { Input, Station } from "./station.ts";
 import { describeFailures, FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
+import { countCall, outermost, type CallCounts } from "./pureCalls.ts";
 
 /** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
 const TIMED_COMMANDS = [360, 3000, 30_000];
@@ -52,7 +53,7 @@ export function takeProfile(
       const totalOf = (instance: DeployedInstance): number => sum(timed.of(instance).values());
       const most = Math.max(...instances.map(totalOf));
       const busiest = instances.find((one) => totalOf(one) >= most * EQUALLY_BUSY) as DeployedInstance;
-      const handlers = counter.of(busiest, timed.of(busiest));
+      const handlers = counter.of(busiest, timed.of(busiest), timed.ofCalls?.(busiest));
       const ran = [...(counter.ran.get(name) ?? [])];
       return [name, { node: busiest.id, nodes: instances.length, handlers, ran, range: timed.rangeOf(busiest) }];
     });
@@ -64,37 +65,60 @@ interface Timed {
   readonly totalMicroseconds: number;
   /** Returns the microseconds per command of each handler. */
   readonly of: (instance: DeployedInstance) => ReadonlyMap<string, number>;
+  /** Returns the part of that time that each pure function takes, by {@link callKey}. */
+  readonly ofCalls?: Timed["of"];
   readonly rangeOf: (instance: DeployedInstance) => readonly [number, number];
 }
 
+function callKey(handler: string, pure: string): string {
+  return `${handler} ${pure}`;
+}
+
+/** The microseconds of each instance, by handler or by call. */
+type Times = readonly Map<string, number>[];
+
 export function timeHandlers(deployment: Deployment, commands: number, variants: readonly Variant[] = []): Timed {
   const stopwatch = new Stopwatch();
-  const empty = (): Map<string, number>[] => deployment.instances.map(() => new Map<string, number>());
-  const windows: { readonly times: Map<string, number>[]; readonly commands: number; readonly cpu: number }[] = [];
-  let [times, begun] = [empty(), cpuTime()];
+  const empty = (): Times => deployment.instances.map(() => new Map<string, number>());
+  const windows: { readonly times: Times; readonly calls: Times; readonly commands: number; readonly cpu: number }[] =
+    [];
+  let [times, calls, begun] = [empty(), empty(), cpuTime()];
+  const laps: { readonly name: string; readonly before: number; readonly inside: number }[] = [];
   steadyRun(
     deployment,
     { commands, inFlight: Infinity },
     {
       beginTurn: () => void stopwatch.lap(),
+      callPure: outermost((name, _, compute) => {
+        const before = stopwatch.lap();
+        const result = compute();
+        laps.push({ name, before, inside: stopwatch.lap() });
+        return result;
+      }),
       applied: (station, input) => {
-        const elapsed = stopwatch.lap();
-        add(times[station.host.instance.number] as Map<string, number>, handlerOf(station, input, variants), elapsed);
-        if (variants.length > 0) stopwatch.lap();
+        let elapsed = stopwatch.lap();
+        const [{ number }, handler] = [station.host.instance, handlerOf(station, input, variants)];
+        for (const { name, before, inside } of laps) {
+          elapsed += before + inside;
+          add(calls[number] as Map<string, number>, callKey(handler, name), inside);
+        }
+        add(times[number] as Map<string, number>, handler, elapsed);
+        if (variants.length + laps.length > 0) stopwatch.lap();
+        laps.length = 0;
       },
       endWindow: (completed) => {
-        windows.push({ times, commands: completed, cpu: cpuTime() - begun });
-        [times, begun] = [empty(), cpuTime()];
+        windows.push({ times, calls, commands: completed, cpu: cpuTime() - begun });
+        [times, calls, begun] = [empty(), empty(), cpuTime()];
       },
     },
   );
   const measured = windows.slice(FIRST_MEASURED);
 
-  const of = ({ number }: DeployedInstance): ReadonlyMap<string, number> => {
-    const handlers = new Set(measured.flatMap((window) => [...(window.times[number]?.keys() ?? [])]));
+  const of = ({ number }: DeployedInstance, kind: "times" | "calls" = "times"): ReadonlyMap<string, number> => {
+    const handlers = new Set(measured.flatMap((window) => [...(window[kind][number]?.keys() ?? [])]));
     // The median ignores a window in which the handler was compiled, or the old generation was collected.
     const timeOf = (handler: string): number =>
-      median(measured.map((one) => (one.times[number]?.get(handler) ?? 0) / one.commands));
+      median(measured.map((one) => (one[kind][number]?.get(handler) ?? 0) / one.commands));
     return new Map([...handlers].map((handler) => [handler, timeOf(handler)]));
   };
   const rangeOf = (instance: DeployedInstance): readonly [number, number] => {
@@ -102,7 +126,13 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
     const each = measured.map((window) => sum(window.times[instance.number]?.values() ?? []) / window.commands);
     return mean === 0 ? [1, 1] : [Math.min(mean, ...each) / mean, Math.max(mean, ...each) / mean];
   };
-  return { commands, totalMicroseconds: median(measured.map((one) => one.cpu / one.commands)), of, rangeOf };
+  return {
+    commands,
+    totalMicroseconds: median(measured.map((one) => one.cpu / one.commands)),
+    of,
+    ofCalls: (instance) => of(instance, "calls"),
+    rangeOf,
+  };
 }
 
 function handlerOf({ host }: Station, input: Input, variants: readonly Variant[]): string {
@@ -130,6 +160,7 @@ class HandlerCounts {
   readonly operations = new Map<string, number>();
   readonly paths = new Map<string, number>();
   readonly columns = new Map<string, Occurrences>();
+  readonly pure = new Map<string, CallCounts[]>();
 }
 
 /** Counts what each handler of each instance does in the measured windows. */
@@ -141,6 +172,7 @@ class Counter implements Probe {
   #before = { timers: 0, records: 0 };
   #accesses: { readonly field: string; readonly isWrite: boolean }[] = [];
   #sent: Outgoing[] = [];
+  #calls: (readonly [name: string, counts: CallCounts])[] = [];
 
   readonly #variants: readonly Variant[];
 
@@ -149,6 +181,7 @@ class Counter implements Probe {
   }
 
   readonly observer = {
+    maxHolders: 4,
     onRead: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: false }),
     onWrite: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: true }),
   };
@@ -157,7 +190,14 @@ class Counter implements Probe {
     this.#before = { ...station.counts };
     this.#accesses = [];
     this.#sent = [];
+    this.#calls = [];
   };
+
+  readonly callPure = outermost((name, operands, compute) => {
+    const result = compute();
+    this.#calls.push([name, countCall(operands, result, compute)]);
+    return result;
+  });
 
   readonly sent = (_: Station, messages: readonly Outgoing[]): void => void this.#sent.push(...messages);
 
@@ -186,6 +226,7 @@ class Counter implements Probe {
     counts.totals.activations++;
     counts.totals.timers += station.counts.timers - this.#before.timers;
     counts.totals.records += station.counts.records - this.#before.records;
+    for (const [name, call] of this.#calls) entry(counts.pure, name, () => []).push(call);
     const effects = new Set<string>();
     for (const { field, isWrite } of this.#accesses) {
       add(counts.operations, field, 1);
@@ -218,11 +259,27 @@ class Counter implements Probe {
     }
   }
 
-  of({ number }: DeployedInstance, times: ReadonlyMap<string, number>): RoleProfile["handlers"] {
+  of(
+    { number }: DeployedInstance,
+    times: ReadonlyMap<string, number>,
+    callTimes?: typeof times,
+  ): RoleProfile["handlers"] {
     const per = (total: number): number => total / this.#commands;
     return record(this.#counts.get(number) ?? new Map<string, HandlerCounts>(), (counts, name): HandlerProfile => {
       const { activations, keyed, bytes, timers, records } = counts.totals;
+      const pure = record(counts.pure, (calls, called) => {
+        const total = (count: keyof CallCounts): number => per(sum(calls.map((call) => call[count])));
+        const microseconds = callTimes?.get(callKey(name, called)) ?? 0;
+        return {
+          microseconds,
+          calls: total("calls"),
+          evaluations: total("evaluations"),
+          usable: total("usable"),
+          bytes: total("bytes"),
+        };
+      });
       return {
+        ...(counts.pure.size > 0 && { pure }),
         activations: per(activations),
         microseconds: times.get(name) ?? 0,
         bytes: per(bytes),

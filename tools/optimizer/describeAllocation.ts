@@ -27,7 +27,7 @@ export function describeAllocation(allocation: Allocation, original: Allocation,
       role: load.role,
       nodes: option?.nodes ?? 1,
       name,
-      moves: request?.moves ?? [],
+      moves: request?.moves ?? built.find((one) => one.name === name)?.ahead?.functions ?? [],
       by:
         partitions === 1
           ? null
@@ -69,7 +69,9 @@ function keyText(component: Component | undefined, handler: string | undefined):
   const names = [handler, ...(component?.forwards ?? []).flatMap((one) => (one.handler === handler ? [one.name] : []))];
   const busiest = keys.find(([name]) => names.includes(name)) ?? keys[0];
   const others = keys.filter(([name]) => component?.handlers.includes(name));
-  return [...new Set([busiest, ...others].map((entry) => printKey(entry?.[1] ?? [])))].join(" or ");
+  return [
+    ...new Set([busiest, ...others].map((entry) => printKey(entry?.[1] ?? [], component?.ahead !== undefined))),
+  ].join(" or ");
 }
 
 /** Returns the requests of a choice, with its numbers of partitions. */
@@ -93,7 +95,7 @@ export function plannedRoles(
   return choices.flatMap((choice) => {
     const role = protocol.roles.find(({ name }) => name === choice.option.role);
     const components = requestsOf(choice)
-      .filter(({ moves, into }) => moves !== undefined || into !== undefined)
+      .filter(({ moves, ahead, into }) => (moves ?? ahead ?? into) !== undefined)
       .map((request) => {
         const own = predicted?.components.find((one) => one.role === role?.name && one.name === request.name);
         const built = choice.option.trial.components.find(({ name }) => name === request.name);
@@ -111,7 +113,8 @@ function commentOn(
   { proofs, partitioning }: Component,
 ): string {
   // The last proof is that of the partitioning, which a plan with one partition does not request.
-  const used = partitioning !== undefined && partitions === 1 ? proofs.slice(0, -1) : proofs;
+  const used =
+    partitioning !== undefined && partitions === 1 && request.ahead === undefined ? proofs.slice(0, -1) : proofs;
   const rules = [...new Set(used.map(({ rule }) => rule))];
   return [
     `Load: ${String(Math.round(load * 100))} % of the bottleneck's.`,

@@ -181,7 +181,7 @@ function routedCalls({ choices }: Allocation, roles: readonly ProfiledRole[]): r
     const { option, partitions = [] } = choices[i] ?? {};
     return (option?.trial.components ?? [])
       .filter(({ name }, j) => name !== "main" || partitions[j] !== 1)
-      .flatMap(({ handlers }) => handlers.filter((name) => entries.includes(name)))
+      .flatMap((component) => (component.ahead ?? component).handlers.filter((name) => entries.includes(name)))
       .map((name) => `${one.role.name}.${name}`);
   });
 }
@@ -242,10 +242,10 @@ function signatureOf({ choices }: Allocation): string {
   return JSON.stringify(
     choices.map(({ option, partitions }) =>
       option.trial.components
-        .map(({ name, handlers, forwards, partitioning }, i) =>
+        .map(({ name, handlers, forwards, ahead, partitioning }, i) =>
           JSON.stringify([
             name,
-            handlers,
+            ahead ?? handlers,
             forwards.map(({ handler, effects }) => [handler, effects]),
             partitions[i],
             partitions[i] !== 1 && partitioning?.keys,
@@ -282,7 +282,7 @@ function notChosen(roles: readonly SearchedRole[], { choices }: Allocation): Pre
     return options
       .filter((option) => option.loads.length === 2 && peakOf(option) < peakOf(whole) * RELIEF)
       .map(({ trial }) => ({ role: role.name, moves: trial.requests.flatMap(({ moves = [] }) => moves) }))
-      .filter(({ moves }) => !moves.some((move) => used.includes(move)));
+      .filter(({ moves }) => moves.length > 0 && !moves.some((move) => used.includes(move)));
   });
 }
 

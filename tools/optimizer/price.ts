@@ -7,9 +7,16 @@
  * handler, the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
  */
 import { describeFragments, type Fragment } from "../../plugin/internal.ts";
-import { type Component, findHandler, type Role, rotates } from "../../plugin/model/index.ts";
+import {
+  type Component,
+  findHandler,
+  messageOf,
+  predictedFunctions,
+  type Role,
+  rotates,
+} from "../../plugin/model/index.ts";
 import { CONTINUATIONS, partitionOf, replyHandler } from "../../runtime/index.ts";
-import type { Calibration, HandlerProfile, HotValue, Prices, RoleProfile } from "../measure/measurements.ts";
+import type { Calibration, HandlerProfile, HotValue, Prices, PureCalls, RoleProfile } from "../measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 
 /** `npm run bench -- prices` fits these to the profiles of the samples and to the capacities of their processes. */
@@ -92,7 +99,10 @@ export function loadsOf(
   const priced = role.handlers.flatMap(({ name }) => {
     const handler = handlerProfile(profile, name);
     const own = fragments.filter((fragment) => fragment.handler === name);
-    return handler === undefined ? [] : priceFragments(handler, own, calibration);
+    if (handler === undefined) return [];
+    const front = components.find(({ ahead }) => ahead?.handlers.includes(name));
+    const parts = priceFragments(handler, own, calibration);
+    return front === undefined ? parts : withFront(role, front, parts, calibration);
   });
   return components.map((component): ComponentLoad => {
     const own = priced.filter(({ fragment }) => fragment.component === component.name);
@@ -136,9 +146,11 @@ export function loadsOf(
       },
       sends: new Map(own.flatMap(({ sends }) => sends)),
       receives: new Map(
-        hot.flatMap(({ fragment, handler }) => (fragment.forward ? [] : [[routeOf(role, fragment), handler.senders]])),
+        hot.flatMap(({ fragment, handler, via }) =>
+          (fragment.forward ?? via) ? [] : [[routeOf(role, fragment), handler.senders]],
+        ),
       ),
-      upstream: [...new Set(hot.flatMap(({ fragment }) => fragment.forward?.from ?? []))],
+      upstream: [...new Set(hot.flatMap(({ fragment, via }) => fragment.forward?.from ?? via ?? []))],
       routedBy: new Map(hot.map(({ fragment }) => [routeOf(role, fragment), columnOf(component, fragment)])),
       keyCopies: [
         ...own.flatMap(({ fragment, handler, sends }) =>
@@ -168,6 +180,8 @@ function columnOf(component: Component, fragment: Fragment): string | undefined 
 }
 
 interface Priced {
+  /** The front from which the message comes. */
+  readonly via?: string;
   readonly fragment: Fragment;
   readonly handler: HandlerProfile;
   readonly activations: number;
@@ -258,6 +272,46 @@ function shareOfSend([entry, ...moved]: readonly Fragment[], fragment: Fragment,
   };
   const ofMoved = total(moved, shareOf);
   return fragment === entry ? Math.max(0, 1 - ofMoved) : shareOf(fragment) / Math.max(1, ofMoved);
+}
+
+/** Returns the time that a handler saves if a front makes some of its calls, less that of reading their results. */
+export function savingOf(calls: PureCalls, calibration: Calibration): number {
+  const transfer = inHost(2 * calls.calls, 2 * calls.bytes, calibration) + inTransport(0, calls.bytes, calibration);
+  return (calls.microseconds * calls.usable) / calls.calls - transfer;
+}
+
+/** Moves the measured time of a handler's pure calls to a front, which also receives and sends each message. */
+function withFront(
+  role: Role,
+  front: Component,
+  [entry, ...moved]: readonly Priced[],
+  calibration: Calibration,
+): readonly Priced[] {
+  const declared = entry && findHandler(role, entry.fragment.handler);
+  if (entry === undefined || declared === undefined) return [];
+  const { activations, bytes, pure = {} } = entry.handler;
+  const computed = predictedFunctions(role.predictions, messageOf(declared))
+    .filter((name) => front.ahead?.functions.includes(name))
+    .flatMap((name) => pure[name] ?? []);
+  // The front also computes for the messages that the handler discards first, such as the votes after a quorum.
+  const work = total(
+    computed,
+    (one) => one.microseconds * (one.evaluations / one.calls) * Math.max(1, activations / one.calls),
+  );
+  const [messages, size] = [2 * activations, 2 * bytes + total(computed, (one) => one.bytes)];
+  const relay = inHost(messages, size, calibration) + inTransport(messages, size, calibration);
+  const left = Math.max(0, entry.microseconds - total(computed, (one) => savingOf(one, calibration)));
+  return [
+    {
+      ...entry,
+      fragment: { ...entry.fragment, component: front.name },
+      microseconds: work + relay,
+      messages,
+      sends: [],
+    },
+    { ...entry, via: front.name, microseconds: left + inHost(activations, bytes, calibration) },
+    ...moved,
+  ];
 }
 
 /** Estimates how often a fragment runs, from the effects that it contains. */

@@ -6,7 +6,7 @@ import { calledByClients, type Candidates, enumeratePlans, findCandidates, type 
 import type { Protocol, Role } from "../../plugin/model/index.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "../measure/measurements.ts";
-import { busiestPartition, loadsOf } from "./price.ts";
+import { busiestPartition, loadsOf, savingOf, total } from "./price.ts";
 import { handlerProfile, heatOf, skewOf } from "./profile.ts";
 
 /** The number of partitions at which keys and plans are compared before machines are allocated. */
@@ -35,6 +35,7 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
     heat,
     entries: entriesOf(profiled),
     beforeTrial,
+    isCostly: (name) => isCostly(profiled, name),
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
       Math.max(
@@ -44,6 +45,18 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
       ),
   });
   return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated };
+}
+
+/** A cheaper function cannot pay for the machine and the hop of a front. */
+const LEAST_SHARE = 0.05;
+
+function isCostly({ profile, calibration }: ProfiledRole, name: string): boolean {
+  const handlers = Object.values(profile.handlers);
+  const saving = total(
+    handlers.flatMap(({ pure }) => pure?.[name] ?? []),
+    (calls) => savingOf(calls, calibration),
+  );
+  return saving > LEAST_SHARE * total(handlers, ({ microseconds }) => microseconds);
 }
 
 /**

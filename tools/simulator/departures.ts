@@ -56,7 +56,7 @@ export class Departures {
 
   #forward(outgoing: Outgoing, origin: DeployedInstance, activation: Activation | undefined): void {
     if (activation === undefined) throw new Error(`${printInstance(origin)} cannot forward ${outgoing.handler}.`);
-    this.#transmit(outgoing, origin, { kind: "forward", outgoing, activation });
+    this.transmit(outgoing, origin, { kind: "forward", outgoing, activation });
   }
 
   #sendWhole(
@@ -66,7 +66,7 @@ export class Departures {
     now: number,
   ): LogicalMessage {
     const message = this.#createMessage(outgoing, outgoing.payload, origin, sender, now);
-    this.#transmit(outgoing, origin, { kind: "message", outgoing, message });
+    this.transmit(outgoing, origin, { kind: "message", outgoing, message });
     return message;
   }
 
@@ -82,7 +82,7 @@ export class Departures {
       const payload = this.#merge(fragments, origin);
       send.message = this.#createMessage(outgoing, payload, origin, sender, now);
     }
-    this.#transmit(outgoing, origin, { kind: "fragment", outgoing, send });
+    this.transmit(outgoing, origin, { kind: "fragment", outgoing, send });
     return send.message;
   }
 
@@ -123,7 +123,7 @@ export class Departures {
     };
   }
 
-  #transmit(outgoing: Outgoing, origin: DeployedInstance, content: Packet["content"]): void {
+  transmit(outgoing: Outgoing, origin: DeployedInstance, content: Packet["content"]): void {
     const { forwards, network, incarnations } = this.#options;
     const { destination } = outgoing;
     const packet = { destination, origin, incarnation: incarnations.incarnationOf(origin.node), content };

@@ -31,7 +31,7 @@ export class Forwards {
     this.#duplication = hasChannels(deployment) ? pick(DUPLICATION_RATES, scheduler) : 0;
   }
 
-  get counts(): Omit<ChannelCounts, "held" | "parked"> {
+  get counts(): Omit<ChannelCounts, "held" | "parked" | "predicted" | "unpredicted"> {
     return this.#counts;
   }
 
@@ -39,7 +39,7 @@ export class Forwards {
     const { content } = packet;
     if (content.kind === "acknowledgement") return;
     this.#contents.set(content.outgoing, content);
-    if (content.kind !== "forward") return;
+    if (!content.outgoing.internal) return;
     const { stamp } = content.outgoing;
     this.#counts[stamp?.channel ?? "once"]++;
     if (stamp !== undefined) this.#outstanding.set(content.outgoing, packet);

@@ -27,6 +27,9 @@ import type { DurableFields, KeyOrders, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
 import { simulatePort } from "../workload/simulatePort.ts";
 
+const COUNTED = ["held", "parked", "predicted", "unpredicted"] as const;
+type Counted = (typeof COUNTED)[number];
+
 /** One step for an instance: handle a message, fire a timer or start handler, or issue a client operation. */
 export type Command =
   | { readonly kind: "deliver"; readonly incoming: Incoming }
@@ -106,7 +109,7 @@ export class SimulatedCluster<Owner> {
   readonly #interceptor: Interceptor;
   readonly #waitsForSync: boolean;
   /** The totals of crashed processes. */
-  readonly #countedBefore = { held: 0, parked: 0 };
+  readonly #countedBefore = { held: 0, parked: 0, predicted: 0, unpredicted: 0 };
 
   constructor(deployment: Deployment, instances: readonly DeployedInstance[], options: SimulatedClusterOptions = {}) {
     this.#deployment = deployment;
@@ -217,11 +220,11 @@ export class SimulatedCluster<Owner> {
   }
 
   /** The numbers of held and parked messages, over all incarnations. */
-  get channelCounters(): { readonly held: number; readonly parked: number } {
+  get channelCounters(): Readonly<Record<Counted, number>> {
     const incarnations = [...this.#slots.values()].map(({ current }) => current.host.counters);
-    const sum = (count: "held" | "parked"): number =>
+    const sum = (count: Counted): number =>
       incarnations.reduce((total, counters) => total + counters[count], this.#countedBefore[count]);
-    return { held: sum("held"), parked: sum("parked") };
+    return { held: sum("held"), parked: sum("parked"), predicted: sum("predicted"), unpredicted: sum("unpredicted") };
   }
 
   takeAcknowledgements(instance: DeployedInstance): readonly Acknowledgement[] {
@@ -281,8 +284,7 @@ export class SimulatedCluster<Owner> {
    */
   restart(instance: DeployedInstance, incarnation = 0): void {
     const slot = this.#slotOf(instance);
-    this.#countedBefore.held += slot.current.host.counters.held;
-    this.#countedBefore.parked += slot.current.host.counters.parked;
+    for (const count of COUNTED) this.#countedBefore[count] += slot.current.host.counters[count];
     slot.storage.owner = undefined;
     for (const field of slot.durable.keys()) slot.durable.set(field, 0);
     slot.current = this.#boot(instance, slot.storage, incarnation);

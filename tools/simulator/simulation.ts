@@ -303,16 +303,30 @@ class Simulation {
     const client = this.#external.clientAt(instance);
     if (client !== undefined && message !== undefined) this.#external.receive(client, incoming, message);
     else if (content.kind === "forward") this.#deliver(content.activation, instance, incoming);
-    else if (message !== undefined) {
-      const cause = { kind: "message", message } as const;
-      this.#deliver(this.#begin(message.id, instance, incoming.handler, cause), instance, incoming);
-    }
+    else if (message !== undefined) this.#receive(instance, incoming, message);
     this.#ensureStarted(instance); // The instance may have been stopped until now.
     for (const woken of this.#cluster.takeWoken(instance)) this.#handle(instance, woken);
   }
 
-  #deliver(activation: Activation, instance: DeployedInstance, incoming: Incoming): void {
-    this.#runFragment(activation, instance, incoming.handler, { kind: "deliver", incoming });
+  /**
+   * Begins the activation of a message, unless it has only reached a front. That counts as a part of the network, so the
+   * replay finds a front that changes, repeats or reorders a message, or that supplies a wrong result.
+   */
+  #receive(instance: DeployedInstance, incoming: Incoming, message: LogicalMessage): void {
+    const route = this.#deployment.roles.get(instance.role)?.handlers.get(incoming.handler);
+    if (route?.onward === undefined) {
+      const handler = route?.carries ?? incoming.handler;
+      const activation = this.#begin(message.id, instance, handler, { kind: "message", message });
+      return this.#deliver(activation, instance, incoming, handler);
+    }
+    const { sent } = this.#perform(instance, incoming.handler, { kind: "deliver", incoming }, EXTERNAL_WORK);
+    if (sent.length !== 1) this.#problems.push(`The front of ${instance.id} did not forward ${incoming.handler} once.`);
+    message.via = instance;
+    for (const outgoing of sent) this.#departures.transmit(outgoing, instance, { kind: "message", outgoing, message });
+  }
+
+  #deliver(activation: Activation, instance: DeployedInstance, incoming: Incoming, handler = incoming.handler): void {
+    this.#runFragment(activation, instance, handler, { kind: "deliver", incoming });
     this.#forwards.noteHandled(incoming);
   }
 

@@ -2,8 +2,14 @@
  * Records which handlers, forwards and partitions the runs reached, so that a pass can state what it did not exercise.
  */
 import { inspect } from "node:util";
-import { coordinationKind, type Deployment, printInstance, resumptionOf } from "../../runtime/index.ts";
-import type { SimulatedRun } from "../simulator/index.ts";
+import {
+  coordinationKind,
+  type DeployedInstance,
+  type Deployment,
+  printInstance,
+  resumptionOf,
+} from "../../runtime/index.ts";
+import type { Activation, SimulatedRun } from "../simulator/index.ts";
 import { describeActivation } from "./describe.ts";
 
 /** Handlers and forwards are named `Role.handler`, partitions `Role/node#component.partition`. */
@@ -45,14 +51,20 @@ export interface HandlerCount {
 export function handlersOf({ roles }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
   return [...roles.values()].flatMap(({ name: role, handlers, timers }) =>
     [
-      ...[...handlers.values()].map(
-        ({ name, internal }) => ({ name, kind: internal ? "forward" : "message" }) as const,
-      ),
+      ...[...handlers.values()]
+        .filter(({ carries }) => carries === undefined)
+        .map(({ name, internal }) => ({ name, kind: internal ? "forward" : "message" }) as const),
       ...[...timers.keys()].map((name) => ({ name, kind: "timer" }) as const),
     ]
       .filter(({ name }) => coordinationKind(name) === undefined)
       .map(({ name, kind }) => ({ name: `${role}.${name}`, kind })),
   );
+}
+
+/** Lists the instances that have worked for an activation. */
+export function instancesOf({ cause, fragments }: Activation): readonly DeployedInstance[] {
+  const front = cause.kind === "message" ? cause.message.via : undefined;
+  return [...(front === undefined ? [] : [front]), ...fragments.map(({ instance }) => instance)];
 }
 
 export class ReachCounter {
@@ -89,8 +101,8 @@ export class ReachCounter {
         failed.failures++;
         failed.example ??= `${describeActivation(run, activation)} and ${outcome} ${printError(failure.error)}`;
       }
+      for (const { number } of instancesOf(activation)) this.#instances.add(number);
       for (const fragment of fragments) {
-        this.#instances.add(fragment.instance.number);
         if (fragment.handler !== handler) this.#ran.add(`${node.role}.${fragment.handler}`);
       }
     }

@@ -58,6 +58,8 @@ import { readEnvironment } from "../memory/settings.ts";
 const MAX_STEPS = 400_000;
 /** Some searches of the events are quadratic, so their number is limited too. */
 const MAX_EVENTS = 25_000;
+/** A role that has exceeded a limit is opaque for good, but its fixpoint would exceed it dozens of times more. */
+const SHARE_WHEN_OPAQUE = 0.02;
 const MAX_UNROLLED = 64;
 
 const STALE_FUNCTION = {
@@ -220,6 +222,7 @@ function stop(run: Activation): void {
   const { span, world } = run;
   const cause = {
     why: {
+      kind: "too-long" as const,
       what: "a call that runs this much code",
       fix: "look for a recursion, such as a class that wraps its own interface",
     },
@@ -228,6 +231,7 @@ function stop(run: Activation): void {
   };
   escape(run, [], [...world.globals.values()], cause);
   for (const [slot, binding] of run.speculates ? [] : world.globals) if (isAssignable(slot)) binding.escape ??= cause;
+  if (run.phase === "handler" && !run.speculates) run.instance.isTooLong = true;
   run.meetUnknown(cause.why);
   run.exit(undefined, run.never, span);
 }
@@ -275,7 +279,8 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   run.steps += 1;
   effort.steps += 1;
   if (run.steps > LARGE_ACTIVATION && run.instance.precision === "automatic") run.summarise();
-  if (run.steps > MAX_STEPS || run.log.events.length > MAX_EVENTS) return stop(run);
+  const share = run.instance.isTooLong === true ? SHARE_WHEN_OPAQUE : 1;
+  if (run.steps > MAX_STEPS * share || run.log.events.length > MAX_EVENTS * share) return stop(run);
   const { operands } = run.terms;
   const execute = (): Value | undefined => {
     const outer = takeAbandoned(run, undefined);

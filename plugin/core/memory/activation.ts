@@ -72,6 +72,8 @@ export interface World {
 
 /** What the executions of one role share. */
 export interface Instance {
+  /** An activation of a handler has exceeded the limits of the analysis. */
+  isTooLong?: true;
   /** @defaultValue precise */
   precision?: Precision;
   /** The payload of each handler that has one. */

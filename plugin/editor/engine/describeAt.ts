@@ -53,12 +53,12 @@ export function describeAt(result: CompileResult, file: string, offset: number):
 /** Gives the verdict on partitioning a role, or on moving one of its handlers or fields. */
 function describeNext({ protocol }: CompileResult, role: Role, subject: string): string {
   const isWanted = (step: Step): boolean =>
-    step.subject === subject && (step.kind === "partition" || step.moves.includes(subject));
+    step.subject === subject && ("moves" in step ? step.moves.includes(subject) : step.kind === "partition");
   const action = subject === "" ? "be partitioned" : "move to a separate component";
   let refusals: readonly Diagnostic[] | undefined;
   for (const tried of tryNextSteps(protocol, role, undefined, isWanted)) {
     const [proof] = tried.component?.proofs ?? [];
-    const others = tried.step.kind === "partition" ? [] : tried.step.moves.filter((move) => move !== subject);
+    const others = "moves" in tried.step ? tried.step.moves.filter((move) => move !== subject) : [];
     const along = others.length === 0 ? "" : ` together with ${others.join(", ")}`;
     if (proof !== undefined) return `Can ${action}${along}: *${proof.rule}*. ${proof.statement}`;
     refusals ??= tried.refusals;

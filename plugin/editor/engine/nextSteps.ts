@@ -3,7 +3,7 @@ import { freshName } from "../../analysis/slicing/freshNames.ts";
 import type { Component } from "../../model/component.ts";
 import type { Protocol, Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
-import { handlerSets, moveOf, movesIn, sendsOf, StepTrials } from "../../planner/steps.ts";
+import { aheadSteps, handlerSets, moveOf, movesIn, sendsOf, StepTrials } from "../../planner/steps.ts";
 import type { Move, Step, TriedStep } from "../../planner/steps.ts";
 import { decidePlan, divisionOf, toRequestedPlan } from "../../planner/trial.ts";
 
@@ -24,7 +24,7 @@ export function* tryNextSteps(
   const trials = new StepTrials(protocol, role, { plan, isWanted, allowsWarnings: true, repairs: true });
   for (const step of stepsOf(role, plan, before.components)) {
     for (const tried of trials.of([step])) {
-      const isRepeated = step.kind !== "partition" && divisions.has(divisionOf(tried));
+      const isRepeated = "moves" in step && divisions.has(divisionOf(tried));
       if (tried.component !== undefined) divisions.add(divisionOf(tried));
       yield isRepeated ? { ...tried, component: undefined } : tried;
     }
@@ -54,6 +54,7 @@ function stepsOf(role: Role, plan: RequestedPlan, components: readonly Component
   });
   return [
     ...components.map(({ name }): Step => ({ kind: "partition", subject: "", component: name })),
+    ...aheadSteps(role, freshName("front", taken)),
     ...broadcasts,
     ...single,
     ...sets.flatMap((names) => names.map((name) => move(name, names))),

@@ -24,9 +24,7 @@ export interface Note {
 export function lensesOf(result: CompileResult, role: Role, steps: readonly LegalStep[]): readonly Note[] {
   if (refusalsOfPlan(result, role).length > 0) return [];
   const placeOf = (step: Step): string =>
-    step.kind === "partition"
-      ? step.component
-      : `${step.subject} ${String(step.moves.some((move) => move.includes("->")))}`;
+    "moves" in step ? `${step.subject} ${String(step.moves.some((move) => move.includes("->")))}` : step.component;
   return steps
     .filter((one) => one === steps.find(({ step }) => placeOf(step) === placeOf(one.step)))
     .flatMap(({ step, rules }) => {
@@ -76,7 +74,9 @@ export function hintsOf(result: CompileResult, file: string): readonly Note[] {
       .flatMap(({ name, nameSpan: span }) => {
         const home = components.find(({ handlers }) => handlers.includes(name));
         if (home === undefined) return [];
-        const parts = components.filter(({ forwards }) => forwards.some(({ handler }) => handler === name));
+        const parts = components.filter(
+          ({ forwards, ahead }) => ahead?.handlers.includes(name) ?? forwards.some(({ handler }) => handler === name),
+        );
         const text = [home, ...parts.filter((part) => part !== home)].map(printComponent).join(" + ");
         const detail = [home, ...parts].flatMap(({ proofs }) =>
           proofs.map((proof) => `${proof.rule}: ${proof.statement}`),
@@ -95,7 +95,7 @@ function refusedHintsOf(result: CompileResult, role: Role): readonly Note[] {
   return role.handlers.map(({ name, nameSpan: span }) => {
     const home =
       components.find(({ moves }) => moves?.some(({ text }) => text.trim() === name)) ??
-      components.find(({ moves }) => moves === undefined);
+      components.find(({ moves, ahead }) => (moves ?? ahead) === undefined);
     const count = home?.into?.partitions ?? 1;
     return { span, text: `${home?.name ?? "main"}${count < 2 ? "" : ` × ${String(count)}`} (refused)`, detail };
   });

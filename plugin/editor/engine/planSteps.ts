@@ -17,6 +17,7 @@ import type { Span } from "../../model/span.ts";
 import { compileProject, withOutput, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { isOpen, STEP_PARTITIONS, type Step } from "../../planner/steps.ts";
 import { tryNextSteps } from "./nextSteps.ts";
+import { printOptions } from "../../describe/printPlan.ts";
 
 /** Each refactoring costs a compilation. */
 const MAX_OFFERED = 4;
@@ -72,6 +73,7 @@ export function proveStep(
 export function describeStep(role: Role, step: Step): string {
   if (step.kind === "partition")
     return `split ${step.component === "main" ? role.name : step.component} into ${String(STEP_PARTITIONS)} partitions`;
+  if (step.kind === "ahead") return `compute ${step.ahead.join(", ")} in front of ${role.name}`;
   const place = step.kind === "add" ? step.component : "a separate component";
   return `move ${step.moves.join(", ")} to ${place}${step.hold === true ? ", with hold" : ""}`;
 }
@@ -103,11 +105,8 @@ function compiledWith<T>(open: OpenProject, edits: readonly Edit[], compile: (op
 }
 
 function editsFor(open: OpenProject, role: Role, plan: RequestedPlan | undefined, step: Step): readonly Edit[] {
-  const moves = step.kind === "partition" ? "" : step.moves.map((move) => JSON.stringify(move)).join(", ");
-  const options =
-    step.kind === "partition"
-      ? `into: ${String(STEP_PARTITIONS)}`
-      : `moves: [${moves}]${step.hold === true ? ", hold: true" : ""}`;
+  const options = printOptions({ ...step, name: step.component, ...(!("moves" in step) && { into: STEP_PARTITIONS }) });
+  const moves = "moves" in step ? step.moves.map((move) => JSON.stringify(move)).join(", ") : "";
   const entry = `${step.component}: { ${options} },`;
   const own = plan?.components.find(({ name }) => name === step.component);
   if (own?.span !== undefined && open.plan !== undefined) {

@@ -36,7 +36,7 @@ import {
   type KeyReader,
 } from "./keyFunctions.ts";
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
-import { indented } from "../text/objects.ts";
+import { indented, printObject } from "../text/objects.ts";
 import type { KeyCode } from "./keyCode.ts";
 import { printBorrows, printLending } from "./loanRoutes.ts";
 import { printOwners } from "./owners.ts";
@@ -101,12 +101,13 @@ export function emitRouting(
 
 function printRole(
   role: Role,
-  components: readonly Component[],
+  all: readonly Component[],
   names: RoutingNames,
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
   checksOwnership: boolean,
   keyCode: KeyCode,
 ): readonly string[] {
+  const components = all.filter(({ ahead }) => ahead === undefined);
   const members = new Map(components.map((component) => [component, membersOf(role, component)]));
   const membersIn = (component: Component): ReadonlySet<string> => members.get(component) ?? new Set();
   const sharesOf = (component: Component): readonly string[] => [
@@ -125,10 +126,14 @@ function printRole(
     ...printProperty(
       "      ",
       "components",
-      components.flatMap((component) => [
-        ...printComponent(role, component, membersIn(component), sharesOf(component), names),
-        ...printCoordinator(component),
-      ]),
+      all.flatMap((component) =>
+        component.ahead !== undefined
+          ? printFront(role, component, names)
+          : [
+              ...printComponent(role, component, membersIn(component), sharesOf(component), names),
+              ...printCoordinator(component),
+            ],
+      ),
     ),
     ...printProperty(
       "      ",
@@ -325,12 +330,26 @@ function printRoute(
   reader: KeyReader,
   more: readonly string[],
 ): readonly string[] {
+  return printEntry(name, [`component: ${JSON.stringify(component.name)}`, ...printKey(key, reader), ...more]);
+}
+
+function printKey(key: RoutingKey, reader: KeyReader): readonly string[] {
+  return key.length === 0
+    ? []
+    : [`key: ${printKeyFunction(key, reader)}`, `by: ${JSON.stringify(printBy(key, reader))}`];
+}
+
+function printFront(role: Role, { name, ahead, partitioning }: Component, names: RoutingNames): readonly string[] {
+  const routes = role.handlers
+    .filter((handler) => ahead?.handlers.includes(handler.name))
+    .map((handler) => {
+      const key = printKey(lookUp(partitioning?.keys, handler.name) ?? [], readerOfMessage(handler, names));
+      return `${printTableKey(handler.name)}: ${key.length === 0 ? "{}" : `{ ${key.join(", ")} }`}`;
+    });
   return printEntry(name, [
-    `component: ${JSON.stringify(component.name)}`,
-    ...(key.length === 0
-      ? []
-      : [`key: ${printKeyFunction(key, reader)}`, `by: ${JSON.stringify(printBy(key, reader))}`]),
-    ...more,
+    `partitions: ${String(partitioning?.partitions ?? 1)}`,
+    `partitioned: ${String(partitioning !== undefined)}`,
+    `ahead: ${printObject(routes)}`,
   ]);
 }
 

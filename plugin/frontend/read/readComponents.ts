@@ -15,7 +15,7 @@ const EMPTY_PLAN = {
   help: "add a component, or remove the plan.",
 };
 
-const STEP_PROPERTIES = ["moves", "by", "into", "hold", "borrows", "order", "checked"];
+const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "checked"];
 
 /** A component's name becomes part of a file name and of a class name. */
 const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
@@ -44,12 +44,14 @@ export function readComponents(
   const components = properties.map((property) => readComponent(property, open, report));
   checkNames(properties, role.name, report);
   checkRests(properties, components, role.name, report);
+  checkFronts(properties, components, report);
   return components;
 }
 
 function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject, report: Report): RequestedComponent {
   const { root } = open;
   let moves: RequestedComponent["moves"];
+  let ahead: RequestedComponent["ahead"];
   let by: RequestedComponent["by"];
   let isChecked: RequestedComponent["isChecked"];
   let into: RequestedComponent["into"];
@@ -61,6 +63,9 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
     switch (property.name) {
       case "moves":
         moves = readMoves(property.value, name, root, report);
+        break;
+      case "ahead":
+        ahead = readAhead(property.value, root, report);
         break;
       case "by":
         by = readBy(property.value, open, report);
@@ -86,14 +91,14 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
           label: "unknown property",
           help:
             meant === undefined
-              ? "use `moves`, `by`, `into` or `hold`, or remove the property."
+              ? "use `moves`, `ahead`, `by`, `into` or `hold`, or remove the property."
               : `did you mean \`${meant}\`?`,
         });
       }
     }
   }
   const span = spanOf(withoutAssertions(value), root);
-  return { name, nameSpan: spanOf(nameNode, root), span, moves, by, hold, into, borrows, order, isChecked };
+  return { name, nameSpan: spanOf(nameNode, root), span, moves, ahead, by, hold, into, borrows, order, isChecked };
 }
 
 function readMoves(value: Expression, component: string, root: string, report: Report): readonly RequestedMove[] {
@@ -140,6 +145,19 @@ function readChecked(value: Expression, report: Report): true | undefined {
     help: 'write `checked: "at run time"`, or remove `checked`.',
   });
   return undefined;
+}
+
+function readAhead(value: Expression, root: string, report: Report): readonly RequestedMove[] {
+  const bare = withoutAssertions(value);
+  const elements = Node.isArrayLiteralExpression(bare) ? bare.getElements() : [];
+  const names = elements.filter(Node.isStringLiteral);
+  if (names.length === 0 || names.length < elements.length) {
+    report("RVN410", "`ahead` must be an array of string literals", bare, {
+      label: "expected the names of pure functions",
+      help: 'write a list such as `["verify"]`.',
+    });
+  }
+  return names.map((name) => ({ text: name.getLiteralText(), span: spanOf(name, root) }));
 }
 
 function readInto(value: Expression, root: string, report: Report): RequestedComponent["into"] {
@@ -219,6 +237,24 @@ function checkNames(properties: readonly NamedValue[], role: string, report: Rep
   }
 }
 
+function checkFronts(
+  properties: readonly NamedValue[],
+  components: readonly RequestedComponent[],
+  report: Report,
+): void {
+  const first = components.find(({ ahead }) => ahead !== undefined);
+  for (const [i, { name, nameNode }] of properties.entries()) {
+    const component = components[i];
+    if (component?.ahead === undefined) continue;
+    const isReserved = name === "main" || name.toLowerCase().endsWith("coordinator");
+    if (component === first && !isReserved && (component.moves ?? component.hold) === undefined) continue;
+    report("RVN410", "`ahead` needs one component of its own", nameNode, {
+      label: "this component cannot be the role's front",
+      help: 'list all functions in one component, as in `checker: { ahead: ["verify"], into: 3 }`.',
+    });
+  }
+}
+
 /** Exactly one component keeps the role's address. It is named `main` unless the plan names it. */
 function checkRests(
   properties: readonly NamedValue[],
@@ -226,7 +262,7 @@ function checkRests(
   role: string,
   report: Report,
 ): void {
-  const rests = properties.filter((_, i) => components[i]?.moves === undefined);
+  const rests = properties.filter((_, i) => (components[i]?.moves ?? components[i]?.ahead) === undefined);
   const [first, ...others] = rests;
   for (const other of others) {
     const related =
@@ -238,7 +274,7 @@ function checkRests(
       scenario: ["the component without `moves` runs all remaining handlers, so there can be only one."],
     });
   }
-  const main = properties.find(({ name }) => name === "main");
+  const main = properties.find(({ name }, i) => name === "main" && components[i]?.ahead === undefined);
   if (main !== undefined && first === undefined) {
     report("RVN410", "a component with `moves` cannot be named `main`", main.nameNode, {
       label: "reserved name",

@@ -29,6 +29,7 @@ import { closeOverMembers, readMembers } from "./readMembers.ts";
 import { readModule } from "./readModules.ts";
 import { readDependency } from "./readDependency.ts";
 import { readPorts } from "./readPorts.ts";
+import { predictCalls, readCallGraph } from "../ahead/predictCalls.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
@@ -36,7 +37,16 @@ export function readProtocol(open: OpenProject, options?: ProjectOptions): Proto
   const declarations = roleDeclarations(open.sources);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));
-  const roles = declarations.map((declaration) => readRole(declaration, open, analyseProject(open, options)));
+  const graph = readCallGraph(open);
+  const roles = declarations.map((declaration): Role => {
+    const role = readRole(declaration, open, analyseProject(open, options));
+    if (graph === undefined || role.external) return role;
+    const methods = handlerMethods(declaration, open.root)
+      .filter(({ trigger }) => trigger.kind === "message")
+      .map(({ method }) => method.compilerNode);
+    const predictions = predictCalls(graph, open.root, role, declaration.node.compilerNode, methods);
+    return predictions === undefined ? role : { ...role, predictions };
+  });
   return {
     roles: [...roles, ...readPorts(open)],
     modules: [...files].map((file) => readModule(file, open.root)),

@@ -5,8 +5,9 @@ import { PartitionParticipant } from "../barriers/partitionParticipant.ts";
 import { Inbox } from "../barriers/inbox.ts";
 import { Outbox } from "../barriers/outbox.ts";
 import { HostChannels } from "./hostChannels.ts";
+import { createFront, createPrecomputed } from "../ahead/computeAhead.ts";
 
-export const coordinationPart: CoordinationPart = { createParticipant, openChannels };
+export const coordinationPart: CoordinationPart = { createParticipant, openChannels, createFront, createPrecomputed };
 
 function openChannels(options: ChannelsOptions, participant: Participant | undefined): HostChannels {
   return new HostChannels({

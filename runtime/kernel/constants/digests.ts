@@ -1,5 +1,5 @@
 /** Digests of the values from which the components and partitions of a node start. */
-import { createHash } from "node:crypto";
+import { createHash, KeyObject } from "node:crypto";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
@@ -38,7 +38,7 @@ export function digestsOf(
   ];
 }
 
-function digestOf(root: unknown, start: readonly string[], isExempt: IsExempt): string {
+export function digestOf(root: unknown, start: readonly string[] = [], isExempt: IsExempt = () => false): string {
   const hash = createHash("sha256");
   const numbers = new Map<object, number>();
   const pending = [{ value: root, path: start }];
@@ -59,10 +59,16 @@ function digestOf(root: unknown, start: readonly string[], isExempt: IsExempt): 
 function partsOf(object: object): readonly (readonly [string, unknown])[] {
   if (ArrayBuffer.isView(object))
     return [["bytes", Buffer.from(object.buffer, object.byteOffset, object.byteLength).toString("base64")]];
+  if (object instanceof KeyObject) return [[object.type, exportKey(object).toString("base64")]];
   if (isDate(object)) return [["time", object.getTime()]];
   if (object instanceof RegExp) return [["pattern", String(object)]];
   if (object instanceof Set) return [...(object as Set<unknown>)].map((member) => ["value", member]);
   if (object instanceof Map)
     return [...(object as Map<unknown, unknown>)].flatMap(([key, value]) => Object.entries({ key, value }));
   return Object.keys(object).map((key) => [key, ownProperty(object, key)?.value]);
+}
+
+function exportKey(key: KeyObject): Buffer {
+  if (key.type === "secret") return key.export();
+  return key.export({ format: "der", type: key.type === "public" ? "spki" : "pkcs8" });
 }

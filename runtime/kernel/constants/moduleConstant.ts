@@ -41,6 +41,20 @@ export function findConstant(constant: ModuleConstant): { readonly value: unknow
 }
 
 /**
+ * Returns a top-level declaration that its module does not export. Only generated code calls this.
+ *
+ * @example
+ * const signed = unexported({ name: "signed", file: "protocol.ts", beside: Leader });
+ */
+export function unexported(declaration: {
+  readonly name: string;
+  readonly file: string;
+  readonly beside: unknown;
+}): unknown {
+  return findConstant(declaration).value;
+}
+
+/**
  * A bundle that was built without Riven's plugin is one module to the loader, which then records the constants only
  * after the application's own top-level code has run. The generated list and a constant share that module.
  */

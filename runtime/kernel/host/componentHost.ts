@@ -3,9 +3,10 @@
  * clock, so real processes and the simulator run the same code.
  */
 import { BOUND, withBinding, type NodeBinding, type Replies } from "../../../decorators/binding.ts";
+import { ownProperty } from "../../../decorators/constants.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
-import type { Channels } from "../parts/coordinationPart.ts";
+import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";
 import { HostScope } from "../scope/hostScope.ts";
@@ -16,7 +17,7 @@ import { ABANDONED, Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
 import type { LoanInput, LoanSteps, Participant } from "../parts/participant.ts";
 import { coordinationKind, resumptionOf } from "../wire/reservedHandlers.ts";
-import type { DeployedAsk, DeployedComponent, DeployedWait } from "../system/deployment.ts";
+import type { DeployedAsk, DeployedComponent, DeployedHandler, DeployedWait } from "../system/deployment.ts";
 import {
   printInstance,
   printLogical,
@@ -134,6 +135,8 @@ export class ComponentHost {
   readonly #durability: ActivationLog | undefined;
   readonly #ownership: OwnershipCheck | undefined;
   readonly #scope: HostScope;
+  readonly #front: Front | undefined;
+  readonly #precomputed: Precomputed | undefined;
   readonly #continuations: Scheduler | undefined;
   /**
    * Starts the timers of the constructor. {@link start} calls it; a caller that fires the start handlers itself must do
@@ -160,6 +163,11 @@ export class ComponentHost {
     const { inputs = machineInputs(), parts } = options;
     const scope = new HostScope(inputs, parts.async?.globals ?? KERNEL_GLOBALS, () => this.#refuseScheduling());
     this.#scope = scope;
+    const { isFront } = routes.deployed;
+    if (isFront) this.#front = requirePart(parts, "coordination", instance).createFront(role);
+    else if (routes.handlers.some(({ onward }) => onward !== undefined))
+      this.#precomputed = requirePart(parts, "coordination", instance).createPrecomputed(role, this.counters);
+    scope.callPure = (this.#front ?? this.#precomputed ?? options).callPure;
     const continuations = this.#createScheduler();
     this.#continuations = continuations;
     this.#outbox = new HostOutbox(this, options, role, component, () => continuations ?? this.#refuseScheduling());
@@ -173,16 +181,18 @@ export class ComponentHost {
     const startsContinuations = continuations?.isUsed === true;
     this.#constructCoordinated(initial);
     this.timers = this.#listPeriodicTimers(initial);
-    this.startTimers = continuations?.postponeTimers() ?? noop;
+    const startTimers = continuations?.postponeTimers() ?? noop;
+    // A front may construct the role to read its configuration, but that object never acts.
+    this.startTimers = isFront ? noop : startTimers;
     for (const error of continuations?.commit() ?? []) throw error;
 
     // These depend on what the constructor has created.
     const hasChannels = isEndOfChannels(routes, forwardsTo);
     const hasPendingWork = hasChannels || continues || startsContinuations;
-    this.hasVolatileState = !role.external && (hasPendingWork || losesStateInCrash(routes, object));
-    this.channels = this.#openChannels(hasChannels, role.external || continues);
+    this.hasVolatileState = !role.external && !isFront && (hasPendingWork || losesStateInCrash(routes, object));
+    this.channels = isFront ? undefined : this.#openChannels(hasChannels, role.external || continues);
     const emit = this.channels?.pass ?? options.emit;
-    this.#durability = this.#openStorage(emit);
+    this.#durability = isFront ? undefined : this.#openStorage(emit);
     this.#membrane = this.#wrapState(object);
     this.#activations = new Activations({
       options,
@@ -207,8 +217,11 @@ export class ComponentHost {
    *
    * @returns the handler's result, which for a driver is the id of a completed operation; undefined if it failed.
    */
-  deliver(incoming: Incoming): unknown {
+  deliver(arrival: Incoming): unknown {
+    const incoming = this.#precomputed === undefined ? arrival : this.#unpack(this.#precomputed, arrival);
     const from = this.#references.find(incoming.from);
+    const onward = this.#front && this.#routes.role.handlers.get(incoming.handler)?.onward;
+    if (this.#front && onward && from) return this.#computeAhead(this.#front, onward, incoming, from);
     const handler = this.#handlers.get(incoming.handler);
     if (handler === undefined && incoming.ask !== undefined) {
       const resumption = resumptionOf(incoming.handler);
@@ -256,6 +269,23 @@ export class ComponentHost {
   #methodFor({ method, wait }: HostedHandler, { ask }: Incoming): Method {
     if (wait === undefined || ask === undefined) return method;
     return (payload, from) => this.#outbox.returnLater(wait, ask, method.call(this.#membrane.view, payload, from));
+  }
+
+  /** A message that only passes through the front, to stay in order, has no method there. */
+  #computeAhead(front: Front, onward: DeployedHandler, incoming: Incoming, from: NodeReference): unknown {
+    const { view } = this.#membrane;
+    const { message, parameters } = onward;
+    const method = ownProperty(Object.getPrototypeOf(view) as object, message)?.value as Method | undefined;
+    const predict = (payload: unknown): unknown =>
+      method && takingPayload(method, parameters).call(view, payload, from);
+    const passOn = (): void => this.#outbox.passOn(incoming, onward, front.pack(incoming.payload, predict));
+    return this.#activations.run(this.#resumption(message), passOn, from);
+  }
+
+  /** Restores a message that a front has forwarded. */
+  #unpack(precomputed: Precomputed, arrival: Incoming): Incoming {
+    const handler = this.#routes.role.handlers.get(arrival.handler)?.carries;
+    return handler === undefined ? arrival : { ...arrival, handler, payload: precomputed.unpack(arrival.payload) };
   }
 
   /** The violation of ownership that has stopped this instance. A stopped instance runs no handler. */
@@ -548,7 +578,7 @@ export class ComponentHost {
   #wrapState(object: object): StateMembrane {
     const { deployment, observer } = this.#options;
     const { role, deployed } = this.#routes;
-    if (role.external || deployed.coordinates !== undefined) return unwatched(object);
+    if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
     const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.

@@ -1,6 +1,6 @@
 /** The options, callbacks and counters of a component host. */
 import type { TimerClock } from "../parts/asyncPart.ts";
-import type { ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";
+import type { AheadCounters, ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";
 import type { Parts } from "../parts/parts.ts";
 import type { Deployment } from "../system/deployment.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
@@ -9,6 +9,7 @@ import type { Emit } from "../wire/message.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
 import type { InputSource } from "../scope/inputs.ts";
+import type { CallPure } from "../../../decorators/ambient.ts";
 
 /** An error that no code of an activation handled. */
 export interface ActivationFailure {
@@ -91,6 +92,8 @@ export interface ComponentHostOptions {
    * @defaultValue 0
    */
   readonly incarnation?: number | undefined;
+  /** Wraps the pure calls of a role that has no front. */
+  readonly callPure?: CallPure | undefined;
   /** Wraps the constructor and every handler of the component. */
   readonly guard?: Guard | undefined;
 }
@@ -103,7 +106,7 @@ export interface HostTimer {
   readonly milliseconds: number;
 }
 
-export interface HostCounters extends ChannelCounters {
+export interface HostCounters extends ChannelCounters, AheadCounters {
   activations: number;
   failures: number;
   sent: number;
@@ -125,6 +128,8 @@ export function createCounters(): HostCounters {
     rejected: 0,
     rounds: 0,
     abandoned: 0,
+    predicted: 0,
+    unpredicted: 0,
     held: 0,
     parked: 0,
     parkedDropped: 0,

@@ -13,7 +13,7 @@ import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, hasEncodedNaN } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
 import type { Description } from "../wire/description.ts";
-import type { Outgoing, ReplyAddress } from "../wire/message.ts";
+import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
 
 /** The parts of a host that are read only in activations, because they are created after its object. */
@@ -162,6 +162,16 @@ export class HostOutbox implements Outbox {
     const sending = this.#host.coordination?.replyingOf?.("error" in outcome);
     if (reply === undefined || sending?.leaves === false) return undefined;
     return sending?.fragment === undefined ? reply : { ...reply, fragment: sending.fragment };
+  }
+
+  /** Sends a message from a front to the instance that handles it, with its sender and the address of its reply. */
+  passOn({ payload: original, ask }: Incoming, onward: DeployedHandler, payload: Uint8Array): void {
+    const { sender: from } = this;
+    const node = { instances: this.#role.instances.get(this.#instance.id) ?? [] };
+    const destination = this.#router.destinationOf(node, onward, onward.key && decodePayload(original), from);
+    this.#messages?.splice(0); // a predictor is not trusted, so nothing that it has sent may leave
+    if (destination !== undefined)
+      this.#messages?.push({ destination, handler: onward.name, from, payload, internal: true, ask });
   }
 
   /** Sends a message of the coordination protocol. */

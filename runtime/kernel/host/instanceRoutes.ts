@@ -26,8 +26,10 @@ export function routesOf({ roles, table }: Deployment, instance: DeployedInstanc
   const deployed = role.components[component];
   if (deployed === undefined) throw new Error(`${printInstance(instance)}: no such component.`);
   const handlers = [...role.handlers.values()].filter(
-    ({ name, component: to, replicated }) =>
-      (replicated?.component ?? to) === component && coordinationKind(name) === undefined,
+    ({ name, component: to, replicated, onward, carries }) =>
+      ((replicated ?? onward)?.component ?? to) === component &&
+      carries === undefined &&
+      coordinationKind(name) === undefined,
   );
   const triggers = [...role.timers]
     .filter(([, timer]) => timer.component === deployed.name)

@@ -1,4 +1,4 @@
-/** The interface to the optional part that implements stateful channels, parking, sealed messages and barriers. */
+/** The interface to the optional part that implements stateful channels, parking, sealing, barriers and fronts. */
 import type { InternalChannel } from "../routing/routingTable.ts";
 import type { SealedColumns } from "../system/coordinationLayout.ts";
 import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
@@ -7,6 +7,7 @@ import type { Description, Rank } from "../wire/description.ts";
 import type { Incoming, Outgoing, Emit } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { CoordinationContext, Participant } from "./participant.ts";
+import type { CallPure } from "../../../decorators/ambient.ts";
 
 export interface CoordinationPart {
   /**
@@ -16,6 +17,28 @@ export interface CoordinationPart {
    */
   createParticipant(context: CoordinationContext, component: number): Participant | undefined;
   openChannels(options: ChannelsOptions, participant: Participant | undefined): Channels;
+  createFront(role: DeployedRole): Front;
+  createPrecomputed(role: DeployedRole, counters: AheadCounters): Precomputed;
+}
+
+/** Records the pure calls of the component that computes ahead. */
+export interface Front {
+  readonly callPure: CallPure;
+  /** Runs `predict` on a copy of a payload, and returns the forward, which holds the payload and the results. */
+  pack(payload: Uint8Array, predict: (copy: unknown) => void): Uint8Array;
+}
+
+/** Answers the pure calls of a component behind a front. */
+export interface Precomputed {
+  readonly callPure: CallPure;
+  /** Keeps the results in a forward, and returns the message's payload. */
+  unpack(forward: Uint8Array): Uint8Array;
+}
+
+/** The calls of the functions that a front computes, by whether it has supplied the result. */
+export interface AheadCounters {
+  predicted: number;
+  unpredicted: number;
 }
 
 /** The ends of one instance's stateful channels, and the messages that wait there. */

@@ -186,6 +186,11 @@ export interface ComponentRoute {
    * On a coordinator, the component that it coordinates. The runtime implements coordinators, so they have no class.
    */
   readonly coordinates?: string;
+  /**
+   * Marks a front, and lists the handlers whose messages pass through it before they follow their own routes. Without a
+   * key, each sender takes its partitions in turn.
+   */
+  readonly ahead?: { readonly [handler: string]: Pick<HandlerRoute, "key" | "by"> };
   /** The component that receives this component's logged forwards. It has one instance. */
   readonly logsForwardsTo?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */

@@ -18,11 +18,12 @@ export function digest(data: unknown): string {
 
 function canonicalRole(routes: RoleRoutes): unknown {
   return [
-    sorted(routes.components, ({ partitions, partitioned, coordinator, coordinates, replicates, keyCode }) => [
+    sorted(routes.components, ({ partitions, partitioned, coordinator, coordinates, replicates, keyCode, ahead }) => [
       partitions,
       partitioned,
       ...(keyCode === undefined || partitions === 1 ? [] : ["keyCode", keyCode]),
       ...(coordinator === undefined ? [] : ["coordinator", coordinator, [...(replicates ?? [])].sort()]),
+      ...(ahead === undefined ? [] : ["ahead", sorted(ahead, ({ by }) => by ?? null)]),
       ...(coordinates === undefined ? [] : ["coordinates", coordinates]),
     ]),
     sorted(routes.handlers, (route) => [

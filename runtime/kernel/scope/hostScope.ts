@@ -1,5 +1,5 @@
 /** Binds the modules of a protocol to the host whose activation or constructor is running. */
-import { ambient } from "../../../decorators/ambient.ts";
+import { ambient, type CallPure } from "../../../decorators/ambient.ts";
 import type { DrawTest } from "./drawnKeys.ts";
 import { Inputs, type InputSource } from "./inputs.ts";
 
@@ -21,6 +21,7 @@ export function runningScope(): HostScope {
 export function resetAmbient(): void {
   current = undefined;
   ambient.scope = globalThis;
+  ambient.callPure = undefined;
 }
 
 export class HostScope {
@@ -32,6 +33,7 @@ export class HostScope {
   drawTest: DrawTest | undefined;
   /** Set by the async part, whose promises and timers find their scheduler here. */
   scheduler: object | undefined;
+  callPure: CallPure | undefined;
   /** Reports the use of a promise or a timer in a host without the async part. */
   readonly refuseScheduling: () => never;
   readonly #globals: object;
@@ -49,6 +51,7 @@ export class HostScope {
     // oxlint-disable-next-line typescript/no-this-alias
     current = this;
     ambient.scope = this.#globals;
+    ambient.callPure = this.callPure;
     this.activation++;
     this.start = start;
     this.drawTest = start.drawTest;
@@ -58,6 +61,7 @@ export class HostScope {
   leave(): void {
     current = this.#outer;
     ambient.scope = current === undefined ? globalThis : current.#globals;
+    ambient.callPure = current?.callPure;
   }
 
   get isRunning(): boolean {

@@ -25,7 +25,9 @@ export class InitialTimers {
     this.#routes = timers;
     const owner = timers.get(ALL_INITIAL_TIMERS)?.component ?? component;
     this.#isOwner = ![...timers.keys()].some(isInitialTimer) || (owner === component && partition === 0);
-    const isDivided = components.length > 1 || components.some(({ partitions }) => partitions > 1);
+    // A front never starts its timers.
+    const running = components.filter(({ isFront }) => !isFront);
+    const isDivided = running.length > 1 || running.some(({ partitions }) => partitions > 1);
     this.#limited = isDivided && !timers.has(ALL_INITIAL_TIMERS) ? name : undefined;
   }
 

@@ -514,6 +514,7 @@ export class StateTracker implements StateActivity {
     // Only a write needs all holders.
     if (known === undefined || isImmutable(value)) this.holders.set(value, [used]);
     else if (found === undefined) known.push(used);
+    if (known !== undefined && known.length > (this.observer.maxHolders ?? Infinity)) known.splice(1, 1);
     this.usedHolders.set(used, (this.usedHolders.get(used) ?? 0) + 1);
   }
 }

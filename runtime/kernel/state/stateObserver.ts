@@ -22,6 +22,11 @@ export interface CellPath {
 export type CellAspect = "value" | "size" | "order";
 
 export interface StateObserver {
+  /**
+   * Limits the parents through which a container is reported, for an observer that only counts. If each round creates
+   * an object that refers to one store, every access to that store otherwise visits all former rounds.
+   */
+  readonly maxHolders?: number;
   /** Reports a read. `value` is a primitive or a raw container. */
   onRead(path: CellPath, aspect: CellAspect, value: unknown): void;
   /** Reports a write. `commutes` is true for the change to `size` that one insertion or deletion makes. */

@@ -138,6 +138,17 @@ export function coordinationHandlers(
   return [...timers, ...own];
 }
 
+/** Diverts a handler's messages to the role's front, if they pass through one. Only siblings can use the second route. */
+export function withFront({ components }: RoleRoutes, handler: DeployedHandler): readonly DeployedHandler[] {
+  const { name } = handler;
+  const all = Object.values(components);
+  const component = all.findIndex(({ ahead = {} }) => Object.hasOwn(ahead, name));
+  if (component < 0) return [handler];
+  const key = all[component]?.ahead?.[name]?.key;
+  const onward = { ...handler, name: `${name} (ahead)`, carries: name, internal: true, input: undefined };
+  return [{ ...handler, component, key, rotates: key === undefined, onward }, onward];
+}
+
 /** Finds the replicated handlers, in any role, that send fragments to a handler, and the columns to merge for each. */
 export function sealedColumns(table: RoutingTable, role: string, handler: string): SealedColumns | undefined {
   return sealedSends(table, `${role}.${handler}`);

@@ -16,6 +16,7 @@ import {
   loansOf,
   replicationOf,
   sealedColumns,
+  withFront,
   type DeployedReplication,
   type SealedColumns,
 } from "./coordinationLayout.ts";
@@ -103,6 +104,10 @@ export interface DeployedHandler {
   readonly logged?: string | undefined;
   /** Defined when every partition of a component runs the handler. */
   readonly replicated: DeployedReplication | undefined;
+  /** If the messages go to a front, the route on which it forwards them. */
+  readonly onward?: DeployedHandler | undefined;
+  /** On such a route, the name of the handler whose messages it carries. */
+  readonly carries?: string | undefined;
   /** Defined when the handler's messages may arrive as fragments. */
   readonly sealedBy: SealedColumns | undefined;
   /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
@@ -129,6 +134,8 @@ export interface DeployedComponent {
   readonly remembersStart: boolean;
   /** Whether the component can create a continuation, according to the routing table. */
   readonly continues: boolean | "unknown";
+  /** True for the stateless component that computes ahead. */
+  readonly isFront: boolean;
   /** The component that coordinates the partitions of this one, an index into {@link DeployedRole.components}. */
   readonly coordinator: number | undefined;
   /** For a coordinator, the index of the coordinated component. */
@@ -427,6 +434,7 @@ function deployRole(
     durable: route.durable ?? [],
     remembersStart: route.remembersStart ?? false,
     continues: route.continues ?? false,
+    isFront: route.ahead !== undefined,
     coordinator: indexOf(route.coordinator),
     coordinates: indexOf(route.coordinates),
     logsForwardsTo: indexOf(route.logsForwardsTo),
@@ -520,7 +528,7 @@ function deployHandlers(
       shapes,
     };
   });
-  const handlers = [...written, ...coordinationHandlers(routes, components)];
+  const handlers = [...written.flatMap((one) => withFront(routes, one)), ...coordinationHandlers(routes, components)];
   return new Map(handlers.map((handler) => [handler.name, handler]));
 }
 

@@ -22,7 +22,7 @@ export class Router {
    * @param isFragment The fragments of a message must meet, so they do not rotate.
    */
   destinationOf(
-    target: Target,
+    target: Pick<Target, "instances">,
     { component, key, rotates }: DeployedHandler,
     payload: unknown,
     from: LogicalAddress,

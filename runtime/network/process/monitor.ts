@@ -51,6 +51,14 @@ const METRICS: { readonly [name: string]: Metric } = {
     "Messages with an invalid payload or sender.",
     ({ runtime }) => runtime.counters.rejected,
   ),
+  riven_predicted_calls_total: single(
+    "Pure calls whose result a front supplied.",
+    ({ runtime }) => runtime.counters.predicted,
+  ),
+  riven_unpredicted_calls_total: single(
+    "Calls of the same functions that the handler computed itself.",
+    ({ runtime }) => runtime.counters.unpredicted,
+  ),
   riven_dropped_messages_total: single(
     "Messages that a link or an instance omitted, or that had no recipient.",
     ({ runtime, transport }) => {

@@ -6,7 +6,7 @@ import type { Shape } from "./shapes.ts";
 
 /** @param choose Returns the index of one of `count` alternatives. */
 export function expand(
-  { members, plan }: Shape,
+  { declarations = "", members, plan }: Shape,
   choose: (count: number) => number,
 ): { readonly [path: string]: string } {
   const chosen = new Map<string, number>();
@@ -18,7 +18,7 @@ export function expand(
       return alternatives[index] ?? "";
     });
   return {
-    "protocol.ts": `import { Ask, Determines, Durable, Every, On, OnRecover, peers, quorum, Role, type Ref } from "riven";
+    "protocol.ts": `import { Ask, Determines, Durable, Every, Fifo, On, OnRecover, peers, pure, quorum, Role, type Ref } from "riven";${fill(declarations)}
 @Role({ external: true }) export abstract class Client {
   abstract told(m: { id: string; value: number }): void;
   abstract listed(m: { rows: { id: string; value: number }[] }): void;

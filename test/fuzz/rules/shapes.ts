@@ -8,6 +8,8 @@ export interface Shape {
   /** The members of the role `Node`. `Client` has the handlers `told({ id, value })` and `listed({ rows })`. */
   readonly members: string;
   readonly plan: string;
+  /** The top-level code before the roles. */
+  readonly declarations?: string;
 }
 
 /** The client's messages name small numbers and a few keys, so they meet the entries that the node creates. */
@@ -46,6 +48,29 @@ export const SHAPES: { readonly [name: string]: Shape } = {
         from.told({ id: m.id, value: row.n + this.limit });
       }`,
     plan: `{ main: { by: "id", into: 2, checked: "at run time" } }`,
+  },
+  "a pure call in front of the state": {
+    rule: "computing ahead",
+    declarations: `
+      const NONE = { n: 0 };
+      «export ¦»const weigh = pure((item: { n: number }, id: string): { n: number } => {
+        «¦if (id === "a") return item;¦if (id === "a") return NONE;¦if (item.n === 1) throw new Error(id);»
+        return { n: item.n + id.length };
+      });`,
+    members: `
+      «¦@Durable()» private total = 0;
+      «1:@On()¦@On() @Fifo()¦@Ask()» «2:¦async» add(m: { id: string; item: { n: number } }, from: Ref<Client>): «2:void¦Promise<void>» {
+        «¦if (this.total > 3) return;¦m.item.n += this.total;¦Object.assign(m, { id: from.id });¦if (m.item.n !== this.total) return;»
+        «2:¦await new Promise<void>((resolve) => setTimeout(resolve, 1));»
+        const weight = weigh(«m.item¦{ n: this.total }¦{ ...m.item }», «m.id¦from.id»);
+        this.total = 2 * this.total + «weight.n¦Number(weight === m.item)¦Number(weight === weigh(m.item, m.id))»;
+        from.told({ id: m.id, value: this.total });
+      }
+      «1:@On()¦@On() @Fifo()¦@On()» reset(m: { id: string }, from: Ref<Client>): void {
+        from.told({ id: m.id, value: this.total });
+        this.total = 0;
+      }`,
+    plan: `{ front: { ahead: ["weigh"]«, into: 2¦¦, by: "id", into: 2¦, by: "from.id", into: 2» } }`,
   },
   "an entry behind a mark": {
     rule: "monotonic decoupling",

@@ -73,7 +73,18 @@ const coverage: Coverage = {
   issuedOperations: 8,
   completedOperations: 7,
   forwards: 1,
-  channels: { once: 1, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0, held: 0, parked: 0 },
+  channels: {
+    once: 1,
+    repeatable: 0,
+    ordered: 0,
+    acknowledged: 0,
+    stalled: 0,
+    repeated: 0,
+    held: 0,
+    parked: 0,
+    predicted: 0,
+    unpredicted: 0,
+  },
   coordination: { begun: 0, decided: 0, overlapping: 0, repeated: 0, stopped: 0, merged: 0 },
   witnessRuns: 0,
   distinctTraces: 3,
@@ -131,7 +142,18 @@ test("renders the coverage of coordination between partitions", () => {
 });
 
 test("renders the coverage of channels", () => {
-  const channels = { once: 1, repeatable: 2, ordered: 0, acknowledged: 3, stalled: 4, repeated: 1, held: 5, parked: 6 };
+  const channels = {
+    once: 1,
+    repeatable: 2,
+    ordered: 0,
+    acknowledged: 3,
+    stalled: 4,
+    repeated: 1,
+    held: 5,
+    parked: 6,
+    predicted: 0,
+    unpredicted: 0,
+  };
   const verification = {
     verdict: "refines",
     violations: [],

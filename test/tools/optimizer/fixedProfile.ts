@@ -27,7 +27,10 @@ export function untimed(commands: number): Parameters<typeof takeProfile>[2] {
   return () => ({ commands, totalMicroseconds: 1, of: () => new Map(), rangeOf: () => [0.9, 1.1] });
 }
 
-/** An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. */
+/**
+ * An activation takes one microsecond for each message, a fifth for each state operation, and `extra` by handler. For a
+ * pure function, `extra` is its part of that time.
+ */
 export function fixedProfile(
   system: SystemDefinition,
   extra: { readonly [handler: string]: number } = {},
@@ -39,6 +42,10 @@ export function fixedProfile(
     ...role,
     handlers: mapValues(role.handlers, (handler, name) => ({
       ...handler,
+      pure: mapValues(handler.pure ?? {}, (one, called) => ({
+        ...one,
+        microseconds: one.calls * (extra[called] ?? 0),
+      })),
       microseconds:
         handler.activations * (1 + (extra[name] ?? 0)) +
         sum(Object.values(handler.sends).map(({ messages }) => messages)) +

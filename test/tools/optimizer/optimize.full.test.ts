@@ -170,3 +170,17 @@ it("reports a key that is too hot for any partitioning to help", async () => {
   const { best } = (await plannerFor(openFolder(folder), system)({ machines: 4 })).prediction;
   expect(best.components).toMatchObject([{ partitions: 1, hotKey: { value: "only", share: 1 } }]);
 });
+
+describe("a sequential role with a pure function", () => {
+  const open = openFolder("test/fixtures/protocols/computing-ahead/accepted/ordered-entries-pass-one-front");
+  const planFor = async (microseconds: number, oneAddress = false) => {
+    const { default: ledger } = (await import(`${open.folder}/run.ts`)) as { default: SystemDefinition };
+    const plan = plannerFor(open, ledger, { append: 100, checksum: microseconds });
+    return componentsOf(await plan({ machines: 4, existing: undefined, oneAddress }));
+  };
+
+  it("gets a front only if that function takes the time, and clients can route", async () => {
+    expect(await planFor(95)).toEqual(["Ledger.main", "Ledger.front: checksum by from.id × 3"]);
+    expect([...(await planFor(1)), ...(await planFor(95, true))].join()).not.toContain("front");
+  });
+});

@@ -10,7 +10,7 @@ export function renderRewrites(roles: readonly RoleRewrites[], style: Style): st
 }
 
 function renderRole(
-  { role, groups, handlers: forwarding, sets, sends, fields, keys }: RoleRewrites,
+  { role, groups, handlers: forwarding, sets, sends, fields, ahead, keys }: RoleRewrites,
   style: Style,
 ): string {
   const isSeparable = groups.length > 1;
@@ -47,6 +47,7 @@ function renderRole(
         ? refusals(`move ${name} to a separate component`, refused, style)
         : [possible(`move ${name} to a separate component, with a fragment of ${split.join(", ")}`, proof.rule, style)],
     ),
+    ...ahead.map(({ name, proof }) => possible(`compute ${name} in front of ${role}`, proof.rule, style)),
     ...renderKeys(role, whole, style),
   ];
   const sorted = options.toSorted((a, b) => Number(b.isLegal) - Number(a.isLegal));

@@ -79,6 +79,7 @@ function renderCoverage(coverage: Coverage): readonly string[] {
     `${count(activations, "activation")}, ${conflictingActivations} of them conflicting`,
     `${count(forwards, "forward")} between components`,
     ...renderChannels(coverage),
+    ...renderPredictions(coverage),
     ...renderCoordination(coverage),
     `${coverage.instancesTouched} of ${count(coverage.instances, "instance")} of rewritten roles exercised`,
     count(coverage.distinctTraces, "distinct trace"),
@@ -102,6 +103,11 @@ function renderChannels({ channels, witnessRuns }: Coverage): readonly string[] 
       : [`${count(held, "message")} held until a forward was acknowledged, ${parked} parked`]),
     ...(witnessRuns === 0 ? [] : [`${runs(witnessRuns)} needed a witness that reorders commutative activations`]),
   ];
+}
+
+function renderPredictions({ channels: { predicted, unpredicted } }: Coverage): readonly string[] {
+  const calls = predicted + unpredicted;
+  return calls === 0 ? [] : [`${predicted} of ${count(calls, "pure call")} computed ahead`];
 }
 
 function renderCoordination({ coordination }: Coverage): readonly string[] {

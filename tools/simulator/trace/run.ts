@@ -29,6 +29,8 @@ export interface LogicalMessage {
   readonly sender: Activation | undefined;
   /** The sending instance. */
   readonly origin: DeployedInstance;
+  /** The front through which the message has passed. */
+  via?: DeployedInstance;
   /** The step in which the message was released. */
   readonly sentAt: number;
 }
@@ -198,6 +200,9 @@ export interface ChannelCounts {
   readonly held: number;
   /** Messages that waited for state from another component. */
   readonly parked: number;
+  /** Calls of the functions that a front computes, by whether it had supplied the result. */
+  readonly predicted: number;
+  readonly unpredicted: number;
 }
 
 export const NO_CHANNELS: ChannelCounts = {
@@ -209,6 +214,8 @@ export const NO_CHANNELS: ChannelCounts = {
   repeated: 0,
   held: 0,
   parked: 0,
+  predicted: 0,
+  unpredicted: 0,
 };
 
 /** The durable state of one instance. */

@@ -5,6 +5,7 @@ import type { SchedulerName } from "../portfolio.ts";
 import type { Coverage } from "../verdict.ts";
 import { NO_CHANNELS, NO_COORDINATION, NO_FAULTS } from "../../simulator/index.ts";
 import type { RunVerdict } from "../refinement/verifyRun.ts";
+import { instancesOf } from "../reach.ts";
 
 export class CoverageCounter {
   readonly #totals = {
@@ -61,7 +62,7 @@ export class CoverageCounter {
     addTo(this.#channels, run.channels);
     addTo(this.#coordination, run.coordination);
     this.#traces.add(run.hash);
-    for (const { instance } of fragments) this.#touched.add(instance.number);
+    for (const instance of run.activations.flatMap(instancesOf)) this.#touched.add(instance.number);
   }
 
   get coverage(): Coverage {
@@ -92,8 +93,7 @@ export function isIdle(run: SimulatedRun): boolean {
   const rewritten = deployment.instances.filter((instance) => isRewritten(deployment, instance));
   if (rewritten.length === 0) return false;
   const usedByNode = new Map(rewritten.map(({ node }) => [node, new Set<DeployedInstance>()]));
-  for (const { fragments } of activations)
-    for (const { instance } of fragments) usedByNode.get(instance.node)?.add(instance);
+  for (const instance of activations.flatMap(instancesOf)) usedByNode.get(instance.node)?.add(instance);
   return ![...usedByNode].some(
     ([node, used]) => used.size >= Math.min(2, rewritten.filter((each) => each.node === node).length),
   );

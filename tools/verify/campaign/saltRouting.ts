@@ -22,12 +22,12 @@ export function saltRouting(rewritten: RewrittenSystem, salt: number): Rewritten
   return { ...rewritten, routing: { roles } };
 }
 
-function saltRoute(route: HandlerRoute, salt: number): HandlerRoute {
+function saltRoute<Route extends Partial<HandlerRoute>>(route: Route, salt: number): Route {
   const { key, draws } = route;
   return {
     ...route,
-    ...(key && { key: (payload, from) => [salt, key(payload, from)] }),
-    ...(draws && { draws: { ...draws, key: (id) => [salt, draws.key(id)] } }),
+    ...(key && { key: (payload: never, from: { readonly id: string }) => [salt, key(payload, from)] }),
+    ...(draws && { draws: { ...draws, key: (id: string) => [salt, draws.key(id)] } }),
   };
 }
 
@@ -36,7 +36,8 @@ function saltComponent(route: ComponentRoute, salt: number): ComponentRoute {
     typeof share === "string" || share.owner === "unknown"
       ? share
       : { ...share, owner: (keys: readonly unknown[]) => [salt, ownerOf(share, keys)] };
-  const { state, timers = {} } = route;
+  const { state, timers = {}, ahead } = route;
+  if (ahead !== undefined) return { ...route, ahead: mapValues(ahead, (entry) => saltRoute(entry, salt)) };
   if (state === undefined) return route;
   // A durable field keeps only the initial entries that `owners` assigns to its partition.
   const owners = route.owners && mapValues(route.owners, (owner) => (keys: never) => [salt, owner(keys)]);

@@ -64,6 +64,7 @@ const RULES: { readonly [rule: string]: RuleColour } = {
   "mutually independent decoupling": "independent",
   "functional decoupling": "functional",
   "hand-off decoupling": "functional",
+  "computing ahead": "functional",
   "monotonic decoupling": "monotonic",
   // Both rules forward without waiting, and park messages.
   "hand-over decoupling": "monotonic",

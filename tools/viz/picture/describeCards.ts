@@ -37,7 +37,7 @@ function asWritten(role: Role): Card {
 }
 
 function describeComponent(role: Role, component: Component, codeOf: (method: string) => CardRow["code"]): Card {
-  const { partitioning, proofs, handlers, forwards } = component;
+  const { partitioning, proofs, handlers, forwards, ahead } = component;
   const ruleOf = (rules: readonly { readonly name: string }[]): string | null =>
     proofs.find(({ rule }) => rules.some(({ name }) => name === rule))?.rule ?? null;
   const placed = (row: CardRow): CardRow => {
@@ -53,11 +53,12 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
   return {
     ...{ id: cardId(role.name, component.name), role: role.name, component: component.name, provided: false },
     partitions: partitioning?.partitions ?? 1,
-    decoupledBy: ruleOf(decouplingRules),
+    decoupledBy: ahead === undefined ? ruleOf(decouplingRules) : (proofs[0]?.rule ?? null),
     partitionedBy: ruleOf(partitioningRules),
     proofs,
     rows: [
       ...handlers.map((handler) => placed(rowOf(role, handler))),
+      ...(ahead?.handlers ?? []).map((handler) => placed({ ...rowOf(role, handler), kind: "fragment" })),
       ...forwards.map(({ name, handler }) =>
         placed({ name, handler, kind: "fragment", key: null, replicated: false, code: null }),
       ),

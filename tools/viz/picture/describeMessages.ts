@@ -1,6 +1,6 @@
 /** Describes the message routes before and after the rewrite. */
 import { inferMessageFlow, printKey, sendersOf } from "../../../plugin/internal.ts";
-import { type Protocol, receiversOf, type Rewrite, type SendEffect } from "../../../plugin/model/index.ts";
+import { type Protocol, receiversOf, type Rewrite, rotates, type SendEffect } from "../../../plugin/model/index.ts";
 import type { Message } from "./picture.ts";
 import { cardId, placementOf, type Placement } from "./placement.ts";
 
@@ -13,10 +13,10 @@ export function describeMessages(protocol: Protocol, rewrite: Rewrite): readonly
   const routes = [...handlerSends(protocol, placed), ...externalSends(protocol, placed)].flatMap(
     ({ sender, receiver, before, after }): readonly Route[] => {
       const [role = "", name = ""] = receiver.split(".");
-      const partitioning = rewrite.roles
+      const entry = rewrite.roles
         .find((one) => one.role === role)
-        ?.components.find(({ handlers }) => handlers.includes(name))?.partitioning;
-      const key = partitioning?.keys[name];
+        ?.components.findLast((one) => (one.ahead ?? one).handlers.includes(name));
+      const key = entry?.partitioning?.keys[name];
       const to = placed(role);
       const shared = { name, kind: "message", sender, receiver, channel: null } as const;
       return [
@@ -25,7 +25,7 @@ export function describeMessages(protocol: Protocol, rewrite: Rewrite): readonly
           ...shared,
           from: after,
           to: to.ofArrival(name),
-          key: key === undefined ? null : printKey(key, partitioning?.draws?.[name]?.rotates),
+          key: key === undefined ? null : printKey(key, entry && rotates(entry, name)),
           when: "after",
         },
       ];
@@ -83,12 +83,17 @@ function externalSends(protocol: Protocol, placed: (role: string) => Placement):
 /** Lists the messages between the components of one node. */
 function internalRoutes(rewrite: Rewrite): readonly Route[] {
   return rewrite.roles.flatMap(({ role, components }) =>
-    components.flatMap(({ name: component, forwards, partitioning }): readonly Route[] => {
+    components.flatMap(({ name: component, forwards, partitioning, handlers: own }): readonly Route[] => {
       const to = cardId(role, component);
       const shared = { kind: "internal", when: "after", to } as const;
       const { coordinator = "", handlers = {}, borrowing } = partitioning?.replication ?? {};
+      const relayed = components.flatMap(({ name: from, ahead }) =>
+        own
+          .filter((name) => ahead?.handlers.includes(name))
+          .map((name) => ({ name, handler: name, from, channel: undefined })),
+      );
       return [
-        ...forwards.map(({ name, handler, from, channel }): Route => {
+        ...[...relayed, ...forwards].map(({ name, handler, from, channel }): Route => {
           const key = partitioning?.keys[name];
           return {
             ...{ ...shared, name, from: cardId(role, from), key: key === undefined ? null : printKey(key) },

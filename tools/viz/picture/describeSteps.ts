@@ -16,7 +16,8 @@ export function describeSteps(
   const open = exploration.flatMap((role) => {
     const components = rewrite.roles.find((one) => one.role === role.role)?.components ?? [];
     const placement = placementOf({ role: role.role, components });
-    return [...decouplings(role, placement), ...partitionings(role, cards)];
+    const fronts = components.some(({ ahead }) => ahead !== undefined) ? [] : frontsOf(role);
+    return [...decouplings(role, placement), ...fronts, ...partitionings(role, cards)];
   });
   return [
     ...cards.flatMap(appliedSteps),
@@ -83,6 +84,17 @@ function decouplings(
         candidate(`state ${quoted(field.field)}`, { kind: "field", id: `${role}.${field.field}` }, field),
       ),
   ];
+}
+
+function frontsOf({ role, ahead }: RoleRewrites): readonly Candidate[] {
+  const about = { kind: "card", id: cardId(role, "main") } as const;
+  return ahead.map(({ name, proof }) => ({
+    role,
+    kind: "decouple",
+    title: `compute ${quoted(name)} ahead`,
+    about,
+    proof,
+  }));
 }
 
 /** Lists the candidate partition keys of a role that is not fully partitioned. */

@@ -4,7 +4,7 @@ import type { Component, RewrittenRole } from "../../../plugin/model/index.ts";
 export interface Placement {
   /** Returns the card that runs the start of a handler. */
   readonly ofHandler: (handler: string) => string;
-  /** Returns the card that first receives a handler's messages. For a replicated handler, this is the coordinator. */
+  /** Returns the card that first receives a handler's messages. That may be a front or a coordinator. */
   readonly ofArrival: (handler: string) => string;
   /** Returns the card that performs an effect of a handler. */
   readonly ofEffect: (handler: string, effect: number) => string;
@@ -22,7 +22,7 @@ export function placementOf({ role, components }: RewrittenRole): Placement {
   return {
     ofHandler: (handler) => card(entering(handler)),
     ofArrival: (handler) => {
-      const component = entering(handler);
+      const component = components.find(({ ahead }) => ahead?.handlers.includes(handler)) ?? entering(handler);
       const replication = component?.partitioning?.replication;
       const borrowing = replication?.borrowing?.handlers[handler];
       const alwaysBorrows = borrowing !== undefined && borrowing.escalates === undefined;

@@ -29,7 +29,7 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
           : moves.every((move) => one.moves?.some(({ text }) => text === move)),
       );
     const isMove = (step: Step): boolean => {
-      const goal = step.kind === "partition" ? undefined : goalOf(step.moves);
+      const goal = "moves" in step ? goalOf(step.moves) : undefined;
       const begun = requests.find(({ moves }) => moves !== undefined && goalOf(moves) === goal);
       return goal !== undefined && (step.kind === "add" ? begun?.name === step.component : begun === undefined);
     };
@@ -37,7 +37,7 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
       kind === "partition" && goalOf(requests.find(({ name }) => name === component)?.moves)?.into !== undefined;
     const next = (isWanted: (step: Step) => boolean): Step | undefined => {
       const tried = [...tryNextSteps(protocol, role, toRequestedPlan(role, requests), isWanted)];
-      const size = (step: Step): number => (step.kind === "partition" ? 0 : step.moves.length);
+      const size = (step: Step): number => ("moves" in step ? step.moves.length : 0);
       return tried
         .flatMap(({ step, component }) => (component === undefined ? [] : [step]))
         .sort((a, b) => size(b) - size(a))[0];
@@ -45,7 +45,7 @@ it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => 
     for (let step = next(isMove) ?? next(isSplit); step !== undefined; step = next(isMove) ?? next(isSplit)) {
       const name = step.component;
       const old = requests.find((one) => one.name === name);
-      const change = step.kind === "partition" ? { into: 3 } : { moves: [...(old?.moves ?? []), ...step.moves] };
+      const change = "moves" in step ? { moves: [...(old?.moves ?? []), ...step.moves] } : { into: 3 };
       requests = [...requests.filter((one) => one !== old), { name, ...old, ...change }];
     }
     return requests;

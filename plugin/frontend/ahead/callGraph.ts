@@ -1,0 +1,159 @@
+/**
+ * Guesses from symbols and types what a call may run, and which variables change. Unlike the abstract interpreter, it
+ * has an answer for opaque code, at the price of sometimes being wrong.
+ */
+import { ts } from "ts-morph";
+import { MUTATORS } from "../../../decorators/constants.ts";
+import { memoise } from "../../model/term.ts";
+import { isAccess } from "../desugar/nodes.ts";
+import { callOf, isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
+import { visitTree } from "../syntax/walk.ts";
+
+export type Callee = ts.FunctionLikeDeclaration & { readonly body: ts.ConciseBody };
+export type Invocation = ts.CallExpression | ts.NewExpression;
+
+/** The methods that change a collection or a hash. */
+export const CHANGING: ReadonlySet<string> = new Set([...[...MUTATORS.values()].flat(), "update"]);
+
+export class CallGraph {
+  /** The functions by their names, and those that are passed or stored as values. */
+  readonly #named = new Map<string, Callee[]>();
+  readonly #callbacks: Callee[] = [];
+  /** The identifiers that are assigned, or whose object is changed, by their text. */
+  readonly #writes = new Map<string, ts.Expression[]>();
+
+  /** @param pure The declarations that `pure` initialises. */
+  constructor(
+    readonly checker: ts.TypeChecker,
+    readonly files: ReadonlySet<ts.SourceFile>,
+    readonly pure: ReadonlySet<ts.Node>,
+  ) {
+    for (const file of files) visitTree(file, (node) => this.#index(node));
+  }
+
+  #index(node: ts.Node): void {
+    if (isCallee(node)) {
+      append(this.#named, nameOf(node), node);
+      if (ts.isExpression(node)) this.#callbacks.push(node);
+    } else if (ts.isIdentifier(node) || ts.isPropertyAccessExpression(node)) {
+      if (isAssigned(node) || isMutated(node))
+        append(this.#writes, (ts.isIdentifier(node) ? node : node.name).text, node);
+    }
+  }
+
+  /** Resolves a name or a property, following imports. */
+  declarationOf(node: ts.Node): ts.Declaration | undefined {
+    const found = ts.isIdentifier(node) ? referencedSymbol(node, this.checker) : this.checker.getSymbolAtLocation(node);
+    const symbol = found && (found.flags & ts.SymbolFlags.Alias) !== 0 ? this.checker.getAliasedSymbol(found) : found;
+    const declaration = symbol?.declarations?.find(isCallee) ?? symbol?.valueDeclaration;
+    // The method of a reference sends a message, although its mapped type leads to the handler.
+    const isMapped =
+      declaration && ts.isMethodDeclaration(declaration) && ((symbol?.flags ?? 0) & ts.SymbolFlags.Method) === 0;
+    return isMapped === true ? undefined : declaration;
+  }
+
+  isOwn(node: ts.Node): boolean {
+    return this.files.has(node.getSourceFile());
+  }
+
+  /** Lists the places that change a variable or a property after its module or object has been initialised. */
+  readonly writesOf = memoise((declaration: ts.Declaration): readonly ts.Expression[] =>
+    (this.#writes.get(nameOf(declaration)) ?? []).filter((write) => {
+      const owner = ts.findAncestor(write, isCallee);
+      const initialises = owner === undefined || (ts.isConstructorDeclaration(owner) && !isTopLevel(declaration));
+      return !initialises && this.declarationOf(write) === declaration;
+    }),
+  );
+
+  /** Lists the functions of the project that a call may run. */
+  readonly calleesOf = memoise((call: Invocation): readonly Callee[] => {
+    const target = unwrapped(call.expression);
+    const declaration = this.declarationOf(target);
+    if (declaration === undefined || !this.isOwn(declaration) || this.pure.has(declaration)) return [];
+    if (ts.isClassLike(declaration)) return declaration.members.filter(ts.isConstructorDeclaration).filter(isCallee);
+    const found = new Set([functionOf(declaration) ?? [], this.#implementations(target)].flat());
+    return found.size > 0 ? [...found] : this.#callbacksFor(call);
+  });
+
+  #implementations(target: ts.Expression): readonly Callee[] {
+    if (!ts.isPropertyAccessExpression(target) || target.expression.kind === ts.SyntaxKind.SuperKeyword) return [];
+    const { checker } = this;
+    const receiver = checker.getApparentType(checker.getTypeAtLocation(target.expression).getNonNullableType());
+    return (this.#named.get(target.name.text) ?? []).filter((callee) => {
+      const owner = (ts.isExpression(callee) ? callee.parent : callee).parent;
+      const isMember = ts.isClassLike(owner) || ts.isObjectLiteralExpression(owner);
+      return isMember && checker.isTypeAssignableTo(checker.getTypeAtLocation(owner), receiver);
+    });
+  }
+
+  /** A stored listener may be any function that is written where its type, or its type of message, is expected. */
+  #callbacksFor(call: Invocation): readonly Callee[] {
+    const { checker } = this;
+    const signature = checker.getResolvedSignature(call);
+    const message = signature?.parameters[0] && checker.getTypeOfSymbol(signature.parameters[0]);
+    if (message === undefined) return [];
+    return this.#callbacks.filter((callback) => {
+      const expected = checker.getContextualType(callback as ts.Expression)?.getNonNullableType();
+      const { declaration, parameters: [first] = [] } = expected?.getCallSignatures()[0] ?? {};
+      if (declaration === undefined || first === undefined || !this.isOwn(declaration)) return false;
+      return declaration === signature?.declaration || checker.getTypeOfSymbol(first) === message;
+    });
+  }
+
+  /** Lists the pure declarations that some code may call, outside other pure functions. */
+  readonly pureCallsIn = memoise((code: ts.Node): readonly ts.Node[] => {
+    const reached = new Set([code]);
+    for (const one of reached) if (!this.pure.has(one)) for (const next of this.#successors(one)) reached.add(next);
+    return [...reached].filter((one) => this.pure.has(one));
+  });
+
+  readonly #successors = memoise((code: ts.Node): readonly ts.Node[] => {
+    const found: ts.Node[] = [];
+    visitTree(code, (node) => {
+      if (!isInvocation(node)) return;
+      const named = [node.expression, ...(node.arguments ?? []).filter(ts.isIdentifier)];
+      for (const one of named.flatMap((name) => this.declarationOf(name) ?? []))
+        found.push(...(this.pure.has(one) ? [one] : [functionOf(one) ?? []].flat().filter((own) => this.isOwn(own))));
+      found.push(...this.calleesOf(node));
+    });
+    return found;
+  });
+}
+
+export function isCallee<T extends ts.Node>(node: T): node is T & Callee {
+  return ts.isFunctionLike(node) && "body" in node && node.body !== undefined;
+}
+
+export function isInvocation(node: ts.Node): node is Invocation {
+  return ts.isCallExpression(node) || ts.isNewExpression(node);
+}
+
+/** Returns the function that a declaration is, or is initialised with. */
+export function functionOf(declaration: ts.Node): Callee | undefined {
+  const value = ts.hasOnlyExpressionInitializer(declaration) ? declaration.initializer : declaration;
+  return value && isCallee(value) ? value : undefined;
+}
+
+export function isTopLevel(declaration: ts.Node): boolean {
+  if (ts.isSourceFile(declaration)) return false;
+  const root = ts.isBindingElement(declaration) ? ts.walkUpBindingElementsAndPatterns(declaration) : declaration;
+  return ts.isSourceFile((ts.isVariableDeclaration(root) ? root.parent.parent : root).parent);
+}
+
+export function nameOf(declaration: ts.Node): string {
+  const named = ts.isExpression(declaration) ? declaration.parent : declaration;
+  const name = ts.getNameOfDeclaration(named as ts.Declaration);
+  return name && ts.isMemberName(name) ? name.text : "";
+}
+
+/** Tests for `list` in `list.push(x)`, `list[i] = x` and `delete list.a.b`. */
+export function isMutated(node: ts.Node): boolean {
+  const { parent } = node;
+  if (!isAccess(parent) || parent.expression !== node) return false;
+  if (ts.isPropertyAccessExpression(parent) && callOf(parent)) return CHANGING.has(parent.name.text);
+  return isAssigned(parent) || ts.isDeleteExpression(parent.parent) || isMutated(parent);
+}
+
+function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
+}

@@ -1,0 +1,57 @@
+/** Adds the components that compute ahead. They only delay messages, so the other steps are decided without them. */
+import { names } from "../analysis/quote.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Rewrite, RewrittenRole } from "../model/component.ts";
+import { predictedFunctions } from "../model/predictor.ts";
+import { findRole, type Protocol, type Role } from "../model/protocol.ts";
+import type { RequestedPlan } from "../model/requestedPlan.ts";
+import { computeAhead } from "../rules/computeAhead.ts";
+import { headline } from "../rules/wording.ts";
+import { validateComponent } from "./validatePlan.ts";
+
+export function withoutFront(plan: RequestedPlan): RequestedPlan {
+  return { ...plan, components: plan.components.filter(({ ahead }) => ahead === undefined) };
+}
+
+export function addFronts(
+  protocol: Protocol,
+  plans: readonly RequestedPlan[],
+  decided: readonly RewrittenRole[],
+  force: boolean,
+): { readonly rewrite: Rewrite; readonly diagnostics: readonly Diagnostic[] } {
+  const diagnostics: Diagnostic[] = [];
+  const roles = decided.map((rewritten) => {
+    const role = findRole(protocol, rewritten.role);
+    const request = plans.find((plan) => plan.role === rewritten.role)?.components.find(({ ahead }) => ahead);
+    if (role === undefined || request === undefined) return rewritten;
+    const { front, refusals } = computeAhead({ role, request, roles: decided });
+    diagnostics.push(...validateComponent(protocol, role, request), ...refusals);
+    return refusals.length > 0 && !force ? rewritten : { ...rewritten, components: [...rewritten.components, front] };
+  });
+  return { rewrite: { roles }, diagnostics };
+}
+
+/**
+ * Rereads a plan that only asks for partitions of some handlers, and is refused, as a request to spread their pure
+ * calls over those partitions. The warning says so.
+ */
+export function asFront(
+  role: Role,
+  plan: RequestedPlan,
+  refusal: Diagnostic,
+): { readonly plan: RequestedPlan; readonly warning: Diagnostic } | undefined {
+  const [request, ...others] = plan.components;
+  if (request?.moves === undefined || request.into === undefined || request.hold || others.length > 0) return undefined;
+  const { name, nameSpan, moves } = request;
+  const calls = moves.map(({ text }) => predictedFunctions(role.predictions, text.trim()));
+  if (calls.length === 0 || calls.some(({ length }) => length === 0)) return undefined;
+  const functions = [...new Set(calls.flat())];
+  const ahead = functions.map((text) => ({ text, span: nameSpan }));
+  const message = headline(`\`${name}\` only computes ${names(functions)} ahead`, "this component only computes ahead");
+  const warning = createDiagnostic("RVN262", message, nameSpan, {
+    scenario: [`${refusal.message} (${refusal.code}).`],
+    help: `replace \`moves\` with \`ahead: [${functions.map((one) => JSON.stringify(one)).join(", ")}]\`.`,
+  });
+  return { plan: { ...plan, components: [{ ...request, moves: undefined, ahead }] }, warning };
+}

@@ -1,0 +1,162 @@
+/**
+ * Computing ahead: messages pass through a stateless front, which makes the pure calls that it predicts for them. The
+ * handler runs unchanged, and a call takes the front's result if the function and the operands are equal.
+ *
+ * The rule assumes nothing about the handlers, which may be inexact or opaque, or about the prediction. It relies on
+ * `pure`, and on what the runtime enforces: only a sibling can supply a result, the operands and the constants that the
+ * function captures are equal, and nothing else refers to the result. A call that throws is repeated by the handler.
+ *
+ * τ(a) is the instant that the rest of the plan gives a; without other steps, that is when the handler ran.
+ *
+ * - Conflict order: the front touches no cell of the node.
+ * - Causal and external order: the front sends nothing but the message, at most once and under its sender. The detour
+ *   is therefore network delay, which every other proof allows for. Losing it, or the front, is an omission.
+ * - Channel order: if one `@Fifo` message takes the detour, all do, and those of one sender pass the same partition.
+ *   Each link on that path keeps their order.
+ */
+import { names } from "../analysis/quote.ts";
+import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import {
+  isRewritten,
+  type Component,
+  type KeySegment,
+  type RewrittenRole,
+  type RoutingKey,
+} from "../model/component.ts";
+import { lookUp } from "../model/lookUp.ts";
+import { predictedFunctions } from "../model/predictor.ts";
+import { findColumn, type Handler, type Role } from "../model/protocol.ts";
+import type { RequestedComponent, RequestedKey, RequestedMove } from "../model/requestedPlan.ts";
+import { messageOf } from "../model/variants.ts";
+import { headline } from "./wording.ts";
+
+interface Step {
+  readonly role: Role;
+  readonly request: RequestedComponent;
+  /** The result of all other steps, for every role. */
+  readonly roles: readonly RewrittenRole[];
+}
+
+/** Returns the front, which is safe only if there are no refusals. */
+export function computeAhead(step: Step): { readonly front: Component; readonly refusals: readonly Diagnostic[] } {
+  const { role, request } = step;
+  const { name, ahead = [], into } = request;
+  const functions = [...new Set(ahead.map(({ text }) => text))];
+  const calledBy = (handler: Handler): readonly string[] =>
+    predictedFunctions(role.predictions, messageOf(handler)).filter((one) => functions.includes(one));
+  const calling = role.handlers.filter((handler) => calledBy(handler).length > 0);
+  const ordered = calling.some(isFifo) ? role.handlers.filter(isFifo) : [];
+  const passing = [...new Set([...calling, ...ordered])];
+  const refusals = [
+    ...ahead.flatMap((one) => refuseFunction(step, one)),
+    ...passing.flatMap((handler) => [...refuseKey(request, handler), ...refuseWaiting(step, handler)]),
+  ];
+  const proof = {
+    rule: "computing ahead",
+    statement: `\`${name}\` has no state, and a handler takes one of its results only for equal operands.`,
+    facts: [
+      ...calling.map((one) => `\`${one.name}\` calls ${names(calledBy(one))} on operands that its message suggests.`),
+      ...ordered.map((one) => `\`${one.name}\` takes one path for each sender, and so stays in order.`),
+    ],
+  };
+  const keys = Object.fromEntries(passing.map((handler) => [handler.name, keyOf(request, handler)]));
+  const front: Component = {
+    role: role.name,
+    name,
+    handlers: [],
+    forwards: [],
+    ahead: { functions, handlers: Object.keys(keys) },
+    partitioning: into && { partitions: into.partitions, keys, positions: {} },
+    proofs: refusals.length === 0 ? [proof] : [],
+  };
+  return { front, refusals };
+}
+
+function isFifo({ trigger }: Handler): boolean {
+  return trigger.kind === "message" && trigger.fifo;
+}
+
+function refuseFunction({ role, roles }: Step, { text, span }: RequestedMove): readonly Diagnostic[] {
+  const refuse = (label: string, help: string, at = span): readonly Diagnostic[] => {
+    const related = at === span ? [] : [{ message: "the plan names the function here", span }];
+    const message = headline(`cannot compute \`${text}\` ahead`, "cannot compute this function ahead");
+    return [createDiagnostic("RVN260", message, at, { label, help, related })];
+  };
+  const declarations = role.predictions?.functions.filter(({ name }) => name === text) ?? [];
+  const predicted = predictedFunctions(role.predictions);
+  if (declarations.length === 0) {
+    const others = predicted.length === 0 ? "" : `name ${names(predicted, "or")}, or `;
+    return refuse(
+      "no message handler calls a pure function of this name",
+      `${others}declare the computation at the top of a module, as \`const ${text} = pure(…)\`.`,
+    );
+  }
+  const unstableAt = declarations.find((one) => one.unstableAt !== undefined)?.unstableAt;
+  if (unstableAt !== undefined)
+    return refuse(
+      "the function depends on this, which may differ between processes",
+      "pass the data as an operand.",
+      unstableAt,
+    );
+  if (!predicted.includes(text))
+    return refuse(
+      "no call of it has operands that the compiler can predict",
+      "take the operands from the message, `from.id` and constant fields, and wrap a package's parser in `pure`.",
+    );
+  const usesCopy =
+    declarations.some(({ isExported }) => !isExported) &&
+    roles.some((one) => one.role === role.name && isRewritten(one));
+  return usesCopy ? refuse("the other components would call copies of this function", `export \`${text}\`.`) : [];
+}
+
+function requestedKey({ by }: RequestedComponent, handler: Handler): RequestedKey | undefined {
+  return by?.kind === "perHandler" ? (lookUp(by.keys, handler.name) ?? lookUp(by.keys, messageOf(handler))) : by?.key;
+}
+
+function keyOf(request: RequestedComponent, handler: Handler): RoutingKey {
+  const key: RequestedKey = requestedKey(request, handler) ?? (isFifo(handler) ? [{ kind: "sender" }] : []);
+  return key.flatMap((segment): readonly KeySegment[] => {
+    if (segment.kind === "sender") return [{ kind: "sender" }];
+    const isColumn = segment.kind === "payload" && findColumn(handler, segment.path)?.keyable === true;
+    return isColumn ? [{ kind: "column", path: segment.path }] : [];
+  });
+}
+
+function refuseKey(request: RequestedComponent, handler: Handler): readonly Diagnostic[] {
+  const requested = requestedKey(request, handler);
+  if (requested === undefined || request.by === undefined) return [];
+  const reorders = isFifo(handler) && (requested.length !== 1 || requested[0]?.kind !== "sender");
+  if (!reorders && keyOf(request, handler).length === requested.length) return [];
+  return [
+    createDiagnostic("RVN261", cannotPass(request, handler), request.by.span, {
+      label: reorders
+        ? "this key separates the `@Fifo` messages of one sender"
+        : "this is neither the sender nor a column of that message",
+      scenario: reorders ? ["two messages of one sender could pass different partitions, and arrive in reverse."] : [],
+      help: "remove `by`.",
+    }),
+  ];
+}
+
+/** Coordinators, parking and sealing examine a message before its handler does, and cannot look inside a forward. */
+function refuseWaiting({ role, request, roles }: Step, handler: Handler): readonly Diagnostic[] {
+  const components = roles.flatMap((one) => one.components);
+  const home = components.find((one) => one.role === role.name && one.handlers.includes(handler.name));
+  const isSealed = components
+    .flatMap(({ partitioning }) => Object.values(partitioning?.replication?.handlers ?? {}))
+    .some(({ sends }) => lookUp(sends, `${role.name}.${messageOf(handler)}`)?.kind === "sealed");
+  const labels = [
+    ...(home?.partitioning?.replication === undefined ? [] : ["its component has a coordinator"]),
+    ...(lookUp(home?.parks, handler.name) === undefined ? [] : ["its messages may be parked"]),
+    ...(isSealed ? ["its messages arrive in fragments"] : []),
+  ];
+  const related = [{ message: "the plan requests the front here", span: request.nameSpan }];
+  return labels.map((label) =>
+    createDiagnostic("RVN261", cannotPass(request, handler), handler.nameSpan, { label, related }),
+  );
+}
+
+function cannotPass(request: RequestedComponent, { name }: Handler): string {
+  return headline(`\`${name}\` cannot pass through \`${request.name}\``, "a message cannot pass through the front");
+}

@@ -1,0 +1,123 @@
+/**
+ * Both ends of computing ahead. A front makes the pure calls that it predicts for a message, and forwards the unchanged
+ * message with their operands and results. A call in the component behind it takes such a result only if its own
+ * operands are equal, so a wrong prediction costs time and nothing else. plugin/rules/computeAhead.ts has the argument.
+ */
+import type { CallPure, PureFunction } from "../../../decorators/ambient.ts";
+import type { AheadCounters, Front, Precomputed } from "../../kernel/parts/coordinationPart.ts";
+import type { DeployedRole } from "../../kernel/system/deployment.ts";
+import { copyPayload, MessageShapes } from "../../kernel/wire/codec/messageShapes.ts";
+import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
+import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
+import { describeResult, describeValues } from "./describeValues.ts";
+import { digestOf } from "../../kernel/constants/digests.ts";
+
+type Result = readonly [call: string, value: unknown];
+type Forwarded = readonly [payload: Uint8Array, results: readonly Result[]];
+
+/** These bound the speculation for one message, and each generation of the results that a component keeps. */
+const MAX_CALLS = 1024;
+const MAX_SIZE = 4 * 1024 * 1024;
+
+const WRITABLE = new MessageShapes([]);
+
+/** The static property `computedAhead` of a front's class. */
+interface Computed {
+  readonly functions: readonly PureFunction[];
+  /** The top-level values that the functions read. */
+  readonly captured: readonly unknown[];
+}
+
+const knownIds = new WeakMap<Computed, ReadonlyMap<PureFunction, string>>();
+
+/**
+ * Identifies the functions that the front of a role computes. With `const SECRET = randomBytes(32)`, each process has
+ * other functions, and so gets other ids.
+ */
+function functionIds({ components }: DeployedRole): ReadonlyMap<PureFunction, string> {
+  const front = components.find(({ isFront }) => isFront);
+  const computed = Reflect.get(front?.componentClass ?? {}, "computedAhead") as Computed;
+  const known = knownIds.get(computed);
+  if (known !== undefined) return known;
+  const constants = computed.captured.length === 0 ? "" : digestOf(computed.captured.map((value) => digestOf(value)));
+  const ids = new Map(computed.functions.map((declared, i) => [declared, `${constants}${String(i)}`]));
+  knownIds.set(computed, ids);
+  return ids;
+}
+
+export function createFront(role: DeployedRole): Front {
+  const ids = functionIds(role);
+  const results = new Map<string, unknown>();
+  let calls = 0;
+  let size = 0;
+  /** False in the constructor, and inside a call, whose result covers the calls that it makes. */
+  let isRecording = false;
+
+  const callPure: CallPure = (declared, operands, compute) => {
+    const id = isRecording ? ids.get(declared) : undefined;
+    if (id === undefined) return compute();
+    if (++calls > MAX_CALLS || size > MAX_SIZE) throw new RangeError("The message needs too many calls.");
+    const call = describeValues([id, ...operands]);
+    if (call === undefined) return compute();
+    if (results.has(call)) return copyOf(results.get(call));
+    isRecording = false;
+    try {
+      const result = compute();
+      const text = describeResult(result, compute);
+      size += call.length + (text?.length ?? 0);
+      if (text !== undefined && size <= MAX_SIZE) results.set(call, copyOf(result));
+      return result;
+    } finally {
+      isRecording = true;
+    }
+  };
+
+  return {
+    callPure,
+    pack(payload, predict) {
+      results.clear();
+      calls = size = 0;
+      isRecording = true;
+      try {
+        predict(decodePayload(payload, WRITABLE.reading));
+      } catch {
+        // If the handler gets as far, it throws the error itself.
+      }
+      isRecording = false;
+      return encodePayload([payload, [...results]] satisfies Forwarded);
+    },
+  };
+}
+
+/** Results outlive their activation, because a handler may await, or keep a message until its round begins. */
+export function createPrecomputed(role: DeployedRole, counters: AheadCounters): Precomputed {
+  const ids = functionIds(role);
+  let recent = new Map<string, unknown>();
+  let older = new Map<string, unknown>();
+  let size = 0;
+  return {
+    unpack(forward) {
+      const [payload, results] = decodePayload(forward) as Forwarded;
+      if (recent.size > MAX_CALLS || size > MAX_SIZE) [older, recent, size] = [recent, new Map<string, unknown>(), 0];
+      for (const [call, value] of results) recent.set(call, value);
+      size += forward.length - payload.length;
+      return payload;
+    },
+    callPure(declared, operands, compute) {
+      const id = ids.get(declared);
+      if (id === undefined) return compute();
+      const call = describeValues([id, ...operands]) ?? "";
+      const generation = recent.has(call) ? recent : older;
+      if (generation.has(call)) {
+        counters.predicted++;
+        return copyOf(generation.get(call));
+      }
+      counters.unpredicted++;
+      return compute();
+    },
+  };
+}
+
+function copyOf(value: unknown): unknown {
+  return typeof value === "object" ? copyPayload(value) : value;
+}

@@ -1,0 +1,96 @@
+/** Describes the operands and results of pure calls, so that two processes can tell whether theirs are equal. */
+import type { KeyObject } from "node:crypto";
+import { isKeyObject, isProxy } from "node:util/types";
+import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
+import { digestOf } from "../../kernel/constants/digests.ts";
+
+const MAX_DEPTH = 32;
+
+/**
+ * Returns a text that two lists share only if one is a copy of the other. The codec is no substitute: it runs getters,
+ * reads the state through its views, and writes `[a, a]` like `[a, { ...a }]`.
+ *
+ * @param seen Receives the objects.
+ * @returns undefined unless the values are disjoint trees of primitives, bytes, keys, arrays and ordinary records.
+ */
+export function describeValues(values: readonly unknown[], seen = new Set<object>(), depth = 0): string | undefined {
+  let text = "";
+  for (const value of values) {
+    const part =
+      typeof value === "object" && value !== null ? describeObject(value, seen, depth) : describePrimitive(value);
+    if (part === undefined) return undefined;
+    text += `${String(part.length)}:${part}`;
+  }
+  return text;
+}
+
+function describePrimitive(value: unknown): string | undefined {
+  if (typeof value === "function" || typeof value === "symbol") return undefined;
+  if (typeof value === "string") return `"${value}`;
+  return Object.is(value, -0) ? "-0" : `${typeof value} ${String(value)}`;
+}
+
+function describeObject(object: object, seen: Set<object>, depth: number): string | undefined {
+  if (isProxy(object) || seen.has(object) || depth > MAX_DEPTH) return undefined;
+  seen.add(object);
+  const prototype: unknown = Object.getPrototypeOf(object);
+  if (prototype === Buffer.prototype || prototype === Uint8Array.prototype) {
+    const { buffer, byteOffset, length } = object as Uint8Array;
+    return (Buffer.isBuffer(object) ? "B" : "U") + Buffer.from(buffer, byteOffset, length).toString("latin1");
+  }
+  if (isKeyObject(object)) return describeKey(object);
+  const isArray = Array.isArray(object);
+  if (prototype !== (isArray ? Array.prototype : Object.prototype)) return undefined;
+  const entries: unknown[] = [];
+  for (const name of Reflect.ownKeys(object)) {
+    const property = Reflect.getOwnPropertyDescriptor(object, name) ?? {};
+    const isOrdinary = "value" in property && (property.enumerable === true || (isArray && name === "length"));
+    if (!isOrdinary) return undefined;
+    entries.push(name, property.value);
+  }
+  const content = describeValues(entries, seen, depth + 1);
+  return content === undefined ? undefined : (isArray ? "[" : "{") + content;
+}
+
+const keyDigests = new WeakMap<KeyObject, string>();
+
+function describeKey(key: KeyObject): string {
+  const digest = keyDigests.get(key) ?? `K${digestOf(key)}`;
+  keyDigests.set(key, digest);
+  return digest;
+}
+
+/**
+ * Describes a result, provided that a copy can stand for it. That is false for `(m) => m.header` and
+ * `(name) => TABLE[name]`, whose callers can compare the object or write through it. A second call reveals those,
+ * because it returns some of the same memory.
+ */
+export function describeResult(result: unknown, callAgain: () => unknown): string | undefined {
+  const objects = new Set<object>();
+  const text = describeValues([result], objects);
+  if (text === undefined || objects.size === 0) return text;
+  if (describeValues([callAgain()], objects) !== text) return undefined;
+  const parts = [...objects];
+  if (!parts.every(isWritable) || overlap(parts.filter((part) => part instanceof Uint8Array))) return undefined;
+  try {
+    return describeValues([copyPayload(result)]) === text ? text : undefined;
+  } catch {
+    return undefined; // the codec refuses a key, or a list with holes
+  }
+}
+
+function isWritable(object: object): boolean {
+  if (object instanceof Uint8Array) return true;
+  const isOpen = ({ writable, enumerable, configurable }: PropertyDescriptor): boolean =>
+    writable === true && configurable === enumerable;
+  return Object.isExtensible(object) && Object.values(Object.getOwnPropertyDescriptors(object)).every(isOpen);
+}
+
+function overlap(views: readonly Uint8Array[]): boolean {
+  const ends = new Map<ArrayBufferLike, number>();
+  for (const { buffer, byteOffset, length } of views.toSorted((a, b) => a.byteOffset - b.byteOffset)) {
+    if (byteOffset < (ends.get(buffer) ?? 0)) return true;
+    ends.set(buffer, byteOffset + length);
+  }
+  return false;
+}

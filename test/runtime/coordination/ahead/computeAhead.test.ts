@@ -1,0 +1,133 @@
+import { createSecretKey } from "node:crypto";
+import { createFront, createPrecomputed } from "../../../../runtime/coordination/ahead/computeAhead.ts";
+import { describeResult, describeValues } from "../../../../runtime/coordination/ahead/describeValues.ts";
+import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { LinkDecoder, numberingOf, type Peer } from "../../../../runtime/network/transport/linkCodec.ts";
+import type { MessageFrame } from "../../../../runtime/network/transport/frame.ts";
+import { On, pure, Role } from "riven";
+import { instances, system } from "riven/runtime";
+
+const parse = pure((text: string) => ({ text }));
+
+@Role()
+class Server {
+  @On() take(m: { text: string }): void {
+    parse(m.text);
+  }
+}
+
+@Role({ external: true })
+class Client {
+  request(): string {
+    return "";
+  }
+}
+
+/** Lays the system out as a process does in which the function has captured a value. */
+function deployWith(captured: unknown) {
+  class Front extends Server {
+    static readonly computedAhead = { functions: [parse], captured: [captured] };
+  }
+  const single = { partitions: 1, partitioned: false };
+  const routes = {
+    components: { main: single, front: { ...single, ahead: { take: {} } } },
+    handlers: { take: { component: "main" } },
+    timers: {},
+  };
+  const rewritten = { components: { Server: { main: Server, front: Front } }, routing: { roles: { Server: routes } } };
+  return deploy(system({ name: "ahead", roles: [instances(Server, 2)], clients: { driver: Client } }), { rewritten });
+}
+
+function connect(ofFront: unknown = 0, ofCore: unknown = 0) {
+  const front = createFront(deployWith(ofFront).roles.get("Server")!);
+  const core = createPrecomputed(deployWith(ofCore).roles.get("Server")!, { predicted: 0, unpredicted: 0 });
+  return {
+    send: (text: string) =>
+      core.unpack(front.pack(encodePayload({}), () => front.callPure(parse, [text], () => parse(text)))),
+    call: (text: string) => core.callPure(parse, [text], () => "computed"),
+  };
+}
+
+const keyOf = (byte: number) => createSecretKey(Buffer.of(byte));
+
+it("gives each call with equal operands its own copy of the result, until many others have arrived", () => {
+  const { send, call } = connect();
+  for (const text of ["a", "b"]) send(text);
+  expect([call("a"), call("c")]).toEqual([{ text: "a" }, "computed"]);
+  expect(call("a")).not.toBe(call("a"));
+  for (let i = 0; i < 3000; i++) send(String(i));
+  expect([call("a"), call("2500")]).toEqual(["computed", { text: "2500" }]);
+});
+
+it.each([
+  [1, { text: "a" }],
+  [2, "computed"],
+])("takes a result only from a process with the same constants (key %i)", (byte, expected) => {
+  const { send, call } = connect({ key: keyOf(1) }, { key: keyOf(byte) });
+  send("a");
+  expect(call("a")).toEqual(expected);
+});
+
+it("accepts results from a sibling, and from no client or other node", () => {
+  const deployment = deployWith(0);
+  const [main, front, other, , client] = deployment.instances;
+  const receive =
+    (kind: Peer["kind"], sender = front!) =>
+    () => {
+      const decoder = new LinkDecoder(numberingOf(deployment, [main!]), { name: kind, kind, instances: [sender] });
+      decoder.name(0, client!);
+      const handler = deployment.handlers.indexOf(deployment.roles.get("Server")!.handlers.get("take")!.onward!.name);
+      decoder.message({ handler, to: 0, from: sender.node.number, payload: encodePayload([]) } as MessageFrame);
+    };
+  expect(receive("sibling")).not.toThrow();
+  expect(receive("server", other)).toThrow("internal channel");
+  expect(receive("client", client)).toThrow("internal channel");
+});
+
+it("tells apart all operands that a function can", () => {
+  const values = [
+    0,
+    -0,
+    "0",
+    0n,
+    null,
+    undefined,
+    "\ud800",
+    "\ud801",
+    [],
+    {},
+    [undefined],
+    Array(1),
+    Buffer.of(1),
+    Uint8Array.of(1),
+    { a: 1, b: 1 },
+    { b: 1, a: 1 },
+    keyOf(1),
+    keyOf(2),
+  ];
+  const lists = [[], ["ab", "c"], ["a", "bc"], ...values.map((value) => [value])];
+  expect(new Set(lists.flatMap((list) => describeValues(list) ?? [])).size).toBe(lists.length);
+});
+
+it("describes no operand whose examination would run code, or whose copy would differ", () => {
+  const [get, shared] = [jest.fn(), {}];
+  const values = [
+    Object.defineProperty({}, "a", { get, enumerable: true }),
+    new Proxy({}, { getPrototypeOf: get }),
+    [shared, shared],
+    new Client(),
+    parse,
+  ];
+  expect(values.flatMap((value) => describeValues([value]) ?? [])).toEqual([]);
+  expect(get).not.toHaveBeenCalled();
+});
+
+it("forwards only results that are fresh and writable", () => {
+  const [constant, bytes] = [{}, Buffer.of(1, 2)];
+  const isForwarded = (compute: () => unknown) => describeResult(compute(), compute) !== undefined;
+  expect([() => ({ list: [1] }), () => Buffer.from("ab"), () => undefined].map(isForwarded)).not.toContain(false);
+  expect(
+    [() => ({ constant }), () => bytes.subarray(1), () => Object.freeze({}), () => keyOf(1)].map(isForwarded),
+  ).not.toContain(true);
+});

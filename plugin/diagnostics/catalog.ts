@@ -809,26 +809,12 @@ const entries = {
     label: "this access ties the handler to one partition",
     help: "Write the replicated state in a handler that uses no single entry, and only compare with it in keyed handlers.",
   },
-  RVN331: {
-    name: "replica-depends-on-entries",
-    severity: "error",
-    group: "partitioning",
-    label: "this write depends on partitioned entries",
-    help: "Compute the value only from the message and from other replicated state.",
-  },
   RVN332: {
     name: "aggregate-over-partitions",
     severity: "error",
     group: "partitioning",
     label: "this aggregates entries of all partitions",
     help: "Send the entries themselves and let the receiver compute the result.",
-  },
-  RVN333: {
-    name: "send-depends-on-entries",
-    severity: "error",
-    group: "partitioning",
-    label: "this send depends on several entries at once",
-    help: "Send unconditionally, or send one message per entry from a loop over all entries.",
   },
   RVN334: {
     name: "dependent-entries",
@@ -865,13 +851,6 @@ const entries = {
     label: "this must happen once, not once per partition",
     help: "Move the effect to a handler that runs on one partition, or keep the handler in an unpartitioned component.",
   },
-  RVN339: {
-    name: "conflicting-sends",
-    severity: "error",
-    group: "partitioning",
-    label: "this send conflicts with another of the same message",
-    help: "Give the two messages different names.",
-  },
   RVN340: {
     name: "initial-entries",
     severity: "error",
@@ -901,13 +880,6 @@ const entries = {
     help: "let the handler use only the state under one key.",
   },
   RVN361: {
-    name: "observed-insertion-order",
-    severity: "error",
-    group: "partitioning",
-    label: "this visits the entries in the order of their insertion",
-    help: 'sort the entries by their keys, or add `order: "any"` to the plan.',
-  },
-  RVN362: {
     name: "order-given-up",
     severity: "hint",
     group: "partitioning",

@@ -42,7 +42,6 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN305: [nameKeys, addColumn],
   RVN315: [checkAtRunTime],
   RVN335: [giveUpOrder],
-  RVN361: [giveUpOrder],
 };
 
 export function proposeFixes(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {

@@ -159,7 +159,7 @@ function warnOfLoans({ role, request, component }: Step): readonly Diagnostic[] 
 
 function hintAtAnyOrder({ request, component }: Step): readonly Diagnostic[] {
   return [...new Set(component.partitioning?.replication?.anyOrder)].map((span) =>
-    createDiagnostic("RVN362", "the entries may come in any order", span, {
+    createDiagnostic("RVN361", "the entries may come in any order", span, {
       related: requestedAt(request.order, "that"),
     }),
   );

@@ -316,19 +316,7 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
         "if (n % 2 === 0) this.acceptor.prepare({ ballot: n + 1 }); else this.acceptor.accept({ slot: 5, ballot: n + 1 });",
     },
   },
-  RVN331: {
-    client: {
-      request:
-        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
-    },
-  },
   RVN332: {
-    client: {
-      request:
-        "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
-    },
-  },
-  RVN333: {
     client: {
       request:
         "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
@@ -363,15 +351,15 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: 'if (n % 3 === 2) this.marks.begin({}); else this.marks.put({ key: "k" + (n % 2) });',
     },
   },
-  RVN339: {
-    client: {
-      request: "this.acceptor.prepare({ ballot: n });",
-    },
-  },
   RVN340: {
     client: {
       request:
         "if (n % 3 === 2) this.acceptor.prepare({ ballot: n }); else this.acceptor.accept({ slot: n + 5, ballot: 0 });",
+    },
+  },
+  RVN360: {
+    client: {
+      request: "if (n === 1) this.store.link({ source: 5, target: 6 }); else this.store.hit({ id: n === 2 ? 6 : 5 });",
     },
   },
 };

@@ -1,7 +1,7 @@
 /** Simulates a system whose clients send given messages, whatever their types. */
 import { currentBinding } from "../../decorators/binding.ts";
 import { deploy } from "../../runtime/kernel/system/deployment.ts";
-import { roleOf, triggersOf } from "../../runtime/kernel/routing/roleHandlers.ts";
+import { ISSUE_OPERATION, roleOf, triggersOf } from "../../runtime/kernel/routing/roleHandlers.ts";
 import type { Scheduler } from "../../tools/simulator/schedulers/scheduler.ts";
 import { simulate, type SimulatedRun } from "../../tools/simulator/index.ts";
 import { externalClientsOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/kernel/system/system.ts";
@@ -25,7 +25,7 @@ export function withScript(system: SystemDefinition, script: readonly ScriptedMe
       ]),
     );
 
-    request(n: number): string {
+    [ISSUE_OPERATION](n: number): string {
       const [client, target = "", payload] = script[n] ?? [];
       const [address = "", handler = ""] = target.split(".");
       const [role = "", id] = address.split("/");

@@ -17,7 +17,11 @@ import { VERDICT_ONLY } from "./compileFixtures.ts";
 import { ALL } from "./selections.ts";
 
 const OPTION = "borrows: false";
-const FORBIDDING = ALL.filter(({ files, needsDisk }) => !needsDisk && files["riven.plan.ts"]?.includes(OPTION));
+/** It exceeds a limit of the runtime, which only tracked state enforces. The copies in a loan are not tracked. */
+const BEYOND_LIMITS = "state-slot-minus-one";
+const FORBIDDING = ALL.filter(
+  ({ name, files, needsDisk }) => name !== BEYOND_LIMITS && !needsDisk && files["riven.plan.ts"]?.includes(OPTION),
+);
 let accepted = 0;
 
 afterAll(removeScratchFolder);

@@ -8,7 +8,7 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { findStateField, type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
+import { type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
@@ -34,18 +34,14 @@ export type ReplicationProblem =
   | { readonly kind: "replica-from-entries"; readonly effect: Effect }
   /** A write to an entry is not independent of the other entries. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
-  /**
-   * An effect in a loop over the entries uses a value that the analysis describes only by all that it may depend on.
-   */
-  | { readonly kind: "unclear-entry"; readonly effect: Effect; readonly value: Span }
   /** A column of the payload aggregates entries other than by union. */
-  | { readonly kind: "not-a-union"; readonly effect: SendEffect; readonly column: readonly string[] | undefined }
+  | { readonly kind: "not-a-union"; readonly effect: SendEffect }
   /** The guard or the destination of a send depends on partitioned state. */
   | { readonly kind: "sent-by-entries"; readonly effect: SendEffect }
   | { readonly kind: "throws"; readonly site: ThrowSite }
   | { readonly kind: "journal" | "timer"; readonly effect: Effect }
   /** Two sends of the same message need different treatments. */
-  | { readonly kind: "two-ways"; readonly effect: SendEffect; readonly other: SendEffect }
+  | { readonly kind: "two-ways"; readonly effect: SendEffect }
   | { readonly kind: "opaque"; readonly why: Reason }
   | { readonly kind: "input"; readonly input: Input }
   /** The iterations of a recovery or periodic handler are no handlers of their keys. */
@@ -238,8 +234,7 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
       const loop = loopAround(effect, state);
       const [key] = keys;
       const isOwn = loop !== undefined && key !== undefined && isOwnKey(key, loop, state);
-      if (isOwn) return undefined;
-      return (loop === undefined ? findUnclearValue(effect, state) : undefined) ?? { kind: "other-entry", effect };
+      return isOwn ? undefined : { kind: "other-entry", effect };
     }
   }
 }
@@ -255,20 +250,6 @@ function isMove({ value, guard }: WriteEffect, state: PartitionedState): boolean
   );
 }
 
-/** Finds an over-approximated value that alone keeps an effect from belonging to the current entry of a loop. */
-function findUnclearValue(effect: Effect, state: PartitionedState): ReplicationProblem | undefined {
-  const loops = effect.guard.filter(({ ofLoop }) => ofLoop === true);
-  // An early exit makes an iteration depend on the earlier entries. Its condition has the span of its loop.
-  const overEntries = loops.filter((loop) => entryLoop([loop], [], state) !== undefined);
-  const mayStop = effect.guard.some((one) => one.negated && overEntries.some(({ span }) => span === one.span));
-  if (mayStop || entryLoop(loops, [], state) === undefined) return undefined;
-  const value = termsOf(effect)
-    .flatMap((term) => termsWithin(term))
-    .filter((term) => term.kind === "opaque")
-    .find((term) => entryLoop(loops, [term], state) === undefined);
-  return value && { kind: "unclear-entry", effect, value: value.span };
-}
-
 function checkSend(
   body: HandlerBody,
   effect: SendEffect,
@@ -276,19 +257,17 @@ function checkSend(
 ): { readonly reason: ReplicationProblem } | { readonly as: ReplicatedSend; readonly seals: readonly Seal[] } {
   if (!touches(effect, state)) return { as: { kind: "once" }, seals: [] };
   if (loopAround(effect, state) !== undefined) return { as: { kind: "each" }, seals: [] };
-  const unclear = findUnclearValue(effect, state);
-  if (unclear !== undefined) return { reason: unclear };
   const around = [
     ...effect.guard.map(({ term }) => term),
     ...(effect.destination.kind === "one" ? [effect.destination.id] : []),
   ];
   if (around.some((term) => dependsOnPartitioned(term, state))) return { reason: { kind: "sent-by-entries", effect } };
-  if (effect.payload === undefined) return { reason: { kind: "not-a-union", effect, column: undefined } };
+  if (effect.payload === undefined) return { reason: { kind: "not-a-union", effect } };
   const found = findSeals(effect.payload, state);
   const seals = found.seals.map((seal) => withCurrentOrder(body, effect, seal));
   const [bad] = found.others;
   if (bad !== undefined || seals.length === 0) {
-    return { reason: { kind: "not-a-union", effect, column: bad?.path } };
+    return { reason: { kind: "not-a-union", effect } };
   }
   return { as: { kind: "sealed", columns: seals.map(({ column }) => column) }, seals };
 }
@@ -320,7 +299,7 @@ function sentTwoWays(
       const other = first.get(message);
       if (other === undefined) first.set(message, one);
       const isSame = other === undefined || JSON.stringify(other.as) === JSON.stringify(one.as);
-      return isSame ? [] : [{ kind: "two-ways", effect: one.effect, other: other.effect } as const];
+      return isSame ? [] : [{ kind: "two-ways", effect: one.effect } as const];
     }),
   );
 }

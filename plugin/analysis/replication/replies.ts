@@ -2,14 +2,13 @@
  * Decides how the partitions that run an `@Ask` handler answer it together. The argument is in
  * `rules/partitioning/sealing.ts`.
  */
-import type { Reason } from "../../model/reason.ts";
 import type { ReplicatedSend, SealedColumn } from "../../model/component.ts";
-import { comprehensionOf, sortOf, TOTAL_SIZE } from "../../model/comprehension.ts";
+import { comprehensionOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, termsWithin, type Term } from "../../model/term.ts";
+import { cellsRead, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
 import { dependsOnPartitioned, isEmpty, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
 import { faultyComparator, findSeals, withCurrentOrder, type Seal } from "./seals.ts";
@@ -17,8 +16,6 @@ import { faultyComparator, findSeals, withCurrentOrder, type Seal } from "./seal
 export type ReplyProblem =
   /** The reply is neither a list nor a count of entries. */
   | { readonly kind: "reply-aggregates" }
-  /** The reply lists entries, but the analysis cannot tell that each element depends on one entry only. */
-  | { readonly kind: "reply-unclear"; readonly why: Reason }
   /** The asker would see the order in which the partitions' entries are merged. */
   | { readonly kind: "reply-order"; readonly sortBlocker: Seal["sortBlocker"] }
   /** The text of an error may depend on partitioned state. */
@@ -60,12 +57,7 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
   function columnsOfChoice(term: Term, path: readonly string[]): readonly SealedColumn[] | Blocked {
     const refusal = { reason: { kind: "reply-aggregates" }, span: placeOf(term) } as const;
     const alternatives = alternativesOf(term, state);
-    if (alternatives === undefined) {
-      const parts =
-        sortOf(term) !== undefined || (term.kind === "pure" && term.name === ".length") ? termsWithin(term) : [];
-      const unclear = parts.filter((one) => one.kind === "opaque").find(({ input }) => input === undefined);
-      return unclear === undefined ? refusal : { ...refusal, reason: { kind: "reply-unclear", why: unclear.why } };
-    }
+    if (alternatives === undefined) return refusal;
     const constants = alternatives.filter((one) => !dependsOnPartitioned(one, state));
     const merges = alternatives.filter((one) => !constants.includes(one)).map((one) => columnsOf(one, path));
     const merge = merges.find((one) => "reason" in one) ?? merges[0] ?? refusal;

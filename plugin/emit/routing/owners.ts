@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import { lookUp } from "../../model/lookUp.ts";
 import { isPrimitiveType, parseType } from "../text/typeSyntax.ts";
-import { type Field, findColumn, findHandler, type Role } from "../../model/protocol.ts";
+import { type Field, findColumn, findHandler, mayBeMissing, type Role } from "../../model/protocol.ts";
 import { columnsOf, type Component, type Partitioning, type RoutingKey } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 import { largestNodes } from "../text/ranges.ts";
@@ -68,11 +68,21 @@ export function printOwner(
     (one, segment) =>
       one.kind === "column" &&
       levels[Number(one.path[0])]?.isStringified !== false &&
-      isRoutedByNumbers(role, partitioning, segment),
+      isRoutedBy("number", role, partitioning, segment),
   );
+  // A loan that adds the name "1" to a record asks for the owners of both "1" and 1, which must agree.
+  const isName = (position: string, segment: number): boolean =>
+    partitioning.replication?.borrowing !== undefined &&
+    levels[Number(position)]?.isStringified === true &&
+    levels[Number(position)]?.type === "string" &&
+    (owner[segment]?.kind === "applied" || isRoutedBy("string", role, partitioning, segment));
   const segments = owner.map((segment, i) =>
     printKeySegment(segment, {
-      column: ([position = "0"]) => (numbers[i] === true ? `Number(keys[${position}])` : `keys[${position}]`),
+      column: ([position = "0"]) => {
+        const key = `keys[${position}]`;
+        if (numbers[i] === true) return `Number(${key})`;
+        return isName(position, i) ? `String(${key})` : key;
+      },
       declared: names.declared,
     }),
   );
@@ -80,13 +90,21 @@ export function printOwner(
   return `(keys: readonly [${keys.join(", ")}]) => ${value}`;
 }
 
-function isRoutedByNumbers(role: Role, { keys }: Partitioning, segment: number): boolean {
+function isRoutedBy(
+  type: "number" | "string",
+  role: Role,
+  { keys, replication }: Partitioning,
+  segment: number,
+): boolean {
   const columns = Object.entries(keys).flatMap(([name, key]) => {
     const handler = findHandler(role, name);
     const column = key[segment];
-    return handler === undefined || column?.kind !== "column" ? [] : [findColumn(handler, column.path)];
+    if (handler === undefined || column?.kind !== "column") return [];
+    // The first element of a batch only suggests a partition.
+    const isBatch = lookUp(replication?.borrowing?.handlers, name) !== undefined && mayBeMissing(handler, column.path);
+    return isBatch ? [] : [findColumn(handler, column.path)];
   });
-  return columns.length > 0 && columns.every((column) => column?.gives === "number" && !column.optional);
+  return columns.length > 0 && columns.every((column) => column?.gives === type && !column.optional);
 }
 
 interface KeyLevel {

@@ -36,9 +36,12 @@ export function printShares(
   if (components.length === 1 && partitioning === undefined) return [];
   const print = (name: string, field: string): string =>
     `${printTableKey(name)}: ${printShare(role, partitioning, field, names)}`;
+  const merged = Object.keys(partitioning?.replication?.borrowing?.merges ?? {});
   const state = role.fields.flatMap(({ name, is }) => {
     if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
     if (partitioning?.isChecked === true) return Object.hasOwn(partitioning.positions, name) ? [print(name, name)] : [];
+    const shares = merged.filter((path) => path === name || path.startsWith(`${name}.`));
+    if (shares.length > 0) return shares.map((path) => `${printTableKey(path)}: "whole"`);
     const owner = findOwner(role, name, components);
     // No handler writes the field under this name, so it is a second name of state, whose own rule applies.
     if (owner === undefined)
@@ -77,9 +80,7 @@ export function printSinks(role: Role, component: Component, components: readonl
 }
 
 function printShare(role: Role, partitioning: Partitioning | undefined, name: string, names: RoutingNames): string {
-  const { lent = [], merges = {} } = partitioning?.replication?.borrowing ?? {};
-  const isMerged = Object.keys(merges).some((path) => path === name || path.startsWith(`${name}.`));
-  if (partitioning === undefined || lent.includes(name) || isMerged) return '"whole"';
+  if (partitioning === undefined || partitioning.replication?.borrowing?.lent.includes(name) === true) return '"whole"';
   const positions = lookUp(partitioning.positions, name);
   const field = findStateField(role, name);
   if (positions === undefined || field === undefined) return '"first"';
@@ -154,7 +155,10 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
       const isFree = component.partitioning === undefined && isOpaque(role, handler);
       return [
         handler.name,
-        [...sinksOf(handler).filter((field) => !Object.hasOwn(loan, field)), ...(isFree ? writable() : [])],
+        [
+          ...sinksOf(handler).filter((field) => !Object.keys(loan).some((path) => `${path}.`.startsWith(`${field}.`))),
+          ...(isFree ? writable() : []),
+        ],
       ] as const;
     }),
     ...[...new Set(component.forwards.map(({ name }) => name))].map((name) => {

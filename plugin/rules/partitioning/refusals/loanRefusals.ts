@@ -5,14 +5,16 @@ import { inferFootprint, stateFields, type StateAccess } from "../../../analysis
 import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
 import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
+import { checkReplicated } from "../../../analysis/replication/replicatedHandler.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Partitioning } from "../../../model/component.ts";
-import { findStateField, type Handler } from "../../../model/protocol.ts";
+import { findHandler, findStateField, type Handler } from "../../../model/protocol.ts";
 import { mayPause } from "../../../model/requestedPlan.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { Arrangement, Borrower } from "../arrangeLoans.ts";
 import { refuse, type Refusal } from "./refusal.ts";
+import { describeSortBlocker } from "./replicationRefusals.ts";
 
 type Obstacle = Pick<Refusal, "span" | "label" | "help"> & { readonly because: string };
 
@@ -135,16 +137,25 @@ function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangeme
   };
 }
 
-export function refuseOrder(step: PartitioningStep, { scans, partitioned }: Arrangement): readonly Diagnostic[] {
+export function refuseOrder(
+  step: PartitioningStep,
+  { scans, partitioned, division }: Arrangement,
+): readonly Diagnostic[] {
   return scans.flatMap(({ handler, cell: { field }, span }) => {
     const canGiveUp = partitioned.has(field) && findStateField(step.role, field)?.copying?.isMapOrSet === true;
     if (canGiveUp && step.order !== undefined) return [];
+    const code = findHandler(step.role, handler);
+    const reason = code && checkReplicated(code, division.state).blockers[0]?.reason;
+    const sortBlocker = reason?.kind === "reply-order" ? reason.sortBlocker : undefined;
     return refuse(step, {
-      code: "RVN361",
+      code: "RVN335",
       summary: `\`${handler}\` may observe the order of \`${field}\``,
       span,
       label: "this visits the entries in the order of their insertion",
-      scenario: ["two partitions each insert an entry, and neither knows which was first."],
+      scenario: [
+        "two partitions each insert an entry, and neither knows which was first.",
+        ...(sortBlocker ? [`${describeSortBlocker(sortBlocker, "the list").label}.`] : []),
+      ],
       help: canGiveUp
         ? `sort the entries by their keys, or add \`order: "any"\` to \`${step.component}\` if any order will do.`
         : 'sort the entries by their keys. `order: "any"` covers only a field that is itself a `Map` or a `Set`.',

@@ -2,17 +2,13 @@
 import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
-import { printReason, reasonParts, type ReasonKind } from "../../../model/reason.ts";
+import { reasonParts, type ReasonKind } from "../../../model/reason.ts";
 import { printTerm } from "../../../model/printTerm.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
 import { isWhole, shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
-import {
-  checkReplicated,
-  type ReplicationBlocker,
-  type ReplicationProblem,
-} from "../../../analysis/replication/replicatedHandler.ts";
+import { type ReplicationBlocker, type ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
@@ -114,6 +110,15 @@ export function refuseDivision(step: PartitioningStep, division: Division, block
   return refuse(step, { ...explainDivision(step, division, blocker), span: blocker.span });
 }
 
+const COMBINATIONS = {
+  "replica-from-entries": "this write to a replica depends on partitioned entries",
+  "not-a-union": "this is not a plain collection of entries",
+  "reply-aggregates": "the reply depends on these entries, and is neither a list nor a count of them",
+  "sent-by-entries": "this send may depend on several entries at once",
+  "two-ways": "another send of this message depends on the entries in another way",
+  input: "this differs between partitions",
+} as const;
+
 function explainReplication(
   step: PartitioningStep,
   division: Division,
@@ -135,11 +140,6 @@ function explainReplication(
           help: `split \`${handler}\` into a handler for the single entry and one for the whole collection.`,
         };
       const replica = `\`${reason.write.cell.field}\``;
-      const writers = division.replicated
-        .filter((one) =>
-          checkReplicated(one, division.state).blockers.every(({ reason: other }) => other.kind !== "keyed"),
-        )
-        .map(({ name }) => name);
       return {
         code: "RVN330",
         summary: `\`${handler}\` uses one key but also writes ${replica}`,
@@ -148,57 +148,21 @@ function explainReplication(
         scenario: [
           `if \`${handler}\` changed ${replica} on its own partition only, the others would keep the old value. Running it on all partitions would defeat the partitioning.`,
         ],
-        help:
-          reason.write.write === "increment"
-            ? `count per key, or, if ${replica} is a statistic, report it through a \`sink\` such as a metric instead of returning or sending it.`
-            : `keep ${replica} per key, or write it only in handlers that use no single entry, such as ${names(writers, "or")}. In \`${handler}\`, compare with it and reject the message instead of updating it.`,
+        help: `keep ${replica} per key. Or, if this write is rare, name \`${handler}\` in \`borrows\`, and Riven pauses all partitions for it or says why it cannot.`,
       };
     }
-    case "replica-from-entries": {
-      const replica = reason.effect.kind === "write" ? `\`${reason.effect.cell.field}\`` : "this state";
-      return {
-        code: "RVN331",
-        summary: `the replicas of ${replica} would diverge`,
-        label: "this write depends on partitioned entries",
-        scenario: [everywhere, `each partition has different entries, so each would compute a different ${replica}.`],
-        help: `compute ${replica} only from the message and from other state without keys.`,
-      };
-    }
-    case "not-a-union": {
-      const { effect, column: path = [] } = reason;
-      const column = path.length === 0 ? "the payload" : `\`${path.join(".")}\``;
-      return {
-        code: "RVN332",
-        summary: `\`${effect.message}\` aggregates entries of all partitions`,
-        label: `${column} is not a plain collection of entries`,
-        scenario: [
-          everywhere,
-          `each partition would compute ${column} from its own entries, and Riven can merge such results only by taking their union.`,
-        ],
-        help: `send the entries themselves, such as \`[...entries.values()]\`, and let ${names(effect.roles, "or")} compute the result.`,
-      };
-    }
+    case "replica-from-entries":
+    case "not-a-union":
     case "reply-aggregates":
+    case "sent-by-entries":
+    case "two-ways":
+    case "input":
       return {
         code: "RVN332",
-        summary: `the reply of \`${handler}\` aggregates entries of all partitions`,
-        label: "the reply depends on these entries, and Riven does not recognise it as a list or a count of them",
-        scenario: [
-          everywhere,
-          "each partition would answer from its own entries, and Riven can merge only sorted lists and counts.",
-        ],
-        help: "return the matching entries, sorted by their keys, and let the caller choose or compute the result. Build the list with one `filter`, or with one `push` in one loop, and sort it last. To count entries, return a `size`, the `length` of a filtered list, a variable that counts from 0, or a sum or difference of those.",
-      };
-    case "reply-unclear":
-      return {
-        code: "RVN332",
-        summary: `\`${handler}\` may not treat each entry independently`,
-        label: `the list of these entries depends on ${printReason(reason.why)}`,
-        scenario: [
-          everywhere,
-          "if an element depended on another entry, a partition without that entry would return another result.",
-        ],
-        help: "build the list with one `filter` that tests only its own entry and the message, and use no index and no variable of an earlier iteration. If a `map` computes the elements, return the stored values instead, and let the caller compute the rest.",
+        summary: `\`${handler}\` cannot run on each partition separately`,
+        label: COMBINATIONS[reason.kind],
+        scenario: [everywhere, "each partition would reach a result of its own, whereas the original node has one."],
+        help: `treat each entry independently. Or name \`${handler}\` in \`borrows\`, and Riven runs it on the coordinator or says why it cannot.`,
       };
     case "reply-order": {
       const blocker = reason.sortBlocker && describeSortBlocker(reason.sortBlocker, "the list");
@@ -234,43 +198,6 @@ function explainReplication(
           "a partition that repeats the handler after a crash would keep this timer, which the original node has lost.",
         ],
         help: `remove \`async\` and \`await\` from \`${handler}\` and the functions that it calls, since it waits for nothing.`,
-      };
-    case "sent-by-entries": {
-      const { message } = reason.effect;
-      return {
-        code: "RVN333",
-        summary: `sending \`${message}\` depends on entries of all partitions`,
-        label: "this send depends on several entries at once",
-        scenario: [
-          everywhere,
-          `each partition would decide from its own entries, so one could send \`${message}\` while another does not. The original node decides once.`,
-        ],
-        help: `send \`${message}\` regardless of the entries, or send one message per entry from a loop over all entries.`,
-      };
-    }
-    case "unclear-entry":
-      return {
-        code: reason.effect.kind === "send" ? "RVN333" : "RVN334",
-        summary: `\`${handler}\` may not treat each entry independently`,
-        label: "Riven cannot show that this depends only on the current entry",
-        ...(isSameSpan(reason.value, reason.effect.span)
-          ? {
-              scenario: [
-                everywhere,
-                "Riven cannot follow how a part of this value is built, as for a copy that is made under a condition.",
-              ],
-              help: "use only the current entry, and pass its stored values as they are. A message is a copy anyway.",
-            }
-          : {
-              related: [
-                { message: "the result of this code counts as depending on other entries", span: reason.value },
-              ],
-              scenario: [
-                everywhere,
-                "the variables that one loop changes count as depending on each other, and on whether it has ended early.",
-              ],
-              help: "use only the current entry, and do not leave the loop early. Count outside an inner loop, as in `n += list.filter(…).length`.",
-            }),
       };
     case "other-entry":
       if (reason.effect.kind === "write" && reason.effect.operation === "set" && isWhole(reason.effect.cell))
@@ -313,17 +240,6 @@ function explainReplication(
         help: `move this statement to a handler that runs on one partition, or keep \`${handler}\` in an unpartitioned component.`,
       };
     }
-    case "input":
-      return {
-        code: "RVN331",
-        summary: `each partition would call \`${reason.input.name}()\` in \`${handler}\``,
-        label: "this differs between partitions",
-        scenario: [everywhere, "each partition would act on another value, whereas the original node has only one."],
-        help:
-          reason.input.source === "clock"
-            ? "use `Date.now()`, which the coordinator reads once for all partitions."
-            : "let the sender put the value in the message, or handle each entry in an activation of its own, such as a timer per key.",
-      };
     case "fifo":
       return {
         code: "RVN312",
@@ -335,20 +251,6 @@ function explainReplication(
         ],
         help: `remove \`@Fifo\` if the order does not matter, or keep \`${handler}\` in an unpartitioned component.`,
       };
-    case "two-ways": {
-      const { message } = reason.effect;
-      return {
-        code: "RVN339",
-        summary: `\`${handler}\` sends \`${message}\` in two incompatible ways`,
-        label: "this send depends on the entries in one way",
-        related: [{ message: "this send depends on them in another way, or not at all", span: reason.other.span }],
-        scenario: [
-          everywhere,
-          `Riven decides per message name whether one partition sends it, each sends its own, or all send fragments to be merged. Any choice would duplicate or lose some \`${message}\` messages.`,
-        ],
-        help: "give the two messages different names.",
-      };
-    }
   }
 }
 
@@ -544,7 +446,7 @@ function sortByKey(column: string): string {
   return `include the key of each entry in ${column}, and sort by it last: \`a.key - b.key\` for numbers, or \`a.key < b.key ? -1 : 1\` for strings (\`localeCompare\` has ties).`;
 }
 
-function describeSortBlocker(
+export function describeSortBlocker(
   sortBlocker: NonNullable<Seal["sortBlocker"]>,
   column: string,
 ): { readonly label: string; readonly help?: string } {

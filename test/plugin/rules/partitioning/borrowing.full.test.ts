@@ -127,6 +127,15 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     ),
     ANY_ORDER,
   ],
+  [
+    "rows in a record",
+    ROWS,
+    "String(keys[0])",
+    ["rows = new Map<string, string>()", "rows: Record<string, string> = {}"],
+    ["rows.get(m.key)", "rows[m.key]"],
+    [/rows.set\((.*), (.*)\)/g, "rows[$1] = $2"],
+    member('@On() seed(): void { this.rows["1"] = this.rows["2"] = "one"; }'),
+  ],
   ["a durable broker", BROKER, 'ordered: ["topics"]', ...DURABLE],
   [
     "topics of a class",
@@ -218,16 +227,16 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   [
     "a sum of fractions",
     ACCEPTOR,
-    "RVN361",
+    "RVN335",
     [LAST, "let sum = 0; for (const slot of this.votes.keys()) sum += slot; return sum;"],
   ],
-  ["a sort with ties", ACCEPTOR, "RVN361", ["a.slot - b.slot", "a.ballot - b.ballot"]],
-  ["a sweep that stops at a size", ACCEPTOR, "RVN361", ["slot < m.below", "this.votes.size > m.below"]],
-  ["a sweep of other entries", ACCEPTOR, "RVN361", ["delete(slot)", "delete(slot + 1)"]],
+  ["a sort with ties", ACCEPTOR, "RVN335", ["a.slot - b.slot", "a.ballot - b.ballot"]],
+  ["a sweep that stops at a size", ACCEPTOR, "RVN335", ["slot < m.below", "this.votes.size > m.below"]],
+  ["a sweep of other entries", ACCEPTOR, "RVN335", ["delete(slot)", "delete(slot + 1)"]],
   [
     "an error that names an entry",
     ACCEPTOR,
-    "RVN361",
+    "RVN335",
     [LAST, "for (const slot of this.votes.keys()) if (slot > 0) throw new Error(String(slot)); return 0;"],
   ],
   [
@@ -271,13 +280,13 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     "would pause",
     [INDEX, "this.bySession.set(m.session, new Set([m.name]));"],
   ],
-  ["the order within a group", LOCKS, "RVN361", ANY_ORDER, [".sort()", ""]],
+  ["the order within a group", LOCKS, "RVN335", ANY_ORDER, [".sort()", ""]],
 ])("refuses %s", (_, fixture, error, ...edits) => {
   expect(build(fixture, [...edits, option("borrows: []")]).errors).toContain(error);
 });
 
 it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
-  ["the oldest entry", ROWS, "RVN361", member("@Ask() oldest(): string { return [...this.rows.keys()].join(); }")],
+  ["the oldest entry", ROWS, "RVN335", member("@Ask() oldest(): string { return [...this.rows.keys()].join(); }")],
   [
     "one object under two keys",
     BROKER,

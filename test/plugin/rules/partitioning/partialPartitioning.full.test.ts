@@ -100,13 +100,13 @@ describe("seals", () => {
     ["from.map({ all: new Map([...this.log].sort((a, b) => (a[0] % 2) - (b[0] % 2))) });", "RVN335"],
     ["from.keys({ slots: [...this.log.values()].map((e, i) => i) });", "RVN332"],
     ["if (this.log.has(3)) from.no({ ballot: 1 });", "RVN30"],
-    ["if (this.log.size > 3) from.no({ ballot: 1 });", "RVN333"],
+    ["if (this.log.size > 3) from.no({ ballot: 1 });", "RVN332"],
     ["let n = 0; for (const _ of this.log) n = 7; from.no({ ballot: n });", "RVN33"],
     ["const r = { ballot: 0 }; for (const _ of this.log) r.ballot = 5; from.no(r);", "RVN332"],
     ["for (const slot of this.log.keys()) { if (slot > 3) break; this.log.delete(slot); }", "RVN334"],
     ["for (const slot of [...this.log.keys()]) this.log.delete(slot - 1);", "RVN334"],
     ["for (const slot of this.log.keys()) this.log.delete(slot - 1);", "RVN301"],
-    ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN331"],
+    ["for (const slot of this.log.keys()) this.ballot = slot;", "RVN332"],
   ])("refuses %s", (prepare, code) => {
     const diagnostics = refused(acceptor(prepare));
     expect(diagnostics.length).toBeGreaterThan(0);
@@ -124,7 +124,7 @@ it("sends one message per entry from the owning partition, and deletes entries b
 });
 
 it("refuses a message that is sent both once and per entry", () => {
-  expect(refused(acceptor("for (const e of this.log.values()) from.no({ ballot: e.ballot });"))[0]).toContain("RVN339");
+  expect(refused(acceptor("for (const e of this.log.values()) from.no({ ballot: e.ballot });"))[0]).toContain("RVN332");
 });
 
 it("refuses the textbook acceptor, which raises its ballot in a keyed handler", () => {

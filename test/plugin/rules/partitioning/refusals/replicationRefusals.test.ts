@@ -54,8 +54,7 @@ it.each<[string, ReplicationProblem, string, string]>([
     "RVN337",
     "because it uses a whole collection",
   ],
-  ["trim", { kind: "not-a-union", effect: SEND, column: [] }, "RVN332", "the payload is not a plain collection"],
-  ["trim", { kind: "not-a-union", effect: SEND, column: ["a", "b"] }, "RVN332", "`a.b` is not a plain collection"],
+  ["trim", { kind: "not-a-union", effect: SEND }, "RVN332", "is not a plain collection"],
   ["trim", { kind: "timer", effect: ARM }, "RVN338", "must happen once"],
 ])("explains why `%s` cannot be replicated: %j", (name, reason, code, text) => {
   const refusal = refuseReplication(partitioningStep(node), division(raise, trim), { handler: name, span, reason });

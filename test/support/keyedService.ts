@@ -26,7 +26,7 @@ ${top}
     "riven.plan.ts": `
 import { plan } from "riven";
 import { Service } from "./protocol.ts";
-export default plan(Service, { main: { by: "k", into: 2 } });`,
+export default plan(Service, { main: { by: "k", into: 2, borrows: false } });`,
   };
 }
 

@@ -4,7 +4,7 @@ import { codesOf, expectCaught } from "../../../support/serverFixture.ts";
 
 afterAll(removeScratchFolder);
 
-const BY_ID = '{ main: { by: "id", into: 3 } }';
+const BY_ID = '{ main: { by: "id", into: 3, borrows: false } }';
 
 it.each([
   ['console.warn("first");', []],

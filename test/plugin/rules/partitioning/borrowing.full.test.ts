@@ -134,7 +134,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     ["rows = new Map<string, string>()", "rows: Record<string, string> = {}"],
     ["rows.get(m.key)", "rows[m.key]"],
     [/rows.set\((.*), (.*)\)/g, "rows[$1] = $2"],
-    member('@On() seed(): void { this.rows["1"] = this.rows["2"] = "one"; }'),
+    member('@Ask() seed(): void { this.rows["1"] = this.rows["2"] = "one"; }'),
   ],
   ["a durable broker", BROKER, 'ordered: ["topics"]', ...DURABLE],
   [

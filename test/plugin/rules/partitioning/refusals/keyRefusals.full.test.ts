@@ -18,7 +18,10 @@ export const tag = injective((text: string): string => "x" + text);
 }`;
 
 function refuse(body: string, by: string): Diagnostic {
-  const [diagnostic] = applySource(node(body), `plan(Node, { node: { by: ${by}, into: 3 } })`).diagnostics;
+  const [diagnostic] = applySource(
+    node(body),
+    `plan(Node, { node: { by: ${by}, into: 3, borrows: false } })`,
+  ).diagnostics;
   if (diagnostic === undefined) throw new Error("The plan was accepted.");
   return diagnostic;
 }
@@ -102,7 +105,10 @@ it("names the handler that reads the key from state before it forwards", () => {
     this.steps.set(this.jobs.get(m.worker) ?? "sweeping", 1);
   }
 }`;
-  const { diagnostics } = applySource(source, `plan(Foreman, { ledger: { moves: ["steps"], into: 2 } })`);
+  const { diagnostics } = applySource(
+    source,
+    `plan(Foreman, { ledger: { moves: ["steps"], into: 2, borrows: false } })`,
+  );
   const forwarded = diagnostics.find(({ code }) => code === "RVN307");
   expect(forwarded?.message).toBe("cannot partition `ledger`: `report` reads the key from state");
 });
@@ -129,7 +135,7 @@ it.each(['by: "id", ', ""])("blames the handler that replaces a collection, and 
       @On() async copy(m: { id: string }): Promise<void> { this.counts[m.id] = (await this.counts[m.id]) ?? 0; }
       @On() reset(): void { this.counts = { a: 1 }; }
     }`,
-    `plan(Node, { node: { ${by}into: 3 } })`,
+    `plan(Node, { node: { ${by}into: 3, borrows: false } })`,
   );
   expect(diagnostics[0]?.message).toContain("`reset` writes all of `counts`");
   expect(diagnostics[0]?.help).toContain("instead of assigning");
@@ -145,7 +151,7 @@ describe("a request that uses a whole collection", () => {
         @Ask() put(m: { id: number; n: number }): void { this.store.set(m.id, m.n); }
         ${handler}
       }`,
-      'plan(Node, { node: { by: "id", into: 3 } })',
+      'plan(Node, { node: { by: "id", into: 3, borrows: false } })',
     ).diagnostics;
 
   it.each(["this.store.clear();", SWEEP])("is accepted if it runs %s", (code) => {
@@ -178,7 +184,7 @@ it.each([
       @On() put(m: { id: string; n: number }): void { this.counts.put(m.id, m.n); }
       @Every(9) sweep(): void { this.counts.sweep(); }
     }`,
-    'plan(Node, { node: { by: "id", into: 3 } })',
+    'plan(Node, { node: { by: "id", into: 3, borrows: false } })',
   );
   expect(diagnostics).toEqual([]);
   expect(rewrite.roles[0]?.components[0]?.partitioning?.replication?.startsEmpty).toEqual(assumed);

@@ -10,7 +10,7 @@ import type { Span } from "../../model/span.ts";
 import { isEmptyCollection, isOfModule, type HeapObject } from "../domain/heap.ts";
 import type { Closure } from "../domain/values.ts";
 import { directUses } from "../ir/directUses.ts";
-import { PRIVATE_MEMBER, type Slot } from "../ir/ir.ts";
+import { isUnnamedField, type Slot } from "../ir/ir.ts";
 import { isAssignable, librariesOf, untranslatedUses } from "../ir/uses.ts";
 import { canonicalName, findRow } from "../library/table.ts";
 import type { World } from "../memory/activation.ts";
@@ -76,8 +76,8 @@ function whyUnwatched(object: HeapObject, freezable: ReadonlySet<HeapObject>): R
     return hasState(object) && !isImmutable
       ? { what: "an object that cannot be frozen", fix: MAKE_A_FIELD }
       : undefined;
-  return [...properties.keys()].some((name) => name.includes(PRIVATE_MEMBER))
-    ? { what: "a `#` member of the role or of its initial state", fix: "use the `private` modifier" }
+  return [...properties.keys()].some(isUnnamedField)
+    ? { what: "a `#` field of an initial object", fix: "use the `private` modifier" }
     : undefined;
 }
 

@@ -4,7 +4,7 @@ import type { Span } from "../../model/span.ts";
 import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
 import { isWritten, mayBeConstant, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
-import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
+import { isUnnamedField, LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
 import { capturedBy, heldWithoutPath, localPrototypes, usableFrom } from "../memory/helpers.ts";
 import { unencodable } from "../memory/observe.ts";
@@ -75,12 +75,12 @@ export function initialAliases({ root }: Instance): ReadonlyMap<string, string> 
   return new Map(pairs);
 }
 
-/** Finds the `#` members of the role and its state. Their cells have no names that the runtime would know. */
+/** Finds the `#` members whose cells have no names that the runtime would know. */
 export function privateMembers(instance: Instance, span: Span): readonly OpaqueConstruct[] {
   const hasPrivate = ({ kind, properties }: HeapObject): boolean =>
     kind === "record" && [...properties.keys()].some((name) => name.includes(PRIVATE_MEMBER));
-  if (instance.root !== undefined && hasPrivate(instance.root))
-    return [{ why: { what: "a `#` member of the role", fix: "use the `private` modifier" }, span }];
+  if ([...(instance.root?.properties.keys() ?? [])].some(isUnnamedField))
+    return [{ why: { what: "a `#` field of a role with a base class", fix: "use the `private` modifier" }, span }];
   return [...objectsByField(instance)]
     .filter(([, objects]) => objects.some(hasPrivate))
     .map(([field]) => ({

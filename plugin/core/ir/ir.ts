@@ -143,6 +143,11 @@ type Memory =
 /** Separates the name of a private member from the place of its class, in its key. */
 export const PRIVATE_MEMBER = "\ud800";
 
+/** Tests for the key of a `#` field that has no name at run time. The key `#` only marks a class with such methods. */
+export function isUnnamedField(key: string): boolean {
+  return key.indexOf(PRIVATE_MEMBER) > "#".length;
+}
+
 /**
  * Ends the key of a private member whose class may be evaluated several times. Each evaluation has its own member, but
  * all share the key.

@@ -38,12 +38,18 @@ export interface Desugared extends Program {
  * one that has not run yet; `modules` then lists each file twice, first with only its hoisted declarations.
  *
  * @param root The absolute path of the project, to which the files of spans are relative.
+ * @param roles The classes of the roles and components.
  */
-export function desugarProgram(program: ts.Program, entries: readonly ts.SourceFile[], root: string): Desugared {
+export function desugarProgram(
+  program: ts.Program,
+  entries: readonly ts.SourceFile[],
+  root: string,
+  roles: readonly ts.Node[] = [],
+): Desugared {
   const pathOf = memoize((file: ts.SourceFile) => relativePath(root, file.fileName));
   const bindings = new Bindings(program, pathOf, false);
   const nodes = new Map<Span, ts.Node>();
-  const unit = createUnit(bindings, nodes);
+  const unit = createUnit(bindings, nodes, roles);
   const { files, cyclic } = evaluationOrder(program, entries);
   const linked = cyclic ? files : [];
   const module = memoize((file: ts.SourceFile) =>
@@ -86,8 +92,9 @@ function topLevel(unit: Unit, node: ts.Node, build: (b: Builder) => Built): Code
   };
 }
 
-function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>): Unit {
+function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>, roles: readonly ts.Node[] = []): Unit {
   const unit: Unit = {
+    roles,
     bindings,
     mentions: new Mentions(bindings),
     expression,

@@ -77,12 +77,26 @@ export function isSuper(node: ts.Node): boolean {
 
 export function accessKey(b: Builder, node: Access): Temp {
   if (ts.isElementAccessExpression(node)) return b.value(node.argumentExpression);
-  return b.constant(node.name, ts.isPrivateIdentifier(node.name) ? privateKey(node.name) : node.name.text);
+  return b.constant(node.name, ts.isPrivateIdentifier(node.name) ? memberKey(b, node.name) : node.name.text);
+}
+
+/**
+ * A `#` field of a role has the name under which the runtime knows it, such as `#count`. Without a base class, no other
+ * member of the role has that key.
+ */
+function memberKey({ unit }: Builder, name: ts.PrivateIdentifier): string {
+  const member = privateMember(name);
+  const owner =
+    member !== undefined && ts.isPropertyDeclaration(member) && !isStatic(member) ? member.parent : undefined;
+  return owner !== undefined && unit.roles.includes(owner) && baseOf(owner) === undefined
+    ? name.text
+    : privateKey(name);
 }
 
 /** Evaluates the name of a property in a literal, class or pattern. */
 export function propertyKey(b: Builder, name: ts.PropertyName): Temp {
   if (ts.isComputedPropertyName(name)) return b.value(name.expression);
+  if (ts.isPrivateIdentifier(name)) return b.constant(name, memberKey(b, name));
   return b.constant(name, ts.isNumericLiteral(name) ? Number(name.text) : literalKey(name));
 }
 

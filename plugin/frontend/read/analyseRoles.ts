@@ -159,14 +159,21 @@ export function analyseClasses(
     ...open.sources,
     ...(open.plan === undefined ? [] : [open.plan]),
   ];
-  const desugared = desugarProgram(program, [...new Set(files.map((file) => file.compilerNode))], root);
+  const desugared = desugarProgram(
+    program,
+    [...new Set(files.map((file) => file.compilerNode))],
+    root,
+    subjects.map(({ node }) => node.compilerNode),
+  );
   const own = classesOf(open);
   const { describe, definitions } = createTypeDescriber(checker, own);
   const roles = roleDeclarations(open.sources);
   const externals = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
   const sole = roles.length === externals.size + 1 ? roles.find(({ external }) => !external) : undefined;
   const memberType = (owner: ts.ClassDeclaration, name: string): ts.Type | undefined => {
-    const symbol = checker.getTypeAtLocation(owner).getProperty(name);
+    const type = checker.getTypeAtLocation(owner);
+    // The checker files a `#` member under an internal name.
+    const symbol = type.getProperty(name) ?? type.getProperties().find((member) => member.name === name);
     return symbol && checker.getTypeOfSymbol(symbol);
   };
   const payloadOf = (owner: ClassDeclaration, name: string): Schema | undefined =>

@@ -52,7 +52,7 @@ import type { OwnershipError } from "./ownershipError.ts";
 import { protectBuiltIns } from "./builtIns.ts";
 import { NodeReference, References } from "../system/references.ts";
 import { parseRequest, printRequest, type Outcome } from "../system/replies.ts";
-import { locateField } from "../routing/fieldPaths.ts";
+import { locateField, memberOf } from "../routing/fieldPaths.ts";
 import { shareOf } from "../routing/shares.ts";
 import { messageOf } from "../routing/variants.ts";
 import { InitialTimers } from "../scope/initialTimers.ts";
@@ -60,6 +60,7 @@ import { machineInputs } from "../scope/inputs.ts";
 import { freezeConstants } from "../constants/freezeConstants.ts";
 import { requireLoader } from "../scope/requireLoader.ts";
 import { drawTestsOf } from "../scope/drawnKeys.ts";
+import { requirePrivateFields } from "../state/hiddenProperties.ts";
 
 export type { ActivationFailure, ComponentHostOptions, DeadLetter, HostCounters, HostTimer } from "./hostOptions.ts";
 
@@ -476,6 +477,10 @@ export class ComponentHost {
         return this.#oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
       },
     });
+    requirePrivateFields(
+      object,
+      [...Object.keys(route?.state ?? {}), ...(route?.replicates ?? []), ...(route?.lent ?? [])].map(memberOf),
+    );
     if (route?.state !== undefined) requireSameInitialState(this.instance.node, object, route.mayDiffer ?? []);
     for (const [field, merge] of Object.entries(route?.merges ?? {})) {
       const place = locateField(object, field);

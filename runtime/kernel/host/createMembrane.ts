@@ -28,7 +28,7 @@ import { rawOf, viewOf } from "../state/membraneViews.ts";
 import { mayCapture, shareContainers, walkReferences } from "../state/walkReferences.ts";
 import { memberOf, partOf } from "../routing/fieldPaths.ts";
 import { hasFixedProperty } from "../state/trackedRecord.ts";
-import { refuseNativePrivates } from "../state/hiddenProperties.ts";
+import { isPrivateField, refuseNativePrivates } from "../state/hiddenProperties.ts";
 import { ENTRIES } from "../../../decorators/ambient.ts";
 
 export interface MembraneOptions {
@@ -78,7 +78,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   for (const [name, { value, writable, enumerable, configurable }] of Object.entries(
     Object.getOwnPropertyDescriptors(instance),
   ))
-    if (writable === true && enumerable === true && configurable === true)
+    if (writable === true && (enumerable === true || isPrivateField(name)) && configurable === true)
       installDormantField(instance, name, value, tracker);
   // Durable fields without an initialiser, when a class was compiled without `useDefineForClassFields`.
   for (const name of durable?.state.missing ?? []) {

@@ -14,7 +14,7 @@ import { isBound } from "../../../decorators/binding.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { define, type RawRecord } from "../state/trackedRecord.ts";
-import { stateKeys } from "../state/hiddenProperties.ts";
+import { forwardPrivateFields, isHidden, stateKeys } from "../state/hiddenProperties.ts";
 
 /** @param slots The instance's state fields. */
 export function inspectState(instance: object, slots: ReadonlyMap<string, FieldSlot>, id: string): object {
@@ -32,6 +32,8 @@ export function inspectState(instance: object, slots: ReadonlyMap<string, FieldS
       const get = (): never =>
         refuse(`${className}.${name} is a function in a field. Invariants can call only methods.`);
       Object.defineProperty(view, name, { get, set });
+    } else if (isHidden(instance, name)) {
+      Object.defineProperty(view, name, { value: forwardPrivateFields(held as object, view) });
     } else {
       Object.defineProperty(view, name, { enumerable: true, get: () => held, set });
     }

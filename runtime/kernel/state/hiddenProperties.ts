@@ -1,6 +1,7 @@
 /** The properties in which the loader exposes `#` fields and entries; see tools/loader/binding/exposeState.ts. */
-import { ambient, HIDDEN } from "../../../decorators/ambient.ts";
+import { ambient, ENTRIES, HIDDEN } from "../../../decorators/ambient.ts";
 import { classOf } from "../wire/codec/plainData.ts";
+import { BOUND } from "../../../decorators/binding.ts";
 
 export function isHidden(object: object, name: string): boolean {
   return name.startsWith(HIDDEN) && classOf(object) !== undefined;
@@ -10,7 +11,51 @@ export function isHidden(object: object, name: string): boolean {
 export function stateKeys(object: object): readonly string[] {
   if (Array.isArray(object) || classOf(object) === undefined) return Object.keys(object);
   return Object.getOwnPropertyNames(object).filter(
-    (name) => name.startsWith(HIDDEN) || Object.prototype.propertyIsEnumerable.call(object, name),
+    (name) => name.startsWith("#") || Object.prototype.propertyIsEnumerable.call(object, name),
+  );
+}
+
+/**
+ * Moves the `#` fields of a role out of their record, so that each is a field of its own, with a name such as `#count`.
+ * If several of its classes have such fields, the names may collide, and the compiler treats the role as opaque.
+ */
+export function separatePrivateFields(role: object): void {
+  const records = Object.getOwnPropertyNames(role).filter((name) => isHidden(role, name) && name !== ENTRIES);
+  const [key] = records;
+  if (key === undefined || records.length > 1) return;
+  const record = Reflect.get(role, key) as object;
+  for (const [slot, value] of Object.entries<unknown>({ ...record }))
+    Object.defineProperty(role, fieldOfSlot(slot), { value, writable: true, configurable: true });
+  Reflect.set(role, key, forwardPrivateFields(record, role));
+}
+
+/** Returns a record whose slots stand for the separate fields of an owner. */
+export function forwardPrivateFields(record: object, owner: object): object {
+  const fields = owner as Record<string, unknown>;
+  const forwarding = { [BOUND]: true };
+  for (const slot of Object.keys(record)) {
+    const name = fieldOfSlot(slot);
+    const set = (value: unknown): unknown => (fields[name] = value);
+    Object.defineProperty(forwarding, slot, { enumerable: true, get: () => fields[name], set });
+  }
+  return forwarding;
+}
+
+function fieldOfSlot(slot: string): string {
+  return `#${slot.slice(1)}`;
+}
+
+export function isPrivateField(name: string): boolean {
+  return name.startsWith("#") && !name.startsWith(HIDDEN);
+}
+
+/** @throws Error when a rewrite relies on a `#` field that the runtime cannot see. */
+export function requirePrivateFields(component: object, fields: readonly string[]): void {
+  const hidden = fields.find((name) => isPrivateField(name) && !Object.hasOwn(component, name));
+  if (hidden === undefined) return;
+  throw new Error(
+    `The rewrite needs the field ${hidden} of ${component.constructor.name}, which the runtime cannot see. ` +
+      "Load its module through Riven's loader, or use the private modifier.",
   );
 }
 

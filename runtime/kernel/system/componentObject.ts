@@ -14,6 +14,7 @@ import { isDate } from "../wire/codec/dates.ts";
 import { isCopyable } from "../schema/isCopyable.ts";
 import { rawOf } from "../state/membraneViews.ts";
 import { dataEntries, walkReferences } from "../state/walkReferences.ts";
+import { separatePrivateFields } from "../state/hiddenProperties.ts";
 
 export type Method = (this: object, payload?: unknown, from?: NodeReference) => unknown;
 
@@ -82,7 +83,9 @@ export function constructComponent(
     copyTree(value, [], [], { className, instances, holders, isSharedAt: (path) => isSharedAt(i, path) }),
   );
   const object = new constructor(...copies);
-  if (!isExternal) refuseDurableHelpers(object, componentClass);
+  if (isExternal) return object;
+  separatePrivateFields(object);
+  refuseDurableHelpers(object, componentClass);
   return object;
 }
 

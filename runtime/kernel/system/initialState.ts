@@ -8,6 +8,7 @@ import { ownProperty } from "../../../decorators/constants.ts";
 import { digestsOf, findDifference, type StartingValue } from "../constants/digests.ts";
 import { isObject } from "../constants/moduleConstant.ts";
 import { printLogical, type DeployedNode } from "../wire/address.ts";
+import { stateKeys } from "../state/hiddenProperties.ts";
 
 /** For each node, the digests of each field in the first instance of this process that had the field. */
 const firstStates = new WeakMap<DeployedNode, Map<string, readonly StartingValue[]>>();
@@ -24,7 +25,7 @@ export function requireSameInitialState(node: DeployedNode, component: object, m
   // A helper may refer back to its component, and each host has references, timers and promises of its own.
   const isExempt = (value: unknown): boolean =>
     isObject(value) && (value === component || isBound(value) || OPAQUE in value);
-  for (const field of Object.keys(component).filter((name) => !mayDiffer.includes(name))) {
+  for (const field of stateKeys(component).filter((name) => !mayDiffer.includes(name))) {
     const nameOf = (path: readonly string[]): string =>
       `the initial value of ${[field, ...path].join(".")} in ${printLogical(node)}`;
     const digests = digestsOf(ownProperty(component, field)?.value, nameOf, isExempt);

@@ -23,8 +23,6 @@ const codesOf = (...args: Parameters<typeof check>): string[] => check(...args).
 
 it.each([
   ["static readonly #limit = 3;", "return Server.#limit;"],
-  ["#n = 0;", "return ++this.#n;"],
-  ["#size(): number { return 1; }", "return this.#size();"],
   ["@Durable() private readonly count = new Count();", "return this.count.next();"],
   ["constructor(private readonly count: Count) {}", "return this.count.next();"],
   ["@Durable() private readonly counts = new Map<string, Count>();", "return this.counts.get(m.id)?.next();"],

@@ -132,7 +132,7 @@ export function exposeState(paths: readonly Path[], edits: Edits): StatePass {
     const owner = maps.get(variable);
     if (owner === undefined || !classes.has(owner)) return;
     // The variable for `#count` is `_count` under esbuild, and `_Counter_count` under TypeScript.
-    const name = variable.replace(`_${(owner.node as Class).id?.name ?? ""}_`, "_");
+    const name = withoutNumber(variable, maps).replace(`_${(owner.node as Class).id?.name ?? ""}_`, "_");
     edits.wrap(path, `$riven().privateMap(() => ${recordOf(owner)}, "${slotOf(name)}", `, ")");
   }
 
@@ -146,6 +146,14 @@ export function exposeState(paths: readonly Path[], edits: Edits): StatePass {
     },
     finish: () => [...classes].map((owner) => `var ${recordOf(owner)};`).join(""),
   };
+}
+
+/** If two classes of a module have a `#count`, esbuild names their variables `_count` and `_count2`. */
+function withoutNumber(variable: string, maps: ReturnType<typeof findPrivateMaps>): string {
+  const stemOf = (name = ""): string => name.replace(/\d+$/, "");
+  const stem = stemOf(variable);
+  const alike = [...maps].filter(([name, owner]) => owner === maps.get(variable) && stemOf(name) === stem);
+  return maps.has(stem) && alike.length === 1 ? stem : variable;
 }
 
 /** Names a field in its record. The prefix keeps `#toString` apart from what the record inherits. */

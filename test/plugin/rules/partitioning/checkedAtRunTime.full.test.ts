@@ -80,7 +80,12 @@ it.each<Case>([
   ["a module's closure", "return next();", "", `${COUNTER} const next = counter();`],
   ["a field's closure", "return this.next();", "private readonly next = counter();", COUNTER],
   ["a captured list", "return this.add();", "private readonly add = ((all: number[]) => () => all.push(1))([]);"],
-  ["a `#` field", "return ++this.#n;", "#n = 0;"],
+  [
+    "a helper's `#` field",
+    "return this.ids.next();",
+    "private readonly ids = new Ids();",
+    "class Ids { #n = 0; next() { return ++this.#n; } }",
+  ],
   [
     "a constant's `#` field",
     "return ids.next();",
@@ -119,6 +124,7 @@ const ATTACKS = [
   "void [...this.counts];",
   "void structuredClone(this.counts);",
   "this.total++;",
+  "this.#hidden++;",
   "this.options.tags.push('x');",
   "row.alias = this.options; row.alias.tags.push('x');",
   "row.counts.get('b');",
@@ -132,7 +138,7 @@ const ATTACKS = [
 ];
 
 it("fails an activation that leaves its key without effect, and keeps serving", async () => {
-  const members = `private total = 0;
+  const members = `private total = 0; #hidden = 0;
     private readonly options = { tags: ["a"] };
     private readonly tables = { limit: 1, users: new Map<string, number>() };
     private readonly tiers = ((tier) => new Map([["a", tier], ["b", tier]]))({ n: 0 });

@@ -10,6 +10,7 @@ import {
   type LogExchange,
 } from "../../runtime/index.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
+import { coordinatorStateOf, gatherLent, withShares } from "./lentState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
 import { isSameValue, mergeField, splitField, withPart } from "./partitionField.ts";
 
@@ -69,7 +70,7 @@ export function resolveDuplicates(
 
 /**
  * Stages the logs of a component's partitions, and reads them back as a check. The coordinator gets a log that records
- * only that it has started.
+ * only that it has started, and the orders of keys.
  *
  * @param own The runtime's fields, which every partition gets.
  * @returns the number of entries of partitioned fields on each partition.
@@ -95,17 +96,23 @@ export function stageComponent(
   });
   const written = entries.map((_, partition) => {
     const fields = new Map([...split.map(({ name, shares }) => [name, shares[partition]] as const), ...own]);
-    const records = encodePartitionState({ fields, journals: partition === 0 ? state.journals : [] });
+    const records = encodePartitionState(
+      withShares(route, { fields, journals: partition === 0 ? state.journals : [] }, partition),
+    );
     return exchange.stage({ ...component, partition }, records);
   });
+  const coordinator = coordinatorStateOf(route, state);
   if (route.coordinator !== undefined) {
     const address = { ...component, component: route.coordinator, partition: 0 };
-    exchange.stage(address, encodePartitionState({ fields: new Map(), journals: [] }));
+    exchange.stage(address, encodePartitionState(coordinator));
   }
   const read = written
     .flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])))
     .map((one) => ({ ...one, fields: new Map([...one.fields].filter(([name]) => !own.has(name))) }));
-  if (!exchange.isDryRun && !isSameValue(state, mergeComponent(route.replicates ?? [], read))) {
+  if (
+    !exchange.isDryRun &&
+    !isSameValue(state, mergeComponent(route.replicates ?? [], gatherLent(route, read, coordinator)))
+  ) {
     throw new Error(
       "The new logs do not reproduce the stored state. Nothing was changed. Please report this as a bug in Riven.",
     );
@@ -127,11 +134,11 @@ export function separatesAliases({ owners = {}, partitions }: ComponentRoute, { 
 
 function requireOwners(route: ComponentRoute, member: string): ReturnType<typeof ownersWithin> {
   const owners = ownersWithin(route, member);
-  const isReplica = (field: string): boolean => route.replicates?.includes(field) === true;
+  const keyless = [...(route.replicates ?? []), ...(route.lent ?? []), ...Object.keys(route.merges ?? {})];
   const parts = Object.keys(route.state ?? {}).filter((field) => memberOf(field) === member);
   const hasParts = owners.length + parts.length > 0 || route.replicates?.map(memberOf).includes(member) === true;
   const field = (hasParts ? parts : [member]).find(
-    (one) => !isReplica(one) && !owners.some(([other]) => other === one),
+    (one) => !keyless.includes(one) && !owners.some(([other]) => other === one),
   );
   if (field === undefined || route.partitions === 1) return owners;
   throw new MaintenanceRefusal(

@@ -7,6 +7,7 @@ import {
 } from "../../runtime/index.ts";
 import { type PartitionState, readPartitionState } from "./partitionState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
+import { gatherLent } from "./lentState.ts";
 import { requireDelivered } from "./loggedForwards.ts";
 
 /**
@@ -26,14 +27,14 @@ export function takePartitions(
   };
   requireDelivered(data, exchange.stored, component);
   const name = componentName(component);
-  const { coordinator } = exchange.stored.components[name] ?? {};
+  const { coordinator, lending = {} } = exchange.stored.components[name] ?? {};
   const partitions = exchange.stored.logs
     .map(addressOfLog)
     .filter((instance) => componentName(instance) === name)
     .sort((a, b) => a.partition - b.partition)
     .flatMap((instance) => take(instance) ?? []);
   const decided = coordinator === undefined ? undefined : take({ ...component, component: coordinator, partition: 0 });
-  return endCoordination(partitions, decided);
+  return gatherLent(lending, endCoordination(partitions, decided), decided);
 }
 
 /** The name under which runtime/coordination logs the round. */

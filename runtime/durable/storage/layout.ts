@@ -5,6 +5,7 @@
 import { memberOf } from "../../kernel/routing/fieldPaths.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import type { Definitions, RoleSchema } from "../../../decorators/schema.ts";
 import type { DeployedRole, Deployment, DeployedComponent } from "../../kernel/system/deployment.ts";
 import { sampleOwners } from "../../kernel/system/placement.ts";
@@ -58,6 +59,8 @@ export interface ComponentLayout {
   readonly replicates: readonly string[];
   /** The component that orders replicated inputs and logs its decisions, if there is one. */
   readonly coordinator?: string | undefined;
+  /** The state that only a loan sees whole. */
+  readonly lending?: Pick<ComponentRoute, "lent" | "merges" | "ordered"> | undefined;
   /** The component is the sender of a logged channel. */
   readonly logsForwards?: true | undefined;
 }
@@ -120,15 +123,19 @@ function storesState({ components, timers }: DeployedRole, component: DeployedCo
 function componentLayout(
   { table }: Deployment,
   role: DeployedRole,
-  { name, partitions }: DeployedComponent,
+  { name, partitions, route }: DeployedComponent,
 ): ComponentLayout {
   const routes = table.roles[role.name];
   const keys = Object.values(routes?.handlers ?? {}).flatMap(({ component, by }) =>
     component === name && by !== undefined ? [by] : [],
   );
   const { replicates = [], coordinator, logsForwardsTo, keyCode, owners } = routes?.components[name] ?? {};
+  const { lent = [], merges = {}, ordered = [] } = route;
+  const shares = Object.entries(merges).sort(([a], [b]) => (a < b ? -1 : 1));
+  const lending = { lent: lent.toSorted(), merges: Object.fromEntries(shares), ordered: ordered.toSorted() };
   return {
     partitions,
+    ...(lent.length + shares.length + ordered.length > 0 && { lending }),
     keys: [...new Set(keys)].sort(),
     ...(keyCode !== undefined && { keyCode }),
     ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
@@ -209,6 +216,8 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   if (before.coordinator !== now.coordinator) {
     return `${name} had ${coordinated(before)}, and now has ${coordinated(now)}`;
   }
+  if (JSON.stringify(before.lending) !== JSON.stringify(now.lending))
+    return `${name} now lends, shares or orders other fields`;
   if (now.partitions === 1) return undefined; // one partition holds every key
   if (before.keys.join() !== now.keys.join()) {
     return `${name} was partitioned by ${list(before.keys)}, and is now partitioned by ${list(now.keys)}`;

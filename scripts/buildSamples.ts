@@ -6,7 +6,7 @@ import { builtPage } from "../tools/viz/builtPage.ts";
 import { computeLayout } from "../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../tools/viz/picture/describePicture.ts";
 
-const folders = ["samples", "bench"].flatMap((parent) =>
+const folders = ["samples", "bench", "test/faults"].flatMap((parent) =>
   readdirSync(parent, { recursive: true, encoding: "utf8" })
     .filter((path) => basename(path) === PLAN_FILE && existsSync(join(parent, dirname(path), "rewritten")))
     .map((path) => `${parent}/${dirname(path).replaceAll("\\", "/")}`),

@@ -59,16 +59,17 @@ const LAYOUTS = {
   paxos: { partitions: 1 },
   twopc: { partitions: 2, processes: 3 },
   "lock-server": { partitions: 2, processes: 3 },
+  ledger: { partitions: 2, processes: 3 },
 };
 /** The nodes without any one of which the sample must make progress. */
-const DISPENSABLE = { paxos: /./, twopc: /^$/, "lock-server": /^Directory\// };
+const DISPENSABLE = { paxos: /./, twopc: /^$/, "lock-server": /^Directory\//, ledger: /^$/ };
 const PATIENCE_SECONDS = 30;
 const WORKERS = 3;
 
 export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
   const { sample, root } = options;
   const workload: Workload = WORKLOADS[sample];
-  const { program } = workload;
+  const { program, folder = join("samples", sample) } = workload;
   const planned = planCluster(program, { target: "local", ...LAYOUTS[sample] });
   const file = {
     ...planned,
@@ -77,8 +78,8 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   writeFileSync(join(root, "riven.cluster.json"), JSON.stringify(file));
   await issueCertificates(file, { directory: join(root, "certs"), clients: ["Client/test"] });
   const { text, build } = await createBundle({
-    modulePath: resolve("samples", sample, "run.ts"),
-    rewrittenPath: resolve("samples", sample, "rewritten/index.ts"),
+    modulePath: resolve(folder, "run.ts"),
+    rewrittenPath: resolve(folder, "rewritten/index.ts"),
     schema: program.rewritten?.schema,
     tsconfig: resolve("tsconfig.json"),
   });
@@ -309,8 +310,8 @@ class Campaign {
 
   async #check({ program }: Workload): Promise<void> {
     const { history } = this.#session;
-    const broken = historyInvariants(program.system).find(({ holds }) => !holds(history));
-    if (broken !== undefined) throw new Violation(`This did not hold: ${broken.name}.`);
+    const broken = historyInvariants(program.system).find(({ holds }) => !holds(history))?.name ?? this.#session.broken;
+    if (broken !== undefined) throw new Violation(`This did not hold: ${broken}.`);
     await Promise.all(this.#testbed.names.map((name) => this.#testbed.end(name, "SIGKILL")));
     if (this.#options.sample !== "twopc") return;
     const decided = history.filter(({ kind, message }) => kind === "received" && message === "decided");

@@ -11,7 +11,7 @@ import { parseArgs } from "node:util";
 import { runCampaign, Violation, type CampaignOptions } from "./campaign.ts";
 import { WORKLOADS, type SampleName } from "./workloads.ts";
 
-const USAGE = `Usage: npm run test:faults -- [paxos] [twopc] [lock-server] [planted] [--rounds <n>] [--seed <n>] [--verbose]
+const USAGE = `Usage: npm run test:faults -- [paxos] [twopc] [lock-server] [ledger] [planted] [--rounds <n>] [--seed <n>] [--verbose]
 
 Without names, runs everything. Each round injects one or two faults; the default is 90 rounds for each sample.`;
 
@@ -38,6 +38,13 @@ const PLANTED: Record<
     only: { fault: "reset", victims: /^coordinator/ },
     plant: replacing(/(isReplaced = link\.peerToken !== void 0) && link\.peerToken !== token/, "$1"),
     symptom: /never answered/,
+  },
+  "a loan reaches one partition": {
+    sample: "ledger",
+    faults: 1,
+    only: { fault: "kill", victims: /^ledger-1/ },
+    plant: replacing(/changes: changes\[partition\] \?\? \[\]/, "changes: (partition === 0 && changes[0]) || []"),
+    symptom: /the balances add up|the epoch never falls/,
   },
   "an emptied directory serves": {
     sample: "lock-server",

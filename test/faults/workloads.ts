@@ -11,6 +11,9 @@ import paxosSystem from "../../samples/paxos/run.ts";
 import * as twopc from "../../samples/twopc/protocol.ts";
 import twopcRewrite from "../../samples/twopc/rewritten/index.ts";
 import twopcSystem from "../../samples/twopc/run.ts";
+import * as ledger from "./ledger/protocol.ts";
+import ledgerRewrite from "./ledger/rewritten/index.ts";
+import ledgerSystem from "./ledger/run.ts";
 
 /** What the workers of one run share. */
 export class Session {
@@ -23,6 +26,14 @@ export class Session {
   patientCalls = 0;
   isOver = false;
   isAbandoned = false;
+  /** The first property that a worker has found violated. */
+  broken: string | undefined;
+  /** For each ledger, the deposits that were sent, and the lower bounds that its replies have established. */
+  readonly ledgers = ["ledger-1", "ledger-2"].map((id) => ({ id, sent: 0, deposits: 0, transfers: 0, epoch: 0 }));
+
+  require(property: string, holds: boolean): void {
+    if (!holds) this.broken ??= property;
+  }
 
   sent(client: { readonly id: string }, message: string, payload: unknown): void {
     this.history.push({
@@ -54,6 +65,8 @@ export class Session {
 
 export interface Workload {
   readonly program: Program;
+  /** @defaultValue The sample of the same name. */
+  readonly folder?: string;
   readonly role: RoleClass;
   /** Performs operations until the session is over, and then reads back what has been acknowledged. */
   readonly work: (client: never, session: Session) => Promise<void>;
@@ -160,10 +173,44 @@ async function lockWorker(client: Client<locks.Client>, session: Session): Promi
   for (const lock of written) await write(lock, STALE);
 }
 
+const ACCOUNTS = ["a", "b", "c", "d", "e", "f", "g"];
+
+/** It never pauses, so that most faults interrupt a loan. No request is sent twice. */
+async function ledgerWorker(client: Client<ledger.Client>, session: Session): Promise<void> {
+  const visit = async (known: Session["ledgers"][number], n: number, deadline: number): Promise<true> => {
+    const { id, ...before } = known;
+    const [source = "", target = ""] = [n, n * n + 1].map((i) => ACCOUNTS[i % ACCOUNTS.length]);
+    const deposit = { account: source, epoch: n % 3 === 0 ? before.epoch + 1 : 0 };
+    known.sent++;
+    const epoch = await client.ask(ledger.Ledger, id, "deposit", deposit, { deadline });
+    session.require("the epoch never falls", epoch >= before.epoch);
+    known.epoch = Math.max(known.epoch, epoch);
+    const acknowledged = ++known.deposits;
+    const transfers = await client.ask(ledger.Ledger, id, "transfer", { source, target }, { deadline });
+    session.require("no transfer is lost", transfers > before.transfers);
+    known.transfers = Math.max(known.transfers, transfers);
+    const { balances, deposits } = await client.ask(ledger.Ledger, id, "audit", { accounts: ACCOUNTS }, { deadline });
+    session.require("no deposit is lost or repeated", acknowledged <= deposits && deposits <= known.sent);
+    session.require("the balances add up", balances.reduce((sum, one) => sum + one) === deposits);
+    return true;
+  };
+  for (let n = 0; !session.isOver; n++) {
+    const visits = session.ledgers.map((known) => session.attempt(({ deadline }) => visit(known, n, deadline)));
+    if ((await Promise.all(visits)).every(Boolean)) session.completed++;
+    else await elapse(PAUSE_MILLISECONDS);
+  }
+}
+
 export const WORKLOADS = {
   paxos: { program: { system: paxosSystem, rewritten: paxosRewrite }, role: paxos.Client, work: paxosWorker },
   twopc: { program: { system: twopcSystem, rewritten: twopcRewrite }, role: twopc.Client, work: twopcWorker },
   "lock-server": { program: { system: lockSystem, rewritten: lockRewrite }, role: locks.Client, work: lockWorker },
+  ledger: {
+    program: { system: ledgerSystem, rewritten: ledgerRewrite },
+    folder: "test/faults/ledger",
+    role: ledger.Client,
+    work: ledgerWorker,
+  },
 } as const satisfies Record<string, Workload>;
 
 export type SampleName = keyof typeof WORKLOADS;

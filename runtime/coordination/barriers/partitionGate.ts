@@ -42,6 +42,8 @@ export class PartitionGate<M> {
   #queue: M[] = [];
   /** The number of admitted prepares whose commits have not been applied. */
   #open = 0;
+  /** The prepares in the queue. An escalating partition looks for one after every message. */
+  readonly #rounds: M[] = [];
   #released: boolean;
   /** True while the open round is a loan. */
   #isLending = false;
@@ -87,7 +89,9 @@ export class PartitionGate<M> {
       this.#enter(kind);
       return { now: true };
     }
-    this.#queue.push(keep(message));
+    const kept = keep(message);
+    this.#queue.push(kept);
+    if (isRound(kind)) this.#rounds.push(kept);
     return { now: false, dropped: this.#queue.length > this.#limit ? this.#dropOldest() : undefined };
   }
 
@@ -111,8 +115,7 @@ export class PartitionGate<M> {
   takeReady(): readonly M[] {
     if (this.#open > 0 || !this.#released || this.#queue.length === 0) return [];
     const ready = this.#dequeue();
-    const last = ready.at(-1);
-    if (last !== undefined) this.#enter(this.#kindOf(last));
+    if (ready.length > 0 && ready.at(-1) === this.#rounds[0]) this.#enter(this.#kindOf(this.#rounds.shift() as M));
     return ready;
   }
 
@@ -122,18 +125,14 @@ export class PartitionGate<M> {
 
   #dequeue(): readonly M[] {
     if (this.#escalates && !this.isEscalating) return [this.#queue.shift() as M];
-    const next = this.#findRound();
+    const next = this.#rounds.length === 0 ? -1 : this.#queue.indexOf(this.#rounds[0] as M);
     if (this.isEscalating) return next < 0 ? [] : this.#queue.splice(next, 1);
     return this.#queue.splice(0, next < 0 ? this.#queue.length : next + 1);
   }
 
-  #findRound(): number {
-    return this.#queue.findIndex((message) => isRound(this.#kindOf(message)));
-  }
-
   #mayVote(kind: Arrival): boolean {
     if (!this.#released || this.#isLending || (kind === "loan" && this.#open > 0)) return false;
-    return this.isEscalating ? this.#open === 0 && this.#findRound() < 0 : this.#queue.length === 0;
+    return this.isEscalating ? this.#open === 0 && this.#rounds.length === 0 : this.#queue.length === 0;
   }
 
   #enter(kind: Arrival): void {

@@ -1,5 +1,5 @@
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
-import { verifySystem } from "../../../tools/verify/index.ts";
+import { verifyExactly, verifySystem } from "../../../tools/verify/index.ts";
 import { bank, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
 
@@ -22,6 +22,12 @@ describe.each([false, true])("accepts loans, escalation and shares (faults: %s)"
     expect(Math.min(coverage.coordination.decided, coverage.coordination.stopped)).toBeGreaterThan(20);
     if (faults && sketch.isDurable === true) expect(coverage.coordination.repeated).toBeGreaterThan(5);
   });
+});
+
+it("accepts every schedule of an escalation and another message", () => {
+  const program = bank({ operations: ["deposit", "close"], ids: "c" });
+  const { verdict } = verifyExactly({ ...program, clients: 1, operations: 2, partitions: 2, salts: 1, firings: 0 });
+  expect(verdict).toBe("refines");
 });
 
 describe("catches", () => {

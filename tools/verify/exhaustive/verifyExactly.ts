@@ -136,6 +136,14 @@ function search(options: ExactOptions, milliseconds: number): ExactVerification 
     if (containment.verdict === "counterexample") break;
   }
   const isRefuted = checks.at(-1)?.containment.verdict === "counterexample";
+  const components = Object.values(options.rewritten?.routing.roles ?? {}).flatMap((role) =>
+    Object.values(role.components),
+  );
+  if (isRefuted && components.some(({ order }) => order === "any")) {
+    throw new Error(
+      'The systems differ, but the search cannot tell whether `order: "any"` allows that. Run `riven verify` without --exact.',
+    );
+  }
   const samples = systems === undefined || isRefuted ? [] : sampleRuns(systems);
   const unreachedHandlers = (systems === undefined ? [] : handlersOf(systems.rewritten))
     .filter(({ name, kind }) => kind === "message" && !delivered.has(name))

@@ -139,7 +139,8 @@ function compareLent(deployment: Deployment, { fragments }: Activation, { access
     .filter(({ handler }) => coordinationKind(handler) !== "commit")
     .flatMap((fragment) => fragment.accesses)
     // Every partition looks for each key, and all but its owner find nothing.
-    .filter((one) => one.cell.aspect === "value" && one.value !== "undefined" && !isAboveRoutingKey(deployment, one));
+    .filter(({ value }) => value !== "undefined" && value !== "false")
+    .filter((one) => one.cell.aspect === "value" && !isAboveRoutingKey(deployment, one));
   const firstWrite = accesses.findIndex(({ kind }) => kind !== "read");
   const expected = readsBeforeChanges(firstWrite < 0 ? accesses : accesses.slice(0, firstWrite));
   return firstDifference(readsBeforeChanges(lent), expected, () => false);

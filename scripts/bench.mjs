@@ -31,6 +31,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/editorLatency.ts"),
       takesNames: true,
     },
+    escalation: {
+      about: "the share of escalated messages at which partitioning stops paying, and the cost of a loan",
+      command: tsx("bench/escalation/main.ts"),
+    },
     etcd: {
       about: "durable puts of batched Multi-Paxos and of etcd; needs the etcd program",
       command: tsx("bench/etcd/main.ts"),

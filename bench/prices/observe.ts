@@ -63,13 +63,17 @@ export async function observe(folder: string, partitions: readonly number[]): Pr
 
 type Recorded = Awaited<ReturnType<typeof recordSystem>>;
 
-function withRecording<T>(options: ProgramOptions, use: (recorded: Recorded) => Promise<T>): Promise<T> {
+export function withRecording<T>(
+  options: ProgramOptions,
+  use: (recorded: Recorded) => Promise<T>,
+  overrides: Partial<typeof SETTINGS> = {},
+): Promise<T> {
   const system = { workload: options.workload, rewrittenModule: options.rewritten?.module };
-  const settings = { ...SETTINGS, ...system, cores: chooseCores(), progress: () => undefined };
+  const settings = { ...SETTINGS, ...overrides, ...system, cores: chooseCores(), progress: () => undefined };
   return withMeasuringProgram(options, async (program) => use(await recordSystem(program, settings)));
 }
 
-async function costsOf(processes: readonly ReplayableProcess[]): Promise<readonly number[]> {
+export async function costsOf(processes: readonly ReplayableProcess[]): Promise<readonly number[]> {
   return (await replayInTurns(processes)).map((replay) => {
     if ("divergence" in replay) throw new Error(`A replay diverged: ${replay.divergence}.`);
     return replay.microseconds;
@@ -84,7 +88,7 @@ function describe(compiled: CompileResult, recorded: Recorded, costs: readonly n
 }
 
 /** Returns the generated files of a build, which are not on the disk. */
-function builtFiles({ files, root, folder, plans }: CompileResult): ProgramOptions["rewritten"] {
+export function builtFiles({ files, root, folder, plans }: CompileResult): ProgramOptions["rewritten"] {
   const overlay = Object.fromEntries(files.map(({ path, text }) => [resolve(root, path), text]));
   const module = plans.length === 0 ? undefined : outputIndex(folder, (path) => Object.hasOwn(overlay, path));
   return { overlay, module };

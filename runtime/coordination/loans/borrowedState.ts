@@ -115,8 +115,12 @@ export class BorrowedState {
       const parts = roots.map((root) => root[field] as object);
       divide({ field, depth, owner, onDivided }, value, parts);
     } else if (merge === undefined) this.#holderOf(field)[field] = value;
-    else if (!Object.is(value, borrowed.lent))
+    else if (!Object.is(value, borrowed.lent)) {
+      // Later additions would be rounded differently.
+      if (merge === "sum" && Number.isFinite(value) && !Number.isSafeInteger(value))
+        throw new TypeError(`it assigns ${String(value)} to ${field}, which must stay an integer`);
       for (const [i, root] of roots.entries()) root[field] = shareOf(merge, value, i);
+    }
   }
 
   #holderOf(field: string): Record<string, unknown> {

@@ -1,4 +1,5 @@
 /** Reads, compares and edits Maps, Sets, arrays and records in one way. All of it works on their views too. */
+import { isView } from "../../kernel/state/membraneViews.ts";
 import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
 
 export type Pair = readonly [key: unknown, value: unknown];
@@ -35,7 +36,7 @@ export function valueAt(container: object, key: unknown): unknown {
 export function put(container: object, key: unknown, value: unknown): void {
   if (isMap(container)) container.set(key, value);
   else if (isSet(container)) container.add(key);
-  else if (key !== "__proto__") (container as Record<string, unknown>)[String(key)] = value;
+  else if (key !== "__proto__" || isView(container)) (container as Record<string, unknown>)[String(key)] = value;
   else Object.defineProperty(container, key, { value, writable: true, enumerable: true, configurable: true });
 }
 
@@ -76,5 +77,9 @@ export function editsBetween(before: readonly Pair[], container: object): readon
 }
 
 function hasFixedPosition(container: object, key: unknown): boolean {
-  return Array.isArray(container) || (!isCollection(container) && /^(0|[1-9]\d{0,8})$/.test(String(key)));
+  return Array.isArray(container) || (!isCollection(container) && isIndex(key));
+}
+
+export function isIndex(name: unknown): boolean {
+  return String(Number(name) >>> 0) === name && Number(name) < 2 ** 32 - 1;
 }

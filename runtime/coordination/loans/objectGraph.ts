@@ -11,7 +11,17 @@ import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { classNameOf, classOf, kindOf } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
-import { applyEdit, editsBetween, isObject, pairsOf, put, valueAt, type Edit, type Pair } from "./containers.ts";
+import {
+  applyEdit,
+  editsBetween,
+  isIndex,
+  isObject,
+  pairsOf,
+  put,
+  valueAt,
+  type Edit,
+  type Pair,
+} from "./containers.ts";
 
 /** The objects of a value, beginning with the value itself. In `items`, `[i]` stands for the object at index i. */
 export type Graph = readonly Vertex[];
@@ -66,7 +76,7 @@ export function pack(root: object, names: Names, locate?: (object: object) => re
     if (isLeaf(raw)) return ["leaf", [raw]];
     const kind = kindOfContainer(raw, names);
     const items: unknown[] = [];
-    for (const [key, value] of pairsOf(object)) items.push(itemOf(requireKey(key)), itemOf(value));
+    for (const [key, value] of pairsOf(object)) items.push(itemOf(requireKey(raw, key)), itemOf(value));
     return Object.isFrozen(raw) ? [kind, items, true] : [kind, items];
   };
   itemOf(root);
@@ -119,8 +129,10 @@ function kindOfContainer(raw: object, { classes }: Names): string {
   return Object.getPrototypeOf(raw) === null ? "bare" : "record";
 }
 
-/** No path could lead to an object that is a key. */
-function requireKey(key: unknown): unknown {
+/** No path could lead to an object that is a key. After `list[-1] = x`, a partition could not apply the decision. */
+function requireKey(container: object, key: unknown): unknown {
+  if (Array.isArray(container) && key !== "length" && !isIndex(key))
+    refuse(`an array with the property ${String(key)}`);
   return isObject(key) && !(key instanceof NodeReference) ? refuse("an object as a key, or as a member of a Set") : key;
 }
 
@@ -165,7 +177,7 @@ export class Copy {
         if (Buffer.compare(before, encodePayload(object)) !== 0) changes.push([object, copyPayload(object)]);
       } else {
         for (const edit of editsBetween(before, object)) {
-          requireKey(edit[0]);
+          requireKey(object, edit[0]);
           changes.push([object, ...edit]);
         }
       }

@@ -6,7 +6,8 @@ import { bank, Customer, DurableBank } from "../../fixtures/verify/lendingBank.b
 
 it("keeps shares, lent fields and the order of keys when the number of partitions changes", async () => {
   const program = bank({ isDurable: true });
-  const { path: data, release } = temporaryDirectory("riven-lent-");
+  const directory = temporaryDirectory("riven-lent-");
+  const data = directory.path;
   const audit = async (partitions: number, ids: readonly string[] = []): Promise<unknown> => {
     const running = await start({ ...program, data, partitions });
     const client = running.connect(Customer);
@@ -14,7 +15,7 @@ it("keeps shares, lent fields and the order of keys when the number of partition
       await client.ask(DurableBank, "bank", "deposit", { id, cents, epoch: 1 });
       await client.ask(DurableBank, "bank", "transfer", { id, to: "a" });
     }
-    return client.ask(DurableBank, "bank", "audit").finally(() => running.stop());
+    return client.ask(DurableBank, "bank", "audit", undefined).finally(() => running.stop());
   };
   try {
     const before = await audit(3, "zcydxzcydx".split(""));
@@ -29,6 +30,6 @@ it("keeps shares, lent fields and the order of keys when the number of partition
       expect(await audit(partitions)).toEqual(before);
     }
   } finally {
-    release();
+    directory.release();
   }
 });

@@ -21,6 +21,8 @@ const steps: Step[] = [];
 @Role()
 class Store {
   ballot = 0;
+  total = 5;
+  view: { leader: { term: number }; members: Set<number>; log: number[] } | null = null;
   readonly rows = new Map<string, Row>();
 
   @Ask() keyed(m: { key: string; step: number }, from: Ref<User>): unknown {
@@ -49,15 +51,22 @@ const [A = "", B = ""] = [0, 1].map((partition) =>
 let stop: () => Promise<void>;
 afterEach(() => stop());
 
-async function open(component: Partial<ComponentRoute> = {}) {
-  const borrowing = { component: "main", borrows: { ballot: "whole", rows: "on demand" } } as const;
-  const keyed = { ...borrowing, key: (m: { key: string }) => m.key, by: "m.key", escalates: "before writing" } as const;
+async function open(
+  component: Partial<ComponentRoute> = {},
+  escalates: "before writing" | "anywhere" = "before writing",
+) {
+  const borrowing = {
+    component: "main",
+    borrows: { ballot: "whole", view: "whole", total: "whole", rows: "on demand" },
+  } as const;
+  const keyed = { ...borrowing, key: (m: { key: string }) => m.key, by: "m.key", escalates } as const;
   const main = {
     partitions: 2,
     partitioned: true,
     coordinator: "coordinator",
-    replicates: ["ballot"],
-    state: { rows: { at: [0] } },
+    replicates: ["ballot", "view"],
+    merges: { total: "sum" } as const,
+    state: { rows: { at: [0] }, total: "whole" } as const,
     owners: { rows: ([key]: string[]) => key },
     ...component,
   };
@@ -91,6 +100,19 @@ it("escalates only the first of many messages with a new ballot, and keeps their
   expect(await Promise.all([1, 1, 1, 2, 1].map(accept))).toEqual([1, 1, 1, 2, 2]);
   expect(attempts).toEqual([0, 0, 1, 2, 3, 3, 4]);
   expect(await at(B, ({ ballot }) => ballot)).toBe(2);
+});
+
+it("undoes the earlier writes of a handler that changes the inside of a replica", async () => {
+  const { at, borrow } = await open({}, "anywhere");
+  await at(A, (store) => (store.view = { leader: { term: 0 }, members: new Set(), log: [] }));
+  for (const n of [1, 2]) {
+    await at(A, (store) => [store.total++, store.view && store.view.leader.term++]);
+    await at(A, (store) => [store.total++, store.view?.members.add(n)]);
+    await at(A, (store) => [store.total++, store.view?.log.push(n)]);
+  }
+  await at(A, ({ view }) => view?.members.delete(1));
+  expect(await at(B, ({ view }) => view)).toEqual({ leader: { term: 2 }, members: new Set([2]), log: [1, 2] });
+  expect(await borrow(({ total }) => total)).toBe(11);
 });
 
 it("escalates an async handler that leaves its key", async () => {
@@ -136,6 +158,13 @@ it("changes the object that a continuation may hold, and replaces it only if the
   expect(held).toEqual({ n: 2 });
 });
 
+it("refuses an edit that the view of an array would refuse after the decision", async () => {
+  const { put, borrow } = await open({}, "anywhere");
+  await put(A, { list: [1] });
+  await expect(borrow((store) => ((store.row(A)["list"] as number[])[-1] = 2))).rejects.toThrow("the property -1");
+  expect(await borrow((store) => store.row(A))).toEqual({ list: [1] });
+});
+
 it("lends references to nodes, and instances of the listed classes", async () => {
   const { at, borrow } = await open({ classes: () => [Counter] });
   await borrow(({ rows }, from) => void rows.set(A, { counter: new Counter(), from }));
@@ -158,6 +187,7 @@ it.each<[string, Step]>([
   ["one object in several partitions", (store) => store.rows.set(B, (store.row(A)["new"] = {}))],
   ["one object in several partitions", ({ rows }) => rows.set(B, { rows })],
   ["a suspended handler may hold it", (store) => store.rows.set(B, store.row(A)).delete(A)],
+  ["must stay an integer", (store) => (store.total /= 2)],
   ["holds a function", ({ rows }) => rows.set(B, { call: () => 1 })],
   ["holds an instance of Counter", ({ rows }) => rows.set(B, { counter: new Counter() })],
   ["holds an object as a key", ({ rows }) => rows.set(B, { members: new Set([{}]) })],
@@ -165,6 +195,6 @@ it.each<[string, Step]>([
 ])("rejects a loan without effect: %s", async (reason, step) => {
   const { put, borrow } = await open({ continues: true });
   await put(A, { n: 1 });
-  await expect(borrow((store, from) => void [store.ballot++, step(store, from)])).rejects.toThrow(reason);
+  await expect(borrow((store, from) => [store.ballot++, step(store, from)].length)).rejects.toThrow(reason);
   expect(await borrow(({ ballot, rows }) => [ballot, ...rows])).toEqual([0, [A, { n: 1 }]]);
 });

@@ -35,6 +35,8 @@ const WRITES: readonly ((state: State, n: number) => unknown)[] = [
   ({ list }) => list.reverse(),
   ({ record, shared }, n) => (record[n] = record[`k${String(n)}`] = shared),
   ({ record }, n) => Reflect.deleteProperty(record, `k${String(n)}`),
+  ({ record }, value) =>
+    Object.defineProperty(record, "__proto__", { value, enumerable: true, writable: true, configurable: true }),
   ({ bytes }, n) => (bytes[n] = 7),
   ({ date }, n) => date.setTime(n),
 ];

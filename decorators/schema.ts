@@ -146,6 +146,8 @@ export interface WorkloadSpec {
   readonly creators?: readonly string[];
   /** The requests, as `Role.handler`, that create an entry which other requests may fail without. */
   readonly openers?: readonly string[];
+  /** The handlers, as `Role.handler`, that list, trim or configure what others use by key. A load seldom calls them. */
+  readonly rare?: readonly string[];
 }
 
 /**

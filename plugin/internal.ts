@@ -48,6 +48,7 @@ export {
 export type { KeyOptions, RoleRewrites } from "./planner/inferRewrites.ts";
 export { decouplingRules, partitioningRules } from "./rules/rules.ts";
 export {
+  type Limit,
   type PredictedComponent,
   type PredictedPlan,
   type Prediction,
@@ -58,11 +59,10 @@ export {
   storePrediction,
   writeCached,
 } from "./describe/prediction.ts";
-export { type PlanText, isUneditedPlan } from "./describe/printPlan.ts";
+export { type PlanText, isUneditedPlan, printOptions } from "./describe/printPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
-export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
-export { type Blocker, findBlockers } from "./planner/findBlockers.ts";
+export { type Concessions, enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export { type ComponentRequest, type Trial, tryPlan } from "./planner/trial.ts";
 export { type PlanFile, compileWithFix, compileWithoutPlan, compileWithPlan, planFile } from "./withPlan.ts";

@@ -28,6 +28,7 @@ export interface Prediction {
   readonly withMoreMachines: { readonly machines: number; readonly speedup: number } | null;
   /** The legal moves that the best plan does not use. */
   readonly notChosen: readonly { readonly role: string; readonly moves: readonly string[] }[];
+  readonly limit: Limit | null;
   /** The largest gain comes first. */
   readonly suggestions: readonly Suggestion[];
   /** Facts about the workload and the search that limit the prediction, as sentences. */
@@ -61,29 +62,35 @@ export interface PredictedComponent {
   readonly load: number;
   /** The handler that takes the most time here, if any runs. */
   readonly busiestHandler: string | null;
+  /** The handlers that may pause all partitions, apart from recovery. */
+  readonly pauses: readonly {
+    readonly handler: string;
+    /** The pauses per command, the share of a partition's time that they take, and the entries that each one copies. */
+    readonly rounds: number;
+    readonly share: number;
+    readonly entries: number;
+  }[];
   /** The most frequent routing key, if it alone is more than half of a partition's fair share of the messages. */
   readonly hotKey: { readonly value: string; readonly share: number } | null;
 }
 
+/** A fact that keeps the bottleneck in one process. There may be others. */
+export interface Limit {
+  readonly message: string;
+  /** Null if the fact comes from the profile, and not from a refusal. */
+  readonly code: string | null;
+  readonly span: Span;
+}
+
 export interface Suggestion {
   readonly role: string;
-  /** The rewrite that the blockers prevent, as a gerund phrase: "partitioning `Replica`". */
-  readonly enables: string;
-  /** All of them must be removed. Code comes first, and then the fields, in order of their use. */
-  readonly blockers: readonly {
-    /** The field at fault, if there is one. */
-    readonly field: string | null;
-    readonly code: string;
-    readonly message: string;
-    readonly help: string;
-    readonly span: Span;
-  }[];
-  /** True if there are more blockers than are listed. */
-  readonly hasMore: boolean;
-  /** The priced speedup on the same budget. It is an upper bound unless there is a `fix`. */
+  /** The quick fix or the option that was tried in memory, as an instruction. */
+  readonly change: string;
+  /** The code that is refused without the change. */
+  readonly span: Span;
+  /** The role's best plan after the change, and its priced speedup on the same budget. */
+  readonly plan: string;
   readonly speedup: number;
-  /** The title of a quick fix that was applied in memory to obtain `speedup`. */
-  readonly fix: string | null;
   /** The component that would then be busiest, as `Role.component`. */
   readonly nextBottleneck: string;
 }
@@ -160,7 +167,7 @@ function cacheFile(folder: string, kind: string): string {
 }
 
 /** Changes with the format of any stored value. */
-const FORMAT = 2;
+const FORMAT = 3;
 
 function hash(value: unknown): string {
   return createHash("sha256")

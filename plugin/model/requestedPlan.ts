@@ -41,8 +41,6 @@ export interface RequestedComponent {
   readonly order?: Span | undefined;
   /** Set by `checked: "at run time"`. */
   readonly isChecked?: true | undefined;
-  /** Refuses a partitioning that replicates state. Only the optimizer sets this, to learn why state has no key. */
-  readonly forbidsReplication?: true | undefined;
 }
 
 export interface RequestedPlan {

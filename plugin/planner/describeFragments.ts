@@ -15,9 +15,8 @@ export interface Fragment {
   readonly isRepeated: boolean;
   /** Maps `Role.message` to this fragment's share of the handler's send statements for it, from 0 to 1. */
   readonly sends: { readonly [message: string]: number };
-  /** The fields that the effects write, those of them that have no keys, and the fields that the effects read. */
+  /** The fields that the effects write, and the fields that the effects read. */
   readonly writes: readonly string[];
-  readonly keyless: readonly string[];
   readonly reads: readonly string[];
   readonly setsTimers: boolean;
   /** True if the fragment writes a durable field or appends to a journal. */
@@ -74,9 +73,6 @@ function summarize(role: Role, { body }: Handler, effects: readonly Effect[]) {
       sent(effects).map((one) => [one, occurrences(one, effects) / occurrences(one, body?.effects ?? [])]),
     ),
     writes,
-    keyless: writes.filter((name) =>
-      role.fields.some(({ name: own, is }) => own === name && is.kind === "state" && is.shape.kind === "scalar"),
-    ),
     reads: [...new Set(effects.flatMap((effect) => inferEffectFootprint(effect).reads.map(({ cell }) => cell.field)))],
     setsTimers: effects.some(({ kind }) => kind === "timer"),
     logs:

@@ -6,9 +6,8 @@ import { printKey, routableKeys } from "../analysis/keys/keyTerms.ts";
 import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Component } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
-import { findHandler, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import { memoise } from "../model/term.ts";
-import { describeFragments } from "./describeFragments.ts";
 import type { Candidate, Heat } from "./findCandidates.ts";
 import { codeOf, divisionOf, isLegal, tryPlan, type ComponentRequest, type Trial } from "./trial.ts";
 import { aheadSteps, sendsOf } from "./steps.ts";
@@ -24,6 +23,8 @@ export interface Guide {
   readonly entries: readonly string[];
   /** Tests whether a pure function takes enough time to be computed ahead. */
   readonly isCostly?: (name: string) => boolean;
+  /** The options that a component gets if it has no key without them, or only one that costs more. */
+  readonly concessions?: Concessions | undefined;
   readonly beforeTrial?: () => void;
 }
 
@@ -121,7 +122,8 @@ function withFronts(role: Role, plans: readonly Trial[], { isCostly }: Guide, at
   return [...new Set(plans)].map(({ requests }) => attempt([...requests, { ...front, ahead }])).filter(isLegal);
 }
 
-type Key = Pick<ComponentRequest, "by">;
+export type Concessions = Pick<ComponentRequest, "order" | "checked">;
+type Key = Pick<ComponentRequest, "by"> & Concessions;
 type Attempt = (requests: readonly ComponentRequest[]) => Trial;
 
 /** Returns the legal key that spreads a component's load best, or undefined if it has none. */
@@ -131,16 +133,13 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const messages = hot
     .flatMap((one) => findHandler(role, one) ?? [])
     .filter(({ trigger }) => trigger.kind === "message");
-  // A handler that writes state without keys would run on every partition, so partitioning would divide nothing.
-  const fragments = describeFragments(role, trial.components).filter((one) => one.component === name);
-  const isUndivided = (handler: Handler): boolean =>
-    fragments
-      .filter((one) => one.handler === handler.name)
-      .every(({ keyless }) => keyless.some((field) => guide.heat.write(handler.name, field)));
-  if (messages.every(isUndivided)) return undefined;
+  if (messages.length === 0) return undefined;
   const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, key]]));
+  const costOf = (one: Trial): number => (isLegal(one) ? guide.cost(one.components, name) : Infinity);
   // The compiler finds a key if there is one, so its refusal saves a trial for every column.
-  const automatic = partitioned({});
+  const plain = partitioned({});
+  const conceded = guide.concessions === undefined ? plain : partitioned(guide.concessions);
+  const [automatic, options] = costOf(conceded) < costOf(plain) ? [conceded, guide.concessions] : [plain, {}];
   if (!isLegal(automatic)) return undefined;
   const routes = automatic.components.find((one) => one.name === name)?.partitioning?.keys ?? {};
   const chosen = Object.values(routes).flatMap((key) => key.map((segment) => printKeySegment(segment)));
@@ -150,13 +149,16 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     .map(({ by, skew }) => ({ by, rank: chosen.includes(by) ? skew - HARMLESS_SKEW : skew }))
     .sort((a, b) => a.rank - b.rank)
     .filter(({ by }, i) => i < COLUMNS_TRIED || chosen.includes(by));
-  const limit = guide.cost(automatic.components, name);
+  let best: { readonly key: Key; readonly cost: number } = { key: { ...options }, cost: costOf(automatic) };
   for (const { by } of columns) {
-    const explicit = partitioned({ by });
-    // A plan that names its key is easier to read, so the column wins a tie.
-    if (isLegal(explicit) && guide.cost(explicit.components, name) <= limit * 1.01) return { by };
+    const explicit = partitioned({ ...options, by });
+    // A plan that names its key is easier to read, so the first column wins a tie.
+    if (costOf(explicit) > best.cost * (best.key.by === undefined ? 1.01 : 0.99)) continue;
+    best = { key: { ...options, by }, cost: costOf(explicit) };
+    // Borrowing makes many keys legal, and the one with the least skew may pause the partitions most often.
+    if (explicit.components.every(({ partitioning }) => partitioning?.replication?.borrowing === undefined)) break;
   }
-  return {};
+  return best.key;
 }
 
 /** Partitions all keyed components. If the composition rules refuse that, returns the largest legal subsets. */

@@ -13,7 +13,6 @@ import { handlerSets, moveOf, sendsOf, StepTrials, usedFields, type Move, type S
 export interface Heat {
   readonly handler: (name: string) => boolean;
   readonly send: (handler: string, send: SendEffect) => boolean;
-  readonly write: (handler: string, field: string) => boolean;
 }
 
 /** The plan that has only one new component. */

@@ -63,7 +63,6 @@ export function partitionComponent(
   for (const rule of partitioningRules.filter((candidate) => candidate.concerns(step))) {
     const verdict = rule.decide(step);
     if (verdict.kind === "proved") {
-      if (request.forbidsReplication && verdict.outcome.replication !== undefined) continue;
       return { partitioning: verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
     }
     // The refusal of a rule that nearly holds is more useful than that of an earlier, stricter rule.

@@ -192,7 +192,7 @@ function extensionsOf(role: Role, moves: readonly string[], refusals: readonly D
 }
 
 /** Lists the state fields that the code at a span accesses, those of the smallest expression first. */
-export function fieldsAt(role: Role, span: Span): readonly string[] {
+function fieldsAt(role: Role, span: Span): readonly string[] {
   const distance = (other: Span): number => Math.abs(other.start - span.start) + Math.abs(other.end - span.end);
   const fields = role.handlers
     .flatMap((handler) => accessesAt(role, handler, span))

@@ -16,8 +16,9 @@ export interface ComponentRequest {
   /** A column or `from.id`. If it is absent, the compiler chooses the key. */
   readonly by?: string;
   readonly into?: number;
-  /** No plan file has this option. See `RequestedComponent`. */
-  readonly forbidsReplication?: true;
+  readonly borrows?: readonly string[] | false;
+  readonly order?: "any";
+  readonly checked?: "at run time";
 }
 
 export interface Trial extends Decision {
@@ -56,16 +57,20 @@ export function toRequestedPlan(
   requests: readonly ComponentRequest[],
   span: Span = { ...role.nameSpan },
 ): RequestedPlan {
-  const components = requests.map(({ name, moves, ahead, hold, by, into, forbidsReplication }): RequestedComponent => ({
-    name,
-    nameSpan: span,
-    moves: moves?.map((text) => ({ text, span })),
-    ahead: ahead?.map((text) => ({ text, span })),
-    hold: hold && span,
-    by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
-    into: into === undefined ? undefined : { partitions: into, span },
-    forbidsReplication,
-  }));
+  const components = requests.map(
+    ({ name, moves, ahead, hold, by, into, borrows, order, checked }): RequestedComponent => ({
+      name,
+      nameSpan: span,
+      moves: moves?.map((text) => ({ text, span })),
+      ahead: ahead?.map((text) => ({ text, span })),
+      hold: hold && span,
+      by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
+      into: into === undefined ? undefined : { partitions: into, span },
+      borrows: borrows && borrows.map((text) => ({ text, span })),
+      order: order && span,
+      isChecked: checked && true,
+    }),
+  );
   return { role: role.name, span, components };
 }
 

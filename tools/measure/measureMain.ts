@@ -49,7 +49,7 @@ async function perform(job: Job, deployment: Deployment): Promise<Results[Job["k
   switch (job.kind) {
     case "profile":
       return {
-        ...takeProfile(deployment, job.workload.variants),
+        ...takeProfile(deployment, job.workload),
         calibration: await calibrate(),
         hasGeneratedClients: deployment.system.generated !== undefined,
       };

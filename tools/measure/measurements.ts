@@ -10,6 +10,8 @@ export interface Workload {
   readonly systemModule: string | undefined;
   readonly clients: number;
   readonly variants: readonly Variant[];
+  /** The fields inside helper objects, such as `store.votes`, which a profile counts separately. */
+  readonly parts?: readonly string[];
 }
 
 /**
@@ -138,14 +140,24 @@ export interface RoleProfile {
   readonly nodes: number;
   /** The handlers that ran in the measured windows. */
   readonly handlers: { readonly [handler: string]: HandlerProfile };
+  /** The state at the end of the run. */
+  readonly sizes: { readonly [field: string]: FieldSize };
   /** The handlers that ran at any time, on any node. */
   readonly ran: readonly string[];
   /** The times of the fastest and of the slowest window, relative to the reported time. */
   readonly range: readonly [number, number];
 }
 
+export interface FieldSize {
+  readonly entries: number;
+  /** The primitives and objects at any depth. */
+  readonly values: number;
+}
+
 export interface HandlerProfile {
   readonly activations: number;
+  /** Those of them that follow the clock and not the load: ticks, and the heartbeats that ticks send. */
+  readonly periodic?: { readonly activations: number; readonly perSecond: number };
   /** The whole activation: decoding, the handler, encoding and the log record. The transport is not included. */
   readonly microseconds: number;
   /** The payloads that the handler receives. */
@@ -160,6 +172,8 @@ export interface HandlerProfile {
   readonly records: number;
   /**
    * How often each combination of effects occurs in one activation: `send Role.message`, `read field`, `write field`.
+   * An activation may also `use`, `change`, `count`, `scan` or `scan inside` a field, or `insert` into it. `key field 2`
+   * is an access under its second distinct key.
    */
   readonly paths: readonly { readonly effects: readonly string[]; readonly activations: number }[];
   /** The hot values of each column of the payload, and of `from.id`. The hottest comes first. */

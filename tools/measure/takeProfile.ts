@@ -5,13 +5,15 @@ import {
   type DeployedInstance,
   type Outgoing,
   resumptionOf,
+  type StateObserver,
 } from "../../runtime/index.ts";
 import { median } from "./statistics.ts";
-import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant } from "./measurements.ts";
+import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant, Workload } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
 import { describeFailures, FIRST_MEASURED, PERIOD, steadyRun, WINDOWS, type Probe } from "./steadyRun.ts";
 import { cpuTime, Stopwatch } from "./stopwatch.ts";
 import { countCall, outermost, type CallCounts } from "./pureCalls.ts";
+import { StateHistory, type StateUse } from "./stateUse.ts";
 
 /** The lengths of the timed runs. Each warms the code up for the next, which is shortened to fit the budget. */
 const TIMED_COMMANDS = [360, 3000, 30_000];
@@ -33,7 +35,7 @@ const DEEPEST_COLUMN = 3;
 /** @param time Times a run. Tests supply fixed times. */
 export function takeProfile(
   deployment: Deployment,
-  variants: readonly Variant[],
+  { variants, parts = [] }: Pick<Workload, "variants" | "parts">,
   time = timeHandlers,
 ): Omit<Profile, "calibration" | "hasGeneratedClients"> {
   let timed = time(deployment, TIMED_COMMANDS[0] ?? 0, variants);
@@ -41,7 +43,7 @@ export function takeProfile(
     const affordable = Math.min(commands, Math.floor(BUDGET_MICROSECONDS / timed.totalMicroseconds));
     if (affordable >= 2 * timed.commands) timed = time(deployment, affordable, variants);
   }
-  const counter = new Counter(variants);
+  const counter = new Counter(variants, parts);
   const commands = COUNTED_COMMANDS.findLast((one, i) => i === 0 || one <= timed.commands) ?? 0;
   const run = steadyRun(deployment, { commands, inFlight: Infinity }, counter);
   const { hops, coversPeriod } = run;
@@ -55,7 +57,8 @@ export function takeProfile(
       const busiest = instances.find((one) => totalOf(one) >= most * EQUALLY_BUSY) as DeployedInstance;
       const handlers = counter.of(busiest, timed.of(busiest), timed.ofCalls?.(busiest));
       const ran = [...(counter.ran.get(name) ?? [])];
-      return [name, { node: busiest.id, nodes: instances.length, handlers, ran, range: timed.rangeOf(busiest) }];
+      const sizes = counter.sizesOf(busiest);
+      return [name, { node: busiest.id, nodes: instances.length, handlers, sizes, ran, range: timed.rangeOf(busiest) }];
     });
   return { roles: Object.fromEntries(roles), hops, totalMicroseconds: timed.totalMicroseconds, problem, coversPeriod };
 }
@@ -153,7 +156,7 @@ type Occurrences = Map<Value, { count: number; readonly first: number; last: num
 
 class HandlerCounts {
   readonly requests = new Set<string>();
-  readonly totals = { activations: 0, keyed: 0, bytes: 0, timers: 0, records: 0 };
+  readonly totals = { activations: 0, periodic: 0, keyed: 0, bytes: 0, timers: 0, records: 0 };
   readonly senders = new Map<string, Set<string>>();
   readonly sends = new Map<string, { messages: number; bytes: number; readonly nodes: Set<string> }>();
   readonly copies = new Map<string, readonly Copy[]>();
@@ -167,23 +170,28 @@ class HandlerCounts {
 class Counter implements Probe {
   readonly ran = new Map<string, Set<string>>();
   readonly #counts = new Map<number, Map<string, HandlerCounts>>();
+  readonly #histories = new Map<DeployedInstance, StateHistory>();
+  readonly #heartbeats = new WeakSet<Outgoing>();
   #window = 0;
   #commands = 0;
   #before = { timers: 0, records: 0 };
-  #accesses: { readonly field: string; readonly isWrite: boolean }[] = [];
+  #accesses: StateUse[] = [];
   #sent: Outgoing[] = [];
   #calls: (readonly [name: string, counts: CallCounts])[] = [];
 
   readonly #variants: readonly Variant[];
 
-  constructor(variants: readonly Variant[]) {
+  constructor(
+    variants: readonly Variant[],
+    private readonly parts: readonly string[],
+  ) {
     this.#variants = variants;
   }
 
-  readonly observer = {
+  readonly observer: StateObserver = {
     maxHolders: 4,
-    onRead: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: false }),
-    onWrite: ({ field }: { readonly field: string }) => void this.#accesses.push({ field, isWrite: true }),
+    onRead: (path, aspect, value) => void this.#accesses.push({ path, aspect, value, isWrite: false }),
+    onWrite: (path, aspect, value) => void this.#accesses.push({ path, aspect, value, isWrite: true }),
   };
 
   readonly beginTurn = (station: Station): void => {
@@ -207,12 +215,18 @@ class Counter implements Probe {
     const handler = handlerOf(station, input, this.#variants);
     const ran = entry(this.ran, role, () => new Set<string>());
     for (const name of input.kind === "start" ? station.host.startHandlers : [handler]) ran.add(name);
+    const history = entry(this.#histories, station.host.instance, () => new StateHistory(station.host, this.parts));
+    const effects = new Set(history.effectsOf(this.#accesses));
+    // A tick that sends several messages to one node flushes a batch, whose size follows the load.
+    if (input.kind === "tick" && new Set(this.#sent.map((one) => one.destination)).size === this.#sent.length)
+      for (const message of this.#sent) this.#heartbeats.add(message);
     if (this.#window >= FIRST_MEASURED) {
       const handlers = entry(this.#counts, number, () => new Map<string, HandlerCounts>());
       this.#count(
         entry(handlers, handler, () => new HandlerCounts()),
         station,
         input,
+        effects,
       );
     }
     this.beginTurn(station);
@@ -222,13 +236,19 @@ class Counter implements Probe {
     if (this.#window++ >= FIRST_MEASURED) this.#commands += commands;
   };
 
-  #count(counts: HandlerCounts, station: Station, input: Input): void {
+  sizesOf(instance: DeployedInstance): RoleProfile["sizes"] {
+    return this.#histories.get(instance)?.sizes() ?? {};
+  }
+
+  #count(counts: HandlerCounts, station: Station, input: Input, effects: Set<string>): void {
+    if (input.kind === "message" ? this.#heartbeats.has(input.message) : input.kind === "tick")
+      counts.totals.periodic++;
     counts.totals.activations++;
     counts.totals.timers += station.counts.timers - this.#before.timers;
     counts.totals.records += station.counts.records - this.#before.records;
     for (const [name, call] of this.#calls) entry(counts.pure, name, () => []).push(call);
-    const effects = new Set<string>();
-    for (const { field, isWrite } of this.#accesses) {
+    for (const { path, isWrite } of this.#accesses) {
+      const { field } = path;
       add(counts.operations, field, 1);
       effects.add(`${isWrite ? "write" : "read"} ${field}`);
     }
@@ -266,7 +286,7 @@ class Counter implements Probe {
   ): RoleProfile["handlers"] {
     const per = (total: number): number => total / this.#commands;
     return record(this.#counts.get(number) ?? new Map<string, HandlerCounts>(), (counts, name): HandlerProfile => {
-      const { activations, keyed, bytes, timers, records } = counts.totals;
+      const { activations, periodic, keyed, bytes, timers, records } = counts.totals;
       const pure = record(counts.pure, (calls, called) => {
         const total = (count: keyof CallCounts): number => per(sum(calls.map((call) => call[count])));
         const microseconds = callTimes?.get(callKey(name, called)) ?? 0;
@@ -281,6 +301,9 @@ class Counter implements Probe {
       return {
         ...(counts.pure.size > 0 && { pure }),
         activations: per(activations),
+        ...(periodic > 0 && {
+          periodic: { activations: per(periodic), perSecond: periodic / (WINDOWS - FIRST_MEASURED) },
+        }),
         microseconds: times.get(name) ?? 0,
         bytes: per(bytes),
         senders: record(counts.senders, ({ size }) => size),

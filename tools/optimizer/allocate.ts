@@ -8,7 +8,7 @@
  */
 import type { Trial } from "../../plugin/internal.ts";
 import type { Calibration } from "../measure/measurements.ts";
-import { barrierCost, busiestPartition, flushCost, total, type ComponentLoad } from "./price.ts";
+import { busiestPartition, flushCost, pauseCost, total, type ComponentLoad } from "./price.ts";
 
 /** Plans whose busiest processes differ by less than this factor count as equally fast. */
 export const TOLERANCE = 1.03;
@@ -90,18 +90,8 @@ export function evaluate(choices: readonly Choice[], conditions: Conditions): Al
       flush,
     };
     if (load.coordinator === undefined || !hasCoordinator(load, partitions)) return [own];
-    const barrier = barrierCost(load.coordinator.rounds, partitions, calibration);
-    const rounds = flushOf(partitions, barrier.messages);
-    return [
-      own,
-      {
-        load,
-        name: load.coordinator.name,
-        partitions: 1,
-        microseconds: barrier.microseconds + rounds,
-        flush: rounds,
-      },
-    ];
+    const microseconds = pauseCost(load.coordinator.pauses, partitions, calibration);
+    return [own, { load, name: load.coordinator.name, partitions: 1, microseconds, flush: 0 }];
   });
   return {
     choices,
@@ -249,22 +239,10 @@ function bisect(options: Options, budget: number, conditions: Conditions): reado
   return best;
 }
 
-/** The bisections of all budgets ask for the same costs, by number of partitions. */
-const knownCosts = new WeakMap<Conditions, WeakMap<ComponentLoad, number[]>>();
-
 /** Hot keys make the load uneven in the number of partitions, so every number is tried. */
 function fewestPartitions(load: ComponentLoad, bound: number, most: number, conditions: Conditions): number {
-  const known = knownCosts.get(conditions) ?? new WeakMap<ComponentLoad, number[]>();
-  const costs = known.get(load) ?? [];
-  knownCosts.set(conditions, known.set(load, costs));
-  for (let partitions = 1; partitions <= (load.isDivisible ? most : 1); partitions++) {
-    const rounds = hasCoordinator(load, partitions) ? (load.coordinator?.rounds ?? 0) : 0;
-    const cost = (costs[partitions - 1] ??= Math.max(
-      barrierCost(rounds, partitions, conditions.calibration).microseconds,
-      workOf(load, partitions, conditions),
-    ));
-    if (cost <= bound) return partitions;
-  }
+  for (let partitions = 1; partitions <= (load.isDivisible ? most : 1); partitions++)
+    if (workOf(load, partitions, conditions) <= bound) return partitions;
   return Infinity;
 }
 

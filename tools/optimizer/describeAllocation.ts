@@ -9,7 +9,7 @@ import {
 } from "../../plugin/internal.ts";
 import type { Component, Protocol } from "../../plugin/model/index.ts";
 import type { Allocation, Choice } from "./allocate.ts";
-import { hotKeyOf } from "./price.ts";
+import { hotKeyOf, pauseCost } from "./price.ts";
 import type { Profile } from "../measure/measurements.ts";
 
 export function describeAllocation(allocation: Allocation, original: Allocation, profile: Profile): PredictedPlan {
@@ -40,6 +40,12 @@ export function describeAllocation(allocation: Allocation, original: Allocation,
       microseconds,
       load: microseconds / peak,
       busiestHandler: busiest?.handler ?? null,
+      pauses: (partitions === 1 ? [] : (load.coordinator?.pauses ?? [])).map((pause) => ({
+        handler: pause.handler,
+        rounds: pause.rounds,
+        share: pauseCost([pause], partitions, profile.calibration) / microseconds,
+        entries: pause.rounds === 0 ? 0 : Math.round(pause.entries / pause.rounds),
+      })),
       hotKey: hot === undefined ? null : { value: String(hot[0]), share: hot[1] },
     };
   });
@@ -75,10 +81,15 @@ function keyText(component: Component | undefined, handler: string | undefined):
 }
 
 /** Returns the requests of a choice, with its numbers of partitions. */
-function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[] {
-  return option.trial.requests.map(({ by, into: _, ...request }) => {
-    const into = partitions[option.loads.findIndex(({ name }) => name === request.name)] ?? 1;
-    return into === 1 ? request : { ...request, ...(by !== undefined && { by }), into };
+export function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[] {
+  return option.trial.requests.map((request) => {
+    const { by: _by, into: _into, order: _order, checked: _checked, ...whole } = request;
+    const index = option.loads.findIndex(({ name }) => name === request.name);
+    const into = partitions[index] ?? 1;
+    // The pauses have been priced, so the build need not warn of them.
+    const pauses = option.loads[index]?.coordinator?.pauses ?? [];
+    const borrows = pauses.filter(({ kind }) => kind !== "replicated").map(({ handler }) => handler);
+    return into === 1 ? whole : { ...request, into, ...(borrows.length > 0 && { borrows }) };
   });
 }
 

@@ -33,7 +33,8 @@ import type { Profile } from "../measure/measurements.ts";
 import type { ProgramOptions } from "../measure/measuringProgram.ts";
 import { busiestPartition, FITTED_MACHINES, total } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
-import { suggest, type Fixer } from "./suggest.ts";
+import { findLimit, suggest, type Fixer } from "./suggest.ts";
+import { RARE_ONE_IN } from "../workload/generateDriver.ts";
 
 /** Ends a search in which the compiler refuses one plan after another. */
 const MOST_CAVEATS = 10;
@@ -93,7 +94,7 @@ export async function optimize(request: Request): Promise<Optimized> {
     );
   }
   const options = roles.map((one) => one.options);
-  const caveats = [...caveatsOf(roles, profile)];
+  const caveats = [...caveatsOf(roles, profile, program.workload.generated?.spec.rare)];
   const original = unchanged(options, conditions);
   const accepted = firstAccepted(request, original, allocate(options, budget, conditions), caveats);
   const found = preferred(original, accepted === undefined ? [] : [accepted]);
@@ -151,6 +152,7 @@ export async function optimize(request: Request): Promise<Optimized> {
         ? { machines: larger.machines, speedup: speedupOf(larger) }
         : null,
     notChosen: notChosen(roles, winner),
+    limit: winner === found ? findLimit(roles, found) : null,
     suggestions: suggestions.filter(({ speedup }) => speedup > best.speedup),
     caveats,
   };
@@ -289,7 +291,10 @@ function notChosen(roles: readonly SearchedRole[], { choices }: Allocation): Pre
 function* caveatsOf(
   roles: readonly SearchedRole[],
   { problem, coversPeriod, hasGeneratedClients }: Profile,
+  rare: readonly string[] | undefined,
 ): Generator<string> {
+  if (hasGeneratedClients && rare !== undefined)
+    yield `These handlers name no key, so generated clients give them only 1 in ${String(RARE_ONE_IN)} calls: ${rare.join(", ")}.`;
   const idle = roles.flatMap(({ role, profile }) =>
     role.handlers
       .filter(({ name, trigger }) => trigger.kind !== "recover" && !profile.ran.includes(name))

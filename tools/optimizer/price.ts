@@ -1,7 +1,7 @@
 /**
  * The fourth pass: predicts the CPU time per command of a component's busiest partition.
  *
- *     share(n) × work + flush × min(links ÷ commands per event-loop iteration, messages ÷ 2)
+ *     share(n) × work + flush × min(links ÷ commands per event-loop iteration, messages ÷ 2) + pauses
  *
  * The work of a handler is its measured time, plus the transport's price for its messages. If a plan splits the
  * handler, the prices of its effects divide the time among the fragments, and each forward adds a message at both ends.
@@ -18,6 +18,7 @@ import {
 import { CONTINUATIONS, partitionOf, replyHandler } from "../../runtime/index.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, PureCalls, RoleProfile } from "../measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
+import { pausesOf, type Pause } from "./pauses.ts";
 
 /** `npm run bench -- prices` fits these to the profiles of the samples and to the capacities of their processes. */
 export const PRICES: Prices = {
@@ -45,6 +46,12 @@ const STATEFUL = 1.7;
  */
 const GUESSED_SHARE = 1.25;
 
+/**
+ * A loan costs as much as this many messages beyond those of its round, and each value in it as much as this many, on
+ * its way from a partition to the coordinator.
+ */
+const LOAN = { fixed: 40, value: 1 };
+
 /** The way in which work is distributed over partitions. */
 type Spread =
   /** By the hash of keys. The keys that are not hot spread evenly. */
@@ -71,7 +78,8 @@ export interface ComponentLoad {
   readonly isDivisible: boolean;
   readonly tasks: readonly Task[];
   /** Present if partitions need a coordinator. A plan that asks for a single partition has one too. */
-  readonly coordinator: { readonly name: string; readonly rounds: number; readonly isAlways: boolean } | undefined;
+  readonly coordinator:
+    { readonly name: string; readonly pauses: readonly Pause[]; readonly isAlways: boolean } | undefined;
   /** The hot messages that the component sends, as `Role.message`, with the number of nodes that receive each. */
   readonly sends: ReadonlyMap<string, number>;
   /** The hot messages that it receives, with the number of nodes of each role that send them. */
@@ -86,13 +94,11 @@ export interface ComponentLoad {
 
 const knownFragments = new WeakMap<readonly Component[], readonly Fragment[]>();
 
-/** @param divisible Names a component to be priced as if it had a key that spreads evenly. */
 export function loadsOf(
   role: Role,
   profile: RoleProfile,
   calibration: Calibration,
   components: readonly Component[],
-  divisible?: string,
 ): readonly ComponentLoad[] {
   const fragments = knownFragments.get(components) ?? describeFragments(role, components);
   knownFragments.set(components, fragments);
@@ -112,18 +118,34 @@ export function loadsOf(
     const keyed = own
       .filter((one) => keyOf(component, one.fragment) !== undefined)
       .sort((a, b) => b.microseconds - a.microseconds)[0];
+    const pauses = pausesOf(component.partitioning, profile).filter(
+      ({ handler }) => findHandler(role, handler)?.trigger.kind !== "recover",
+    );
+    const loans = pauses.filter(({ kind }) => kind !== "replicated");
+    const mostlyBorrows = total(loans, ({ rounds }) => rounds) > total(own, ({ activations }) => activations) / 2;
     const tasks = own.flatMap((one): readonly Task[] => {
       const { fragment, handler, microseconds, messages } = one;
       const task = { handler: fragment.handler, microseconds, messages };
-      const isEven = component.name === divisible;
-      if (isEven && !isReplicated(one)) return [{ ...task, spread: EVEN }];
-      const entries = isEven ? EVEN : keyed === undefined ? FIRST : spreadOf(component, keyed);
+      const entries = keyed === undefined ? FIRST : spreadOf(component, keyed);
       if (isReplicated(one)) {
         // Each partition runs the whole handler, but iterates only over its own entries.
         const divided = microseconds * shareOfEntries(handler, replication?.fields ?? [], calibration);
         return [
           { ...task, microseconds: microseconds - divided, spread: { kind: "all" } },
           { ...task, microseconds: divided, messages: 0, spread: entries },
+        ];
+      }
+      const loan = loans.find((pause) => pause.handler === fragment.handler);
+      if (loan !== undefined) {
+        // All partitions wait while the coordinator runs the handler.
+        const lent = microseconds * Math.min(1, loan.rounds / handler.activations);
+        return [
+          {
+            ...task,
+            microseconds: microseconds - lent,
+            spread: loan.kind === "borrows" ? entries : spreadOf(component, one),
+          },
+          { ...task, microseconds: lent, messages: 0, spread: { kind: "all" } },
         ];
       }
       // A one-shot timer fires on the partition that set it.
@@ -137,12 +159,12 @@ export function loadsOf(
     return {
       role: role.name,
       name: component.name,
-      isDivisible: component.partitioning !== undefined || component.name === divisible,
+      isDivisible: component.partitioning !== undefined && !mostlyBorrows,
       tasks,
       coordinator: replication && {
         name: replication.coordinator,
         isAlways: component.partitioning.partitions === 1,
-        rounds: total(own.filter(isReplicated), ({ activations }) => activations),
+        pauses,
       },
       sends: new Map(own.flatMap(({ sends }) => sends)),
       receives: new Map(
@@ -421,17 +443,24 @@ function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calib
   });
   const busiest = each.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
   if (coordinator === undefined || partitions === 1) return busiest;
-  const barrier = barrierCost(coordinator.rounds, 1, calibration);
-  return { microseconds: busiest.microseconds + barrier.microseconds, messages: busiest.messages + barrier.messages };
+  // A frozen partition does nothing else, so the whole round counts as its time.
+  return { ...busiest, microseconds: busiest.microseconds + pauseCost(coordinator.pauses, partitions, calibration) };
 }
 
-/** A round exchanges a request, a vote and a commit with each partition, on stateful channels. */
-export function barrierCost(rounds: number, partitions: number, calibration: Calibration): Busiest {
-  const messages = 3 * rounds * partitions;
-  return {
-    messages,
-    microseconds: STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)),
-  };
+/**
+ * Returns the microseconds per command for which rounds occupy a coordinator. It exchanges a request and a vote with each
+ * partition, and then a commit. They travel on stateful channels, and alone, because everything waits for them.
+ */
+export function pauseCost(pauses: readonly Pause[], partitions: number, calibration: Calibration): number {
+  return total(pauses, ({ kind, rounds, votes, values }) => {
+    const messages = (2 * votes + rounds) * partitions;
+    const copying = kind === "replicated" ? 0 : LOAN.fixed * votes + LOAN.value * values;
+    return (
+      STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)) +
+      flushCost(votes * partitions, messages, calibration) +
+      calibration.message * copying
+    );
+  });
 }
 
 function sharesOf(spread: Spread, partitions: number): readonly number[] {

@@ -41,6 +41,7 @@ export function programOf(open: OpenProject, protocol: Protocol, clients: number
     generated: { spec, modules: roleModules(root, protocol) },
     systemModule: findModule(folder, "bench.ts") ?? findModule(folder, "run.ts"),
     clients,
+    parts: protocol.roles.flatMap(({ fields }) => fields.map(({ name }) => name).filter((name) => name.includes("."))),
     variants: protocol.roles.flatMap(({ name: role, handlers }) =>
       handlers.flatMap((handler) =>
         [...(handler.variant ? [handler.variant] : []), ...resumptionsOf(handler).map((message) => ({ message }))].map(
@@ -100,7 +101,6 @@ export function heatOf(role: RoleProfile): Heat {
     handler: (name) => isHot(name, ({ activations }) => activations),
     send: (name, { roles, message }) =>
       roles.some((to) => isHot(name, ({ sends }) => sends[`${to}.${message}`]?.messages ?? 0)),
-    write: (name, field) => isHot(name, (handler) => activationsWith(handler, [`write ${field}`])),
   };
 }
 

@@ -2,7 +2,14 @@
  * Runs the compiler's two passes of the optimizer, which find candidates and enumerate legal plans, with a profile as
  * their guide.
  */
-import { calledByClients, type Candidates, enumeratePlans, findCandidates, type Trial } from "../../plugin/internal.ts";
+import {
+  calledByClients,
+  type Candidates,
+  type Concessions,
+  enumeratePlans,
+  findCandidates,
+  type Trial,
+} from "../../plugin/internal.ts";
 import type { Protocol, Role } from "../../plugin/model/index.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "../measure/measurements.ts";
@@ -27,7 +34,11 @@ export interface SearchedRole extends ProfiledRole {
   readonly isTruncated: boolean;
 }
 
-export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () => undefined): SearchedRole {
+export function searchRole(
+  profiled: ProfiledRole,
+  beforeTrial: () => void = () => undefined,
+  concessions?: Concessions,
+): SearchedRole {
   const { protocol, role, profile, calibration } = profiled;
   const heat = heatOf(profile);
   const candidates = findCandidates(protocol, role, heat, beforeTrial);
@@ -36,12 +47,17 @@ export function searchRole(profiled: ProfiledRole, beforeTrial: () => void = () 
     entries: entriesOf(profiled),
     beforeTrial,
     isCostly: (name) => isCostly(profiled, name),
+    concessions,
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
       Math.max(
         ...loadsOf(role, profile, calibration, components)
           .filter(({ name }) => only === undefined || name === only)
-          .map((load) => busiestPartition(load, load.isDivisible ? MANY_PARTITIONS : 1, calibration).microseconds),
+          .map(
+            (load) =>
+              busiestPartition(load, load.isDivisible || load.coordinator ? MANY_PARTITIONS : 1, calibration)
+                .microseconds,
+          ),
       ),
   });
   return { ...profiled, candidates, options: plans.map((trial) => optionOf(profiled, trial)), isTruncated };
@@ -73,12 +89,11 @@ export function entriesOf({ protocol, role, profile, oneAddress }: ProfiledRole)
   return oneAddress ? calledByClients(protocol, role).filter((handler) => !isInternal(handler)) : [];
 }
 
-/** @param divisible Names a component to be priced as if it could be partitioned evenly. */
-export function optionOf({ role, profile, calibration }: ProfiledRole, trial: Trial, divisible?: string): RoleOption {
+export function optionOf({ role, profile, calibration }: ProfiledRole, trial: Trial): RoleOption {
   return {
     role: role.name,
     nodes: profile.nodes,
     trial,
-    loads: loadsOf(role, profile, calibration, trial.components, divisible),
+    loads: loadsOf(role, profile, calibration, trial.components),
   };
 }

@@ -1,32 +1,35 @@
 /**
- * Suggests the next change to the protocol. It prices each refused rewrite of the bottleneck's role as if it were
- * legal, and then finds what blocks those that would gain the most. None of these plans is ever written.
+ * Suggests changes to the bottleneck's role. Each has been made in memory: the rules have accepted the result, and its
+ * speedup is priced like that of any plan.
  */
-import { type Diagnostic, helpOf } from "../../plugin/diagnostics/index.ts";
+import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
-  type Blocker,
   type ComponentRequest,
-  findBlockers,
+  type Concessions,
+  describeFragments,
+  type Limit,
   named,
+  printOptions,
   type Suggestion,
-  type Trial,
   tryPlan,
 } from "../../plugin/internal.ts";
-import { contains, type Protocol } from "../../plugin/model/index.ts";
+import { type Component, contains, findHandler, type Protocol } from "../../plugin/model/index.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
-import { busiestPartition, type ComponentLoad, total } from "./price.ts";
-import { handlerProfile, heatOf, HOT, skewOf } from "./profile.ts";
-import { entriesOf, optionOf, searchRole, type SearchedRole } from "./search.ts";
+import { requestsOf } from "./describeAllocation.ts";
+import { type ComponentLoad, total } from "./price.ts";
+import { activationsWith, handlerProfile, skewOf } from "./profile.ts";
+import { optionOf, searchRole, type SearchedRole } from "./search.ts";
 
-const SHOWN = 3;
-/** The number of refused rewrites whose blockers are determined. */
-const EXAMINED = 8;
-/** The number of keys for which a quick fix is sought. */
+/** The number of keys, and of refused moves, for which a quick fix is sought. */
 const FIXES_TRIED = 3;
-/** The most blockers that are listed for one rewrite. */
-const MOST_BLOCKERS = 6;
 /** A smaller gain is within the error of the prices. */
 const LEAST_GAIN = 1.1;
+
+/** The options that give up a guarantee, so that only the author may choose them. */
+const CONCESSIONS: readonly { readonly options: Concessions; readonly price: string }[] = [
+  { options: { order: "any" }, price: "Handlers then see the entries in any order, not in that of their insertion." },
+  { options: { checked: "at run time" }, price: "An activation that leaves its key then fails." },
+];
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
 export type Fixer = (
@@ -45,180 +48,142 @@ export interface Situation {
   readonly fix?: Fixer | undefined;
 }
 
-/** A refused plan of one role. */
-interface Hypothesis {
-  readonly enables: string;
-  readonly requests: readonly ComponentRequest[];
-  readonly option: RoleOption;
-  /** The component that the plan partitions. */
-  readonly partitions?: string;
-  /** The requests for which a quick fix may exist. A fix for a partitioning needs to know the key. */
-  readonly fixable: readonly (readonly ComponentRequest[])[];
+interface Bottleneck {
+  readonly index: number;
+  readonly searched: SearchedRole;
+  readonly load: ComponentLoad;
+  readonly components: readonly Component[];
+  /** Returns the chosen plan, with this component partitioned. */
+  readonly partitioned: (options: Omit<ComponentRequest, "name">) => readonly ComponentRequest[];
 }
 
 export function suggest(situation: Situation): readonly Suggestion[] {
   const { roles, best, speedup, budget, conditions, fix } = situation;
-  const bottleneck = busiestOf(best).load.role;
-  const index = roles.findIndex(({ role }) => role.name === bottleneck);
+  const bottleneck = bottleneckOf(roles, best);
+  if (bottleneck === undefined) return [];
+  const { index, searched, partitioned } = bottleneck;
+  const { protocol, role } = searched;
+  const ifFaster = (own: readonly RoleOption[]): readonly Allocation[] =>
+    allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)
+      .slice(0, 1)
+      .filter(({ peak }) => best.peak / peak >= LEAST_GAIN);
+  const outcomeOf = (allocation: Allocation): Omit<Suggestion, "change" | "span"> => {
+    const { load, name } = busiestOf(allocation);
+    const choice = allocation.choices[index];
+    const components = (choice ? requestsOf(choice) : []).map((one) => `${one.name}: { ${printOptions(one)} }`);
+    const plan = `plan(${role.name}, { ${components.join(", ")} })`;
+    return {
+      role: role.name,
+      plan,
+      speedup: (speedup * best.peak) / allocation.peak,
+      nextBottleneck: `${load.role}.${name}`,
+    };
+  };
+  const conceded = CONCESSIONS.flatMap(({ options, price }) => {
+    const isLegal = tryPlan(protocol, role, partitioned(options)).refusals.length === 0;
+    const span = tryPlan(protocol, role, partitioned({})).refusals[0]?.span ?? role.nameSpan;
+    const change = `Write \`${printOptions({ name: "", ...options })}\` in the plan. ${price}`;
+    const found = isLegal && !scales(bottleneck.load) ? ifFaster(searchRole(searched, undefined, options).options) : [];
+    return found.map((allocation) => ({ ...outcomeOf(allocation), change, span }));
+  });
+  const promising =
+    fix === undefined ? [] : refusedPlans(bottleneck, (option) => ifFaster([...searched.options, option]).length > 0);
+  for (const requests of promising) {
+    const fixed = fix?.(role.name, requests);
+    const changed = fixed?.protocol.roles.find(({ name }) => name === role.name);
+    if (fixed === undefined || changed === undefined) continue;
+    const [allocation] = ifFaster(searchRole({ ...searched, protocol: fixed.protocol, role: changed }).options);
+    if (allocation === undefined) continue;
+    const suggestion = { ...outcomeOf(allocation), change: `${fixed.title}.`, span: fixed.refusal.span };
+    return [...conceded, suggestion].sort((a, b) => b.speedup - a.speedup);
+  }
+  return conceded.sort((a, b) => b.speedup - a.speedup);
+}
+
+function bottleneckOf(roles: readonly SearchedRole[], best: Allocation): Bottleneck | undefined {
+  const { load } = busiestOf(best);
+  const index = roles.findIndex(({ role }) => role.name === load.role);
   const [searched, chosen] = [roles[index], best.choices[index]];
-  if (searched === undefined || chosen === undefined) return [];
-  const allocateWith = (own: readonly RoleOption[]): Allocation =>
-    allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)[0] ?? best;
-  // While more machines relieve the bottleneck, only a small change to the protocol is worth suggesting.
-  const mostBlockers = scales(busiestOf(best).load) ? 1 : MOST_BLOCKERS;
-  const gainOf = ({ peak }: Allocation): number => best.peak / peak;
-  const blocked = hypothesesOf(searched, chosen.option)
-    .map((hypothesis) => ({ ...hypothesis, allocation: allocateWith([...searched.options, hypothesis.option]) }))
-    .filter(({ allocation }) => gainOf(allocation) >= LEAST_GAIN)
-    .sort((a, b) => a.allocation.peak - b.allocation.peak)
-    .slice(0, EXAMINED)
-    .map((one) => {
-      const { blockers, hasMore, unblocked } = findBlockers(
-        searched.protocol,
-        searched.role,
-        one.requests,
-        mostBlockers,
-        heatOf(searched.profile).handler,
-      );
-      // Only the legal plan shows the state that the partitions would still replicate, and its coordinator.
-      const option =
-        one.partitions === undefined ? undefined : unblocked && optionOf(searched, unblocked, one.partitions);
-      return {
-        ...one,
-        blockers: blockers.toSorted((a, b) => usesOf(searched, b) - usesOf(searched, a)),
-        hasMore,
-        allocation: option ? allocateWith([...searched.options, option]) : one.allocation,
-      };
-    })
-    .filter(({ hasMore }) => !hasMore || mostBlockers > 1)
-    .filter(({ blockers, allocation }) => blockers.length > 0 && gainOf(allocation) >= LEAST_GAIN)
-    // A trial's requests are located at the role's name, so a refusal there leaves the author no code to change.
-    .filter(({ blockers }) =>
-      blockers.every(({ refusal }) => concernsProtocol(refusal) && !contains(searched.role.nameSpan, refusal.span)),
-    );
-  const sizeOf = ({ blockers, hasMore }: (typeof blocked)[number]): number => blockers.length + Number(hasMore);
-  const fewest = Math.min(...blocked.map(sizeOf));
-  const ids = blocked.map(({ blockers }) => blockers.map(identify).sort().join());
-  return blocked
-    .filter((one, i) => sizeOf(one) === fewest && ids.indexOf(ids[i] ?? "") === i)
-    .slice(0, fewest === 1 ? SHOWN : 1)
-    .map(({ enables, fixable, partitions, blockers, hasMore, allocation }): Suggestion => {
-      const fixed =
-        blockers.length > 1
-          ? undefined
-          : fixable.reduce<ReturnType<Fixer>>((found, requests) => found ?? fix?.(bottleneck, requests), undefined);
-      const role = fixed?.protocol.roles.find(({ name }) => name === bottleneck);
-      const replanned =
-        fixed && role && allocateWith(searchRole({ ...searched, protocol: fixed.protocol, role }).options);
-      const exact = replanned !== undefined && gainOf(replanned) >= LEAST_GAIN ? replanned : undefined;
-      const next = busiestOf(exact ?? allocation);
-      return {
-        role: bottleneck,
-        enables,
-        blockers:
-          fixed && exact
-            ? [describeBlocker({ kind: "expression", refusal: fixed.refusal })]
-            : blockers.map((blocker) => describeBlocker(blocker, partitions === undefined)),
-        hasMore,
-        speedup: speedup * gainOf(exact ?? allocation),
-        fix: exact === undefined ? null : (fixed?.title ?? null),
-        nextBottleneck: `${next.load.role}.${next.name}`,
-      };
-    })
-    .sort((a, b) => b.speedup - a.speedup);
+  if (searched === undefined || chosen === undefined) return undefined;
+  const partitioned: Bottleneck["partitioned"] = (options) =>
+    requestsOf(chosen).map((one) => (one.name === load.name ? { ...one, ...options, into: 2 } : one));
+  return { index, searched, load, components: chosen.option.trial.components, partitioned };
 }
 
 function busiestOf({ processes }: Allocation): Process {
   return processes.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
 }
 
-/** Tests whether partitions relieve a component. They do not if a hot handler must run on all of them. */
 function scales({ isDivisible, coordinator }: ComponentLoad): boolean {
-  return isDivisible && (coordinator?.rounds ?? 0) <= HOT;
+  return isDivisible && (coordinator?.pauses ?? []).every(({ rounds }) => rounds === 0);
 }
 
-/** Lists the partitionings of the whole role and of the chosen plan's busiest component, and the refused candidates. */
-function hypothesesOf(searched: SearchedRole, chosen: RoleOption): readonly Hypothesis[] {
-  const { protocol, role, profile, calibration, options, candidates } = searched;
-  const entries = entriesOf(searched);
-  const entryComponents = ({ components }: Trial): readonly string[] =>
-    components.filter(({ handlers }) => handlers.some((name) => entries.includes(name))).map(({ name }) => name);
-  const partitionings = [...new Set([...options.slice(0, 1), chosen])].flatMap(
-    ({ trial, loads }): readonly Hypothesis[] => {
-      const workOf = (load: (typeof loads)[number]): number => busiestPartition(load, 1, calibration).microseconds;
-      const [busiest] = loads
-        .filter((load) => !scales(load) && !entryComponents(trial).includes(load.name))
-        .sort((a, b) => workOf(b) - workOf(a));
-      if (busiest === undefined) return [];
-      const { name, tasks, isDivisible } = busiest;
-      const whole = trial.requests.map((one) =>
-        one.name === name ? { name, ...(one.moves && { moves: one.moves }) } : one,
-      );
-      const partitioned = (key: Pick<ComponentRequest, "by">): readonly ComponentRequest[] =>
-        whole.map((request) => (request.name === name ? { ...request, ...key, into: 2 } : request));
-      const columns = tasks
-        .flatMap(({ handler }) =>
-          Object.keys(handlerProfile(profile, handler)?.columns ?? {}).map((by) => ({
-            by,
-            skew: skewOf(profile, handler, by),
-          })),
-        )
-        .sort((a, b) => a.skew - b.skew)
-        .map(({ by }) => by);
-      return [
-        {
-          enables: `partitioning \`${trial.requests.length === 1 ? role.name : `${role.name}.${name}`}\`${isDivisible ? " without a coordinator" : ""}`,
-          requests: partitioned({}),
-          fixable: [...new Set(columns)].map((by) => partitioned({ by })).slice(0, FIXES_TRIED),
-          option: optionOf(searched, isDivisible ? tryPlan(protocol, role, whole) : trial, name),
-          partitions: name,
-        },
-      ];
-    },
-  );
-  const decouplings = candidates.refused
-    .filter(({ refusals }) => refusals.every(concernsProtocol))
-    .flatMap((candidate): readonly Hypothesis[] => {
-      const forced = tryPlan(protocol, role, named(protocol, role, [candidate]), true);
-      if (forced.components.length < 2 || entryComponents(forced).some((name) => name !== "main")) return [];
-      const moves = candidate.step.moves.map((move) => `\`${move}\``).join(", ");
-      return [
-        {
-          enables: `decoupling ${moves} from \`${role.name}\``,
-          requests: forced.requests,
-          fixable: [forced.requests],
-          option: optionOf(searched, forced),
-        },
-      ];
+/** Lists the plans for which a quick fix is worth seeking. A fix for a partitioning needs to know the key. */
+function refusedPlans(
+  { searched, load, partitioned }: Bottleneck,
+  wouldGain: (option: RoleOption) => boolean,
+): readonly (readonly ComponentRequest[])[] {
+  const { protocol, role, profile, candidates } = searched;
+  const columns = (scales(load) ? [] : load.tasks)
+    .flatMap(({ handler }) =>
+      Object.keys(handlerProfile(profile, handler)?.columns ?? {}).map((by) => ({
+        by,
+        skew: skewOf(profile, handler, by),
+      })),
+    )
+    .sort((a, b) => a.skew - b.skew)
+    .map(({ by }) => by);
+  const partitionings = [...new Set(columns)]
+    .slice(0, FIXES_TRIED)
+    .map((by) => partitioned({ by, borrows: false }))
+    .filter((requests) => tryPlan(protocol, role, requests).refusals.length > 0);
+  const moves = candidates.refused
+    .map((candidate) => tryPlan(protocol, role, named(protocol, role, [candidate]), true))
+    .filter((forced) => forced.components.length > 1 && wouldGain(optionOf(searched, forced)));
+  return [...partitionings, ...moves.slice(0, FIXES_TRIED).map(({ requests }) => requests)];
+}
+
+/** Says why the busiest component has one partition, unless only the budget or `--one-address` is the reason. */
+export function findLimit(roles: readonly SearchedRole[], best: Allocation): Limit | null {
+  const bottleneck = bottleneckOf(roles, best);
+  if (bottleneck === undefined) return null;
+  const { searched, load, partitioned } = bottleneck;
+  const { protocol, role } = searched;
+  if (scales(load) || best.processes.some((one) => one.load === load && one.partitions > 1)) return null;
+  const [pause] = load.coordinator?.pauses.toSorted((a, b) => b.rounds - a.rounds) ?? [];
+  if (pause !== undefined) {
+    const rate = String(Number((100 * pause.rounds).toPrecision(2)));
+    const message = `\`${pause.handler}\` would pause all partitions ${rate} times in 100 commands`;
+    return { message, code: null, span: pause.cause ?? (findHandler(role, pause.handler) ?? role).nameSpan };
+  }
+  const [refusal] = tryPlan(protocol, role, partitioned({})).refusals;
+  if (refusal === undefined) return null;
+  const { message, code, span } = refusal;
+  // A trial's requests are located at the role's name, so a refusal there is about a plan that the author has not seen.
+  return findSequentialWork(bottleneck) ?? (contains(role.nameSpan, span) ? null : { message, code, span });
+}
+
+/** Finds state without a key that most commands change. The first refusal may only concern a rare election. */
+function findSequentialWork({ searched: { role, profile }, load, components }: Bottleneck): Limit | undefined {
+  const changes = describeFragments(role, components)
+    .filter(({ component }) => component === load.name)
+    .flatMap(({ handler, writes }) => {
+      const counted = handlerProfile(profile, handler);
+      const keyless = (findHandler(role, handler)?.body?.effects ?? [])
+        .filter((effect) => effect.kind === "write")
+        .filter(({ cell, operation }) => cell.keys.length <= (operation === "append" ? 1 : 0));
+      return writes.flatMap((field) => {
+        const span = keyless.find(({ cell }) => cell.field === field)?.span;
+        return span && counted ? [{ field, span, rate: activationsWith(counted, [`change ${field}`]) }] : [];
+      });
     });
-  return [...partitionings, ...decouplings];
-}
-
-/** Tests whether a refusal concerns the protocol, and not the way in which a plan is written. */
-function concernsProtocol({ code }: Diagnostic): boolean {
-  return code !== "RVN226" && code !== "RVN338" && !code.startsWith("RVN4");
-}
-
-/**
- * Returns the operations per command on a blocking field. Other blockers come first, because they hide further ones.
- */
-function usesOf({ profile }: SearchedRole, blocker: Blocker): number {
-  if (blocker.kind !== "field") return Number.MAX_VALUE;
-  return total(Object.values(profile.handlers), ({ operations }) => operations[blocker.field] ?? 0);
-}
-
-function identify(blocker: Blocker): string {
-  const { file, start } = blocker.refusal.span;
-  return blocker.kind === "field" ? blocker.field : `${file}:${String(start)}`;
-}
-
-/** @param isMove The help of a refused move tells the author to edit a plan, which a suggestion does not have. */
-function describeBlocker(blocker: Blocker, isMove = false): Suggestion["blockers"][number] {
-  const { code, message, span } = blocker.refusal;
-  const field = blocker.kind === "field" ? blocker.field : null;
-  const help =
-    isMove && field !== null
-      ? `stop sharing \`${field}\` between the code that moves and the code that stays.`
-      : helpOf(blocker.refusal);
-  return { field, code, message, help, span };
+  const isCollection = (field: string): boolean =>
+    role.fields.some(({ name, is }) => name === field && is.kind === "state" && ["map", "set"].includes(is.shape.kind));
+  const rateOf = (field: string): number => total(changes, (one) => (one.field === field ? one.rate : 0));
+  const change = changes
+    .toSorted((a, b) => b.rate - a.rate)
+    .find(({ field }) => !isCollection(field) && rateOf(field) > 0.5);
+  return (
+    change && { message: `most commands change \`${change.field}\`, which has no key`, code: null, span: change.span }
+  );
 }

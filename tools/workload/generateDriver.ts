@@ -30,6 +30,8 @@ interface Target {
   readonly creates: boolean;
   /** See {@link WorkloadSpec.openers}. */
   readonly opens: boolean;
+  /** See {@link WorkloadSpec.rare}. */
+  readonly isRare: boolean;
 }
 
 /** The behaviour of one client in one run. Varying it between runs finds more bugs than one average (swarm testing). */
@@ -60,6 +62,7 @@ const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
 /** Operations without a reply stay pending, so the list needs a bound. */
 const MAX_PENDING = 10_000;
 const REJECT_ONE_IN = 6;
+export const RARE_ONE_IN = 1000;
 
 /**
  * Creates a class that extends `external` and sends generated messages.
@@ -105,7 +108,7 @@ export function generateDriver(
       payload: schema,
       dependencies,
       opens,
-    } = pick(choose, creators.length > 0 ? creators : permitted);
+    } = pick(choose, creators.length > 0 ? creators : style === "load" ? mixOf(permitted, choose) : permitted);
     const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
     const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation };
     const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
@@ -192,6 +195,13 @@ export function sharedSource(text: string, { schema, strings, numbers }: Vocabul
   return { choose, definitions: schema.definitions, ...scalars(choose, options) };
 }
 
+/** Selects the targets of one operation under load. */
+function mixOf(targets: readonly Target[], choose: Choose): readonly Target[] {
+  const rare = targets.filter(({ isRare }) => isRare);
+  if (rare.length === 0 || rare.length === targets.length) return targets;
+  return choose(RARE_ONE_IN) === 0 ? rare : targets.filter(({ isRare }) => !isRare);
+}
+
 function targetsIn(role: RoleClass, sender: string, spec: WorkloadSpec): readonly Target[] {
   return Object.entries(spec.schema.roles[roleOf(role).name]?.handlers ?? {})
     .filter(
@@ -202,6 +212,7 @@ function targetsIn(role: RoleClass, sender: string, spec: WorkloadSpec): readonl
       handler,
       payload,
       dependencies: describeDependencies(role, handler),
+      isRare: spec.rare?.includes(`${roleOf(role).name}.${handler}`) === true,
       creates: spec.creators?.includes(`${roleOf(role).name}.${handler}`) === true,
       opens: spec.openers?.includes(`${roleOf(role).name}.${handler}`) === true,
     }));

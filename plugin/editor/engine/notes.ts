@@ -41,22 +41,21 @@ export function predictionLensesOf({ root, folder, protocol }: CompileResult, fi
     (path) => protocol.modules.find((one) => join(root, one.file) === path)?.text,
   );
   if (prediction === undefined) return [];
-  const { best, budget, suggestions } = prediction;
+  const { best, budget, limit, suggestions } = prediction;
   const busiest = best.components[best.bottleneck];
   const role = protocol.roles.find(({ name }) => name === busiest?.role);
   const handler = role?.handlers.find(({ name }) => name === busiest?.busiestHandler);
   const text = `bottleneck of the best plan for ${String(budget)} machines, which has a speedup of ${best.speedup.toFixed(1)}`;
-  const changes = suggestions.flatMap(({ enables, blockers, speedup, fix }) =>
-    blockers.map(({ span, message, help }, i): Note => {
-      const part = blockers.length === 1 ? "" : ` (${String(i + 1)} of ${String(blockers.length)})`;
-      const gain = `${fix === null ? "up to " : ""}${speedup.toFixed(1)}`;
-      return {
-        span,
-        text: `next change${part}: this prevents ${enables.replaceAll("`", "")}, with a speedup of ${gain}`,
-        detail: `${message}\n\n${help}`,
-      };
-    }),
-  );
+  const changes: readonly Note[] = [
+    ...(limit === null
+      ? []
+      : [{ span: limit.span, text: "this keeps the bottleneck in one process", detail: limit.message }]),
+    ...suggestions.map(({ span, change, speedup }) => ({
+      span,
+      text: `next change, for a speedup of ${speedup.toFixed(1)}`,
+      detail: change,
+    })),
+  ];
   const bottleneck = role === undefined ? [] : [{ span: (handler ?? role).nameSpan, text, detail: "" }];
   return [...bottleneck, ...changes].filter(({ span }) => span.file === file);
 }

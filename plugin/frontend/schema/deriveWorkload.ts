@@ -3,8 +3,9 @@ import { basename, join } from "node:path";
 import { ts } from "ts-morph";
 import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
 import { classRoles, type Handler, type Protocol } from "../../model/protocol.ts";
-import { termsWithin } from "../../model/term.ts";
+import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
+import type { Effect } from "../../model/effect.ts";
 
 /** Three nodes are the fewest in which a majority differs from all of them. */
 const PEERS = 3;
@@ -27,7 +28,9 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
   const openers = protocol.roles.flatMap(({ name, handlers }) =>
     openersAmong(handlers).map((handler) => `${name}.${messageOf(handler)}`),
   );
+  const rare = protocol.roles.flatMap(({ name, handlers }) => rareAmong(handlers).map((one) => `${name}.${one.name}`));
   return {
+    ...(rare.length > 0 && { rare }),
     ...(creators.length > 0 && { creators }),
     ...(openers.length > 0 && { openers }),
     name: basename(folder),
@@ -58,6 +61,28 @@ function openersAmong(handlers: readonly Handler[]): readonly Handler[] {
       .map(({ cell }) => cell.field),
   );
   return requests.filter((handler) => needed.some((field) => inserts(handler, field)));
+}
+
+/** Lists the messages that name no entry, add none and at most reply, but share state with messages that name one. */
+function rareAmong(handlers: readonly Handler[]): readonly Handler[] {
+  const cellsOf = ({ body }: Handler): readonly Cell[] =>
+    [...(body?.reads ?? []), ...(body?.effects.filter((one) => one.kind === "write") ?? [])].map(({ cell }) => cell);
+  const isFromMessage = (key: Term): boolean =>
+    termsWithin(key, (one) => (one.kind === "opaque" ? [] : subterms(one))).some(
+      ({ kind }) => kind === "payload" || kind === "sender",
+    );
+  const keyed = handlers.filter((handler) => cellsOf(handler).some(({ keys }) => keys.some(isFromMessage)));
+  const shared = new Set(keyed.flatMap(cellsOf).map(({ field }) => field));
+  const startsWork = (effect: Effect): boolean => {
+    if (effect.kind === "send") return effect.destination.kind !== "reply";
+    const [key] = effect.kind === "write" && effect.operation !== "delete" ? effect.cell.keys : [];
+    return key !== undefined && key.kind !== "element" && key.kind !== "literal";
+  };
+  return handlers
+    .filter((one) => one.trigger.kind === "message" && one.variant === undefined && !keyed.includes(one))
+    .filter(
+      (one) => one.body?.effects.some(startsWork) === false && cellsOf(one).some(({ field }) => shared.has(field)),
+    );
 }
 
 /** Lists the absolute paths of the modules that declare the roles. */

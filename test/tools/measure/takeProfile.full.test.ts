@@ -90,7 +90,7 @@ class PeriodicDriver extends Client {
 
 it.each([16, 64])("sees the mix and the hot key of %i clients that choose by n % 100", (clients) => {
   const periodic = system({ name: "periodic", roles: [instances(Store, 1)], clients: { driver: PeriodicDriver } });
-  const { roles, coversPeriod } = takeProfile(deploy(periodic, { clients }), [], untimed(10_000));
+  const { roles, coversPeriod } = takeProfile(deploy(periodic, { clients }), { variants: [] }, untimed(10_000));
   const { read, write } = roles["Store"]?.handlers ?? {};
   expect([coversPeriod, write?.activations]).toEqual([true, expect.closeTo(0.2, 1)]);
   expect(read?.columns["key"]).toEqual([["hot", expect.closeTo(0.5, 1)]]);
@@ -98,5 +98,5 @@ it.each([16, 64])("sees the mix and the hot key of %i clients that choose by n %
 });
 
 it("reports a profile that is too short to see every remainder", () => {
-  expect(takeProfile(deploy(voting, { clients: 64 }), [], untimed(3000)).coversPeriod).toBe(false);
+  expect(takeProfile(deploy(voting, { clients: 64 }), { variants: [] }, untimed(3000)).coversPeriod).toBe(false);
 });

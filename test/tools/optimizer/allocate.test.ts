@@ -140,7 +140,7 @@ describe("two partitioned components that exchange messages", () => {
 it("counts a coordinator for each node, but only with several partitions", () => {
   const replicated = {
     ...load("Store", "main", 90, true),
-    coordinator: { name: "coordinator", rounds: 0.001, isAlways: false },
+    coordinator: { name: "coordinator", pauses: [], isAlways: false },
   };
   const curve = curveOf([[option(3, replicated)]], 12, conditions);
   expect(curve.map(({ machines }) => machines)).toEqual([3, 9, 12]);

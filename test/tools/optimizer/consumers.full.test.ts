@@ -10,7 +10,7 @@ import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { riven } from "../cli/riven.ts";
 import { openFolder, plannerFor } from "./fixedProfile.ts";
 
-it("shows the bottleneck, the next change and the loads until the protocol changes", async () => {
+it("shows the bottleneck, its limit and the loads until the protocol changes", async () => {
   const fixture = join(__dirname, "../../fixtures/optimizer/size-limit/protocol.ts");
   const text = readFileSync(fixture, "utf8");
   const cwd = writeTemporaryProject({ "protocol.ts": text });
@@ -33,7 +33,7 @@ it("shows the bottleneck, the next change and the loads until the protocol chang
        ],
        [
          "this.values.size",
-         "next change: this prevents partitioning Store, with a speedup of up to 4.0",
+         "this keeps the bottleneck in one process",
        ],
      ]
     `);

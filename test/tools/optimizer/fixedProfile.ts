@@ -1,11 +1,14 @@
 /** Runs the optimizer in this process, with real counts and fixed times, so that its results are deterministic. */
-import { compileProject, type OpenProject, openProject } from "../../../plugin/internal.ts";
+import { join } from "node:path";
+import { coloursFor } from "../../../plugin/diagnostics/index.ts";
+import { compileProject, type OpenProject, openProject, type Prediction } from "../../../plugin/internal.ts";
 import { deploy, type SystemDefinition } from "../../../runtime/index.ts";
 import type { Prices, Profile, Variant, Workload } from "../../../tools/measure/measurements.ts";
 import { takeProfile } from "../../../tools/measure/takeProfile.ts";
 import { optimize, type Optimized, type Request } from "../../../tools/optimizer/optimize.ts";
 import { programOf } from "../../../tools/optimizer/profile.ts";
 import { generateSystem } from "../../../tools/workload/generateSystem.ts";
+import { renderPrediction } from "../../../tools/cli/plan/renderPrediction.ts";
 
 /** The tests have prices of their own, so that a new fit of the shipped prices changes none of their results. */
 export const FIXED_PRICES: Prices = {
@@ -35,8 +38,9 @@ export function fixedProfile(
   system: SystemDefinition,
   extra: { readonly [handler: string]: number } = {},
   variants: readonly Variant[] = [],
+  parts: readonly string[] = [],
 ): Profile {
-  const counted = takeProfile(deploy(system, { clients: 16 }), variants, untimed(3000));
+  const counted = takeProfile(deploy(system, { clients: 16 }), { variants, parts }, untimed(3000));
   const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
   const roles = mapValues(counted.roles, (role) => ({
     ...role,
@@ -84,6 +88,7 @@ export function plannerFor(
     "module" in system ? generateSystem(spec, [system.module], "load") : system,
     extra,
     program.workload.variants,
+    program.workload.parts,
   );
   const existing = compiled.plans.length === 0 ? undefined : compiled;
   const defaults = {
@@ -102,4 +107,20 @@ export function componentsOf({ prediction }: Optimized): readonly string[] {
     ({ role, name, moves, by, partitions }) =>
       `${role}.${name}${moves.length === 0 ? "" : `: ${moves.join(", ")}`}${by === null ? "" : ` by ${by} × ${String(partitions)}`}`,
   );
+}
+
+export function fixtureFolder(name: string): string {
+  return join(__dirname, "../../fixtures/optimizer", name);
+}
+
+/** Plans a fixture with generated clients. */
+export async function plannerOfFixture(name: string, extra?: { readonly [handler: string]: number }): Promise<Planner> {
+  const module = (await import(join(fixtureFolder(name), "protocol.ts"))) as object;
+  return plannerFor(openFolder(fixtureFolder(name)), { module }, extra);
+}
+
+/** Returns the output of `riven plan` on one line. */
+export function render(prediction: Prediction): string {
+  const options = { showsCurve: false, name: (file: string) => file, colours: coloursFor(false) };
+  return renderPrediction(prediction, options).replaceAll(/\s+/g, " ");
 }

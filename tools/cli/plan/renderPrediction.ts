@@ -1,6 +1,6 @@
 /** Renders the result of `riven plan`. */
 import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
+import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
 import { printComponent, printSpeedup } from "../../optimizer/describeAllocation.ts";
 
@@ -14,11 +14,11 @@ export interface RenderOptions {
 /** The most unused moves that are shown for a role. `--json` lists all of them. */
 const ALTERNATIVES = 3;
 
-const UPPER_BOUND =
-  '"Up to" assumes that the blocking state is removed or gets the key. Replicating it behind a coordinator gains less.';
+const PAUSES =
+  "A pause also lasts for the network's round trip, and for two syncs if the state is durable. Neither is priced.";
 
 export function renderPrediction(prediction: Prediction, options: RenderOptions): string {
-  const { best, existing, nodes, curve, suggestions, caveats } = prediction;
+  const { best, existing, nodes, curve, limit, suggestions, caveats } = prediction;
   const { showsCurve, colours } = options;
   const rows = curve.map(({ machines, speedup }) => [
     String(machines),
@@ -30,22 +30,26 @@ export function renderPrediction(prediction: Prediction, options: RenderOptions)
     [wrap(`${colours.bold(headline(prediction))} ${outlook(prediction)}`), renderComponents(best, colours)].join("\n"),
     [
       wrap(bottleneckOf(best)),
+      ...(limit === null ? [] : [wrap(renderLimit(limit, options), "", "  ")]),
+      ...best.components.flatMap(pausesOf),
       ...best.components.flatMap(hotKeyOf).map((line) => wrap(line)),
       ...(best.machines === nodes ? [] : notChosen(prediction).map((line) => wrap(line, "", "  "))),
       ...(existing === null ? [] : [wrap(existingOf(existing, best))]),
     ].join("\n"),
     suggestions.map((suggestion, i) => renderSuggestion(suggestion, i, options)).join("\n"),
-    [methodOf(prediction), ...(suggestions.some(({ fix }) => fix === null) ? [UPPER_BOUND] : []), ...caveats]
+    [methodOf(prediction), ...(best.components.some(({ pauses }) => pauses.length > 0) ? [PAUSES] : []), ...caveats]
       .map((line) => colours.dim(wrap(line)))
       .join("\n"),
   ];
   return sections.filter((section) => section !== "").join("\n\n");
 }
 
-function headline({ best, nodes, budget, withMoreMachines }: Prediction): string {
+function headline({ best, nodes, budget, withMoreMachines, limit, suggestions }: Prediction): string {
   if (best.machines > nodes) return `Speedup ${printSpeedup(best)}.`;
   if (withMoreMachines !== null)
     return `No plan for ${count(budget, "machine")} is faster than the protocol as written.`;
+  if (limit?.code === null && suggestions.length === 0)
+    return "The bottleneck has no parallel work under this workload, so the protocol is fastest as written.";
   return "No legal rewrite relieves the bottleneck, so the protocol is fastest as written.";
 }
 
@@ -118,35 +122,41 @@ function existingOf(existing: PredictedPlan, best: PredictedPlan): string {
   return `The existing plan: speedup ${printSpeedup(existing)}, limited by ${printComponent(existing, existing.bottleneck)}.`;
 }
 
+function pausesOf({ role, name, pauses }: PredictedComponent): readonly string[] {
+  const lines = pauses.map(({ handler, rounds, share, entries }) => {
+    if (rounds === 0) return `  ${handler}: never in the profile`;
+    const rate =
+      rounds > 0.5
+        ? `${rounds.toFixed(1)} times per command`
+        : `once in ${String(Number((1 / rounds).toPrecision(2)))} commands`;
+    const loan = entries === 0 ? "" : `, borrowing ${String(entries)} ${entries === 1 ? "entry" : "entries"}`;
+    return `  ${handler}: ${rate}${loan}, for ${String(Math.round(share * 100))} % of the time`;
+  });
+  return lines.length === 0 ? [] : [`These handlers pause all partitions of ${role}.${name}:`, ...lines];
+}
+
+function renderLimit({ message, code, span }: Limit, options: RenderOptions): string {
+  return `Limit: ${message} (${placeOf(span, options)}${code === null ? "" : `, ${code}`}).`;
+}
+
+function placeOf(span: Span, { name }: RenderOptions): string {
+  return printPlace({ ...span, file: name(span.file) });
+}
+
 function renderSuggestion(
-  { enables, blockers, hasMore, speedup, fix, nextBottleneck }: Suggestion,
+  { change, span, plan, speedup, nextBottleneck }: Suggestion,
   index: number,
-  { name, colours }: RenderOptions,
+  options: RenderOptions,
 ): string {
-  const place = (span: Span): string => printPlace({ ...span, file: name(span.file) });
-  const gain = `${fix === null ? "allow a speedup of up to" : "give a speedup of"} ${speedup.toFixed(1)}`;
-  const lead =
-    blockers.length === 1
-      ? "At least this prevents it:"
-      : `These ${String(blockers.length)} things${hasMore ? " and others" : ""} prevent it together, the most used first:`;
-  return [
-    wrap(
-      `${colours.bold(index === 0 ? "Next:" : "Or:")} ${enables} would ${gain}, limited by ${nextBottleneck}. ${lead}`,
-      "",
-      "  ",
-    ),
-    ...blockers.flatMap(({ message, span, code, help }) => [
-      wrap(`${place(span)}: ${message} ${colours.dim(`(${code})`)}`, "  ", "    "),
-      wrap(`help: ${help}`, "    ", "      "),
-    ]),
-    ...(fix === null ? [] : [wrap(`quick fix: ${fix}`, "    ", "      ")]),
-  ].join("\n");
+  const lead = options.colours.bold(index === 0 ? "Next:" : "Or:");
+  const gain = `Riven has tried that: this plan then gives ${speedup.toFixed(1)}, limited by ${nextBottleneck}.`;
+  return `${wrap(`${lead} ${placeOf(span, options)}: ${change} ${gain}`, "", "  ")}\n  ${plan}`;
 }
 
 function methodOf({ workload, inFlight }: Prediction): string {
   const load =
     workload === null
-      ? "The workload is generated clients, which call every handler equally often with a few invented keys; describe the real one in bench.ts."
+      ? "The workload is generated clients, which call the handlers at random with a few invented keys; describe the real one in bench.ts."
       : `The workload is ${workload}.`;
   const how = "The figures are priced from a profile, so their error may exceed the range; riven bench measures them.";
   return `${load} The prediction assumes ${count(inFlight, "command")} in flight and one core per machine. ${how}`;

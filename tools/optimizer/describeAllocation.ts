@@ -130,7 +130,7 @@ function commentOn(
   return [
     `Load: ${String(Math.round(load * 100))} % of the bottleneck's.`,
     ...(rules.length === 0 ? [] : [`${rules.length === 1 ? "Rule" : "Rules"}: ${rules.join(", ")}.`]),
-    ...(by !== null && request.by === undefined ? [`The compiler routes by ${by}.`] : []),
+    ...(by !== null && (request.by ?? request.ahead) === undefined ? [`The compiler routes by ${by}.`] : []),
     ...(partitioning?.replication !== undefined && partitions > 1 ? ["A coordinator takes one more machine."] : []),
   ].join(" ");
 }

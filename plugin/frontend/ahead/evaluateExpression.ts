@@ -230,7 +230,9 @@ function dispatch(run: PartialRun, call: Invocation, receiver: Value, operands: 
   const { graph, inline, pathToOwner } = run.surroundings;
   const created: Value = ts.isNewExpression(call) ? { kind: "record", fields: new Map() } : undefined;
   const results = graph.calleesOf(call).map((callee) => {
-    const self = created ?? receiver ?? pathToOwner(callee)?.reduce((owner, name) => propertyOf(owner, name), run.node);
+    // A stored arrow function has the `this` of the class in which it is written.
+    const isStored = ts.isArrowFunction(callee) && !ts.isPropertyDeclaration(callee.parent);
+    const self = created ?? (isStored ? undefined : receiver) ?? pathToOwner(callee)?.reduce((owner, name) => propertyOf(owner, name), run.node);
     return inline(run, callee, self, operands);
   });
   return created ?? (results.length === 1 ? results[0] : undefined);

@@ -50,7 +50,7 @@ function bind(run: PartialRun, declaration: Binding, computed: Value): void {
   const value = run.named(nameOf(declaration) || "parts", computed);
   if (ts.isIdentifier(name)) {
     // `const parts = []; parts.push(x)` has lost its content, whereas `m.seen = true` leaves most of a message intact.
-    const isBuiltUp = value !== computed && graph.writesOf(declaration).some(isMutated);
+    const isBuiltUp = computed?.kind === "known" && !computed.isPath && graph.writesOf(declaration).some(isMutated);
     run.variables.set(declaration, isBuiltUp ? undefined : value);
     return;
   }

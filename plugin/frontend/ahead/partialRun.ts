@@ -58,9 +58,10 @@ export class PartialRun {
     return text.some((piece) => this.#fromMessage.has(piece));
   }
 
-  /** Gives a computed value a name, so that it is computed once. */
+  /** Gives a name to a value, unless it is as short as `m.id`. */
   named(name: string, value: Value): Value {
-    return value?.kind === "known" && !value.isPath ? path(this.add({ kind: "const", name, text: value.text })) : value;
+    if (value?.kind !== "known" || (value.isPath && value.text.length <= 2)) return value;
+    return path(this.add({ kind: "const", name, text: value.text }));
   }
 
   /** Forgets a value that needs a constant of a block that has ended. */

@@ -51,7 +51,9 @@ export function predictCalls(
     root,
     isState,
     inline: inlineFunction,
-    pathToOwner: ({ parent }) => (ts.isClassLike(parent) ? pathTo(parent) : undefined),
+    pathToOwner: (callee) => {
+ const declaring = ts.findAncestor(callee, ts.isClassLike);
+ return declaring && pathTo(declaring); },
   };
   const predictors = calling.map((method) => {
     const run = new PartialRun(surroundings);

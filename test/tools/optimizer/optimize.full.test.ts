@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { ModulesInMemory } from "../../fuzz/inMemory.ts";
 import { withTexts } from "../../../plugin/frontend/project/withTexts.ts";
 import { compileProject, isUneditedPlan } from "../../../plugin/internal.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
@@ -174,7 +176,8 @@ it("reports a key that is too hot for any partitioning to help", async () => {
 describe("a sequential role with a pure function", () => {
   const open = openFolder("test/fixtures/protocols/computing-ahead/accepted/ordered-entries-pass-one-front");
   const planFor = async (microseconds: number, oneAddress = false) => {
-    const { default: ledger } = (await import(`${open.folder}/run.ts`)) as { default: SystemDefinition };
+    const files = ["protocol.ts", "run.ts"].map((name) => [name, readFileSync(`${open.folder}/${name}`, "utf8")] as const);
+    const ledger = new ModulesInMemory(files).loadDefault("run.ts") as SystemDefinition;
     const plan = plannerFor(open, ledger, { append: 100, checksum: microseconds });
     return componentsOf(await plan({ machines: 4, existing: undefined, oneAddress }));
   };

@@ -3,6 +3,8 @@ import { verifySystem } from "../../../../tools/verify/index.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
+import { tryNextSteps } from "../../../../plugin/editor/engine/nextSteps.ts";
+import { inferRewrites } from "../../../../plugin/planner/inferRewrites.ts";
 
 afterAll(removeScratchFolder);
 
@@ -102,6 +104,16 @@ const PREDICTED: { readonly [name: string]: Program } = {
       private listen(listener: (m: Vote) => boolean) { this.listener = listener; }`,
     body: `this.round = new Proxy(new Round(this.keys), {}); ${tell("this.listener?.(m)")}`,
   },
+  "in the listener of a helper": {
+    top: `class Filter {
+        private readonly salt = "s";
+        constructor(listen: (listener: (m: Vote) => boolean) => void) { listen((m) => this.take(m)); }
+        take(m: Vote) { return check(this.salt + m.id); }
+      }`,
+    members: `private listener: ((m: Vote) => boolean) | undefined;
+      readonly filter = new Filter((listener) => { this.listener = listener; });`,
+    body: tell("this.listener?.(m)"),
+  },
   "of a function with a cache": {
     top: `function cached(create: (id: string) => number) {
         const known = new Map<string, number>();
@@ -179,4 +191,20 @@ it("keeps the tests of the message, and runs no helper that has an effect", () =
   });
   const front = result.files.find(({ path }) => /front\.ts$/i.test(path));
   expect(front?.text.replaceAll(/\s+/g, " ")).toContain("vote(m, from) { if (!(m.view > 9)) { check(m.id); } }");
+});
+
+it("refuses a front for a component that has a coordinator", () => {
+  const { errors } = compile({
+    members: "private readonly seen = new Set<string>();",
+    body: `${tell("[this.view, this.seen.has(m.id)]")} if (check(m.id)) this.seen.add(m.id);`,
+    plan: `${FRONT}, main: { by: { vote: "id" }, into: 2 }`,
+  });
+  expect(errors.map(({ code }) => code)).toEqual(["RVN261"]);
+});
+
+it("offers the front in the editor and in `riven explain`", () => {
+  const { protocol } = compile({ body: tell("check(m.id)") }).result;
+  const steps = [...tryNextSteps(protocol, protocol.roles[1]!, undefined, ({ kind }) => kind === "ahead")];
+  expect(steps.map(({ component }) => component?.ahead)).toEqual([{ functions: ["check"], handlers: ["vote"] }]);
+  expect(inferRewrites(protocol)[0]?.ahead.map(({ name }) => name)).toEqual(["check"]);
 });

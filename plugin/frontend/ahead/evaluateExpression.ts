@@ -148,6 +148,8 @@ function evaluateBinary(run: PartialRun, { left, operatorToken: { kind }, right 
   const first = evaluate(run, left);
   const isLogical = kind === Kind.AmpersandAmpersandToken || kind === Kind.BarBarToken;
   const second = isLogical ? evaluateIf(run, left, kind !== Kind.BarBarToken, right) : evaluate(run, right);
+  // Code that looks inside `m.block && new Block(m.block)` expects the object.
+  if (kind === Kind.AmpersandAmpersandToken && second?.kind === "record") return second;
   const operator = ts.tokenToString(kind) ?? "";
   if (!isAssignmentOperator(kind)) return kind === Kind.CommaToken ? second : join(first, ` ${operator} `, second);
   return assign(
@@ -232,7 +234,10 @@ function dispatch(run: PartialRun, call: Invocation, receiver: Value, operands: 
   const results = graph.calleesOf(call).map((callee) => {
     // A stored arrow function has the `this` of the class in which it is written.
     const isStored = ts.isArrowFunction(callee) && !ts.isPropertyDeclaration(callee.parent);
-    const self = created ?? (isStored ? undefined : receiver) ?? pathToOwner(callee)?.reduce((owner, name) => propertyOf(owner, name), run.node);
+    const self =
+      created ??
+      (isStored ? undefined : receiver) ??
+      pathToOwner(callee)?.reduce((owner, name) => propertyOf(owner, name), run.node);
     return inline(run, callee, self, operands);
   });
   return created ?? (results.length === 1 ? results[0] : undefined);

@@ -31,7 +31,7 @@ export function inlineFunction(run: PartialRun, callee: Callee, self: Value, ope
         parameter.initializer ? evaluate(run, parameter.initializer) : parameter.questionToken && path("undefined"),
       );
     if (self?.kind === "record" && ts.isParameterPropertyDeclaration(parameter, callee))
-      self.fields.set(nameOf(parameter), run.variables.get(parameter));
+      self.fields.set(nameOf(parameter), parenthesized(operands[i]) ?? run.variables.get(parameter));
   }
   if (ts.isBlock(callee.body)) execute(run, callee.body);
   else results.push(evaluate(run, callee.body));

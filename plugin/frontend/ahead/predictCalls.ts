@@ -52,8 +52,9 @@ export function predictCalls(
     isState,
     inline: inlineFunction,
     pathToOwner: (callee) => {
- const declaring = ts.findAncestor(callee, ts.isClassLike);
- return declaring && pathTo(declaring); },
+      const declaring = ts.findAncestor(callee, ts.isClassLike);
+      return declaring && pathTo(declaring);
+    },
   };
   const predictors = calling.map((method) => {
     const run = new PartialRun(surroundings);

@@ -6,7 +6,15 @@ import { isReference } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
 import { visitTree } from "../syntax/walk.ts";
-import { functionOf, isCallee, isInvocation, isTopLevel, nameOf, type CallGraph, type Invocation } from "./callGraph.ts";
+import {
+  functionOf,
+  isCallee,
+  isInvocation,
+  isTopLevel,
+  nameOf,
+  type CallGraph,
+  type Invocation,
+} from "./callGraph.ts";
 import { isCallable, isHarmlessLibrary } from "./harmless.ts";
 
 /** Returns undefined if the module neither exports the declaration, nor anything by which the loader could find it. */
@@ -98,7 +106,10 @@ const INPUTS = ["now", "random", "randomUUID", "randomBytes", "randomInt", "getR
 /** Finds a call that contradicts `pure`, such as the reading of the clock in the test of a token's expiry. */
 function findInput(graph: CallGraph, code: readonly ts.Node[]): ts.Node | undefined {
   const calls: Invocation[] = [];
-  for (const one of code) visitTree(one, (node) => void (isInvocation(node) && calls.push(node)));
+  for (const one of code)
+    visitTree(one, (node) => {
+      if (isInvocation(node)) calls.push(node);
+    });
   return calls.find((call) => {
     const callee = ts.findAncestor(call, isCallee) && graph.declarationOf(call.expression);
     if (callee === undefined || graph.isOwn(callee)) return false;

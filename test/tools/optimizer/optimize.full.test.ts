@@ -176,7 +176,9 @@ it("reports a key that is too hot for any partitioning to help", async () => {
 describe("a sequential role with a pure function", () => {
   const open = openFolder("test/fixtures/protocols/computing-ahead/accepted/ordered-entries-pass-one-front");
   const planFor = async (microseconds: number, oneAddress = false) => {
-    const files = ["protocol.ts", "run.ts"].map((name) => [name, readFileSync(`${open.folder}/${name}`, "utf8")] as const);
+    const files = ["protocol.ts", "run.ts"].map(
+      (name) => [name, readFileSync(`${open.folder}/${name}`, "utf8")] as const,
+    );
     const ledger = new ModulesInMemory(files).loadDefault("run.ts") as SystemDefinition;
     const plan = plannerFor(open, ledger, { append: 100, checksum: microseconds });
     return componentsOf(await plan({ machines: 4, existing: undefined, oneAddress }));

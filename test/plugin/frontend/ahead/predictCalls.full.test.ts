@@ -1,5 +1,6 @@
+import type { Role } from "../../../../plugin/model/index.ts";
 import { compileProject } from "../../../../plugin/pipeline.ts";
-import { verifySystem } from "../../../../tools/verify/index.ts";
+import { verifySystem, type Workload } from "../../../../tools/verify/index.ts";
 import { removeScratchFolder } from "../../../support/fixtures.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
@@ -47,7 +48,7 @@ async function verify(program: Program) {
   expect(errors.map(({ message, label }) => [message, label])).toEqual([]);
   const fixture = { name: `ahead-${String(programs++)}`, files };
   const { workloads, rewritten } = await loadGenerated(fixture, { ...result, schema: result.schema, errors });
-  const { violations, coverage } = verifySystem({ ...workloads[0]!, rewritten, seeds: 10, faults: true });
+  const { violations, coverage } = verifySystem({ ...(workloads[0] as Workload), rewritten, seeds: 10, faults: true });
   return { violations: violations.length, ...coverage.channels };
 }
 
@@ -92,7 +93,7 @@ const PREDICTED: { readonly [name: string]: Program } = {
   },
   "in an object that wraps the message": {
     top: "class Ballot { constructor(private readonly vote: Vote) {} get text() { return this.vote.id; } isValid() { return check(this.text); } }",
-    body: tell("new Ballot(m).isValid()"),
+    body: tell("(m.list && new Ballot(m)).isValid()"),
   },
   "behind a listener and an interface, in opaque code": {
     top: `interface Keys { verify(text: string): boolean }
@@ -172,7 +173,11 @@ const REFUSED: { readonly [name: string]: Program } = {
     body: tell("other(m.id)"),
     plan: OTHER,
   },
-  "reads the clock": { top: "const other = pure((n: number) => n < Date.now());", body: tell("other(m.view)"), plan: OTHER },
+  "reads the clock": {
+    top: "const other = pure((n: number) => n < Date.now());",
+    body: tell("other(m.view)"),
+    plan: OTHER,
+  },
   "hides a drawn secret in a closure": {
     top: "const create = (salt: number) => (id: string) => id + salt; const other = pure(create(Math.random()));",
     body: tell("other(m.id)"),
@@ -204,7 +209,7 @@ it("refuses a front for a component that has a coordinator", () => {
 
 it("offers the front in the editor and in `riven explain`", () => {
   const { protocol } = compile({ body: tell("check(m.id)") }).result;
-  const steps = [...tryNextSteps(protocol, protocol.roles[1]!, undefined, ({ kind }) => kind === "ahead")];
+  const steps = [...tryNextSteps(protocol, protocol.roles[1] as Role, undefined, ({ kind }) => kind === "ahead")];
   expect(steps.map(({ component }) => component?.ahead)).toEqual([{ functions: ["check"], handlers: ["vote"] }]);
   expect(inferRewrites(protocol)[0]?.ahead.map(({ name }) => name)).toEqual(["check"]);
 });

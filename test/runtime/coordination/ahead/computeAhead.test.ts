@@ -1,7 +1,7 @@
 import { createSecretKey } from "node:crypto";
 import { createFront, createPrecomputed } from "../../../../runtime/coordination/ahead/computeAhead.ts";
 import { describeResult, describeValues } from "../../../../runtime/coordination/ahead/describeValues.ts";
-import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
+import { deploy, type DeployedRole } from "../../../../runtime/kernel/system/deployment.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { LinkDecoder, numberingOf, type Peer } from "../../../../runtime/network/transport/linkCodec.ts";
 import type { MessageFrame } from "../../../../runtime/network/transport/frame.ts";
@@ -40,8 +40,11 @@ function deployWith(captured: unknown) {
 }
 
 function connect(ofFront: unknown = 0, ofCore: unknown = 0) {
-  const front = createFront(deployWith(ofFront).roles.get("Server")!);
-  const core = createPrecomputed(deployWith(ofCore).roles.get("Server")!, { predicted: 0, unpredicted: 0 });
+  const front = createFront(deployWith(ofFront).roles.get("Server") as DeployedRole);
+  const core = createPrecomputed(deployWith(ofCore).roles.get("Server") as DeployedRole, {
+    predicted: 0,
+    unpredicted: 0,
+  });
   return {
     send: (text: string) =>
       core.unpack(front.pack(encodePayload({}), () => front.callPure(parse, [text], () => parse(text)))),
@@ -72,12 +75,15 @@ it.each([
 it("accepts results from a sibling, and from no client or other node", () => {
   const deployment = deployWith(0);
   const [main, front, other, , client] = deployment.instances;
+  if (!main || !front || !client) throw new Error("An instance is missing.");
   const receive =
-    (kind: Peer["kind"], sender = front!) =>
+    (kind: Peer["kind"], sender = front) =>
     () => {
-      const decoder = new LinkDecoder(numberingOf(deployment, [main!]), { name: kind, kind, instances: [sender] });
-      decoder.name(0, client!);
-      const handler = deployment.handlers.indexOf(deployment.roles.get("Server")!.handlers.get("take")!.onward!.name);
+      const decoder = new LinkDecoder(numberingOf(deployment, [main]), { name: kind, kind, instances: [sender] });
+      decoder.name(0, client);
+      const handler = deployment.handlers.indexOf(
+        deployment.roles.get("Server")?.handlers.get("take")?.onward?.name ?? "",
+      );
       decoder.message({ handler, to: 0, from: sender.node.number, payload: encodePayload([]) } as MessageFrame);
     };
   expect(receive("sibling")).not.toThrow();

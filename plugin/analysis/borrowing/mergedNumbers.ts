@@ -1,6 +1,6 @@
 /** Finds the numbers that keyed handlers only add to, raise or lower, so that each partition can keep a share. */
 import type { Borrowing, Merge } from "../../model/component.ts";
-import type { HandlerBody, WriteEffect } from "../../model/effect.ts";
+import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
 import { findColumn, findStateField, type Handler, type Role, type Shape } from "../../model/protocol.ts";
 import { cellsRead, writtenKey, type Cell, type Term } from "../../model/term.ts";
@@ -70,9 +70,13 @@ function observes({ reads, effects, updates = [] }: HandlerBody, field: string):
     const [write, second] = effects.filter(({ id }) => statement.writes.includes(id));
     const [read, again] = statement.reads.filter(({ cell }) => cell.field === field);
     const isUpdate = write?.kind === "write" && write.operation === "set" && write.cell.field === field;
-    return isUpdate && second === undefined && again === undefined ? (read ?? []) : [];
+    const isFresh = read?.iterations?.length === write?.iterations?.length;
+    return isUpdate && isFresh && second === undefined && again === undefined ? (read ?? []) : [];
   });
-  return reads.some((read) => read.cell.field === field && !consumed.includes(read));
+  // `this.n += (await ok) ? 1 : 0` lists no read, but keeps the old value while it waits.
+  const isSplit = (one: Effect): boolean =>
+    one.kind === "write" && one.cell.field === field && !updates.some(({ writes }) => writes.includes(one.id));
+  return effects.some(isSplit) || reads.some((read) => read.cell.field === field && !consumed.includes(read));
 }
 
 function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | undefined {

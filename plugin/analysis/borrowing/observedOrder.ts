@@ -5,7 +5,7 @@ import { sequentially } from "../../model/exact.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { cellsRead, memoise, sameTerm, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
-import { termsOf } from "../footprints/inferFootprints.ts";
+import { inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import { isElementOf, isOwnKey } from "../replication/entryLists.ts";
 import { columnOf, isEmpty, type PartitionedState } from "../replication/partitionedState.ts";
 import { isText, sortOrder } from "../replication/totalOrder.ts";
@@ -19,7 +19,9 @@ export interface Scanned {
 }
 
 export function isScan({ field, keys, aspect }: Cell, scanned: Scanned): boolean {
-  return field === scanned.field && keys.length <= scanned.depth && aspect === "order";
+  // `this.archive = this.rows` passes the order on without a loop.
+  const takesAll = aspect === "order" ? keys.length <= scanned.depth : aspect === "value" && keys.length === 0;
+  return field === scanned.field && takesAll;
 }
 
 export function observesOrder(handler: Handler, scanned: Scanned): boolean {
@@ -50,20 +52,19 @@ export function observesOrder(handler: Handler, scanned: Scanned): boolean {
   return draws || throwsInOrder || (reply !== undefined && sees(reply.value)) || body.effects.some(actsInOrder);
 }
 
-/** Recognises `this.old = new Map(this.young)`, if no handler ever scans `old`. */
+/** Recognises `this.old = this.young` and `this.old = new Map(this.young)`, if no handler ever scans `old`. */
 function isCopy(effect: Effect, scanned: Scanned): boolean {
   if (effect.kind !== "write" || effect.cell.keys.length > 0 || effect.value === undefined) return false;
+  const { role, fields } = scanned.state;
+  const target = { ...scanned, field: effect.cell.field };
+  const accesses = role.handlers.flatMap((handler) => inferFootprint(role, handler).accesses);
+  if (!fields.has(target.field) || accesses.some(({ cell, write }) => !write && isScan(cell, target))) return false;
+  if (isSource(effect.value, scanned)) return true;
   const { kind, items: [item, second] = [] } = comprehensionOf(effect.value) ?? {};
   const [loop, inner] = item?.loops ?? [];
   if (item === undefined || loop === undefined || (second ?? inner) !== undefined || kind === "array") return false;
   const [key = item.element] = tupleOf(item.element) ?? [];
-  const target = { ...scanned, field: effect.cell.field };
-  return (
-    key === loop &&
-    ![item.element, ...item.conditions].some(dependenceOn(scanned)) &&
-    scanned.state.role.handlers.every(({ body }) => !body?.reads.some(({ cell }) => isScan(cell, target))) &&
-    scanned.state.fields.has(target.field)
-  );
+  return key === loop && ![item.element, ...item.conditions].some(dependenceOn(scanned));
 }
 
 function isSource(term: Term, scanned: Scanned): boolean {

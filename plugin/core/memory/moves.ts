@@ -40,7 +40,10 @@ export function refutedMoves(run: Activation): readonly Data[] {
   return losesTrack ? [...instance.moved.values()] : [];
 }
 
-function areClean({ terms, moves, log: { events } }: Activation): boolean {
+function areClean({ terms, moves, log }: Activation): boolean {
+  // A reply awaits the handler's result, which suspends none of its code.
+  const isReply = (event: Event | undefined): boolean => event?.kind === "inexact" && event.sequential === "reply";
+  const events = log.events.filter((one, i) => one.kind !== "inexact" || !(isReply(one) || isReply(log.events[i - 1])));
   const fields = new Set(moves.flatMap(({ from, to }) => [from, to]));
   const cellOf = (event: Event) => {
     if (event.kind === "read") return event.access.onlyLocates ? undefined : event.access.cell;
@@ -55,7 +58,7 @@ function areClean({ terms, moves, log: { events } }: Activation): boolean {
   const isReplacedAfterLoad = ({ from, value }: (typeof moves)[number]): boolean =>
     assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.place?.after ?? Infinity));
   return (
-    events.every((event) => event.kind !== "inexact" || event.sequential === "reply" || event.sequential === "async") &&
+    events.every((event) => event.kind !== "inexact" || event.sequential === "async") &&
     events.slice(events.indexOf(first)).every(({ kind }) => kind !== "throw") &&
     uses.length - uses.indexOf(first) === assignments.length &&
     assignments.length === fields.size &&

@@ -28,7 +28,7 @@ export function printOwners(
   return owners.length === 0 ? [] : [`owners: ${printObject(owners)}`];
 }
 
-function ownerOf({ name }: Field, { owners, positions, replication }: Partitioning): RoutingKey | undefined {
+export function ownerOf({ name }: Field, { owners, positions, replication }: Partitioning): RoutingKey | undefined {
   if (replication?.fields.includes(name) === true) return undefined;
   return (
     lookUp(owners, name) ?? lookUp(positions, name)?.map((position) => ({ kind: "column", path: [String(position)] }))
@@ -73,8 +73,8 @@ export function printOwner(
   // A loan that adds the name "1" to a record asks for the owners of both "1" and 1, which must agree.
   const isName = (position: string, segment: number): boolean =>
     partitioning.replication?.borrowing !== undefined &&
-    levels[Number(position)]?.isStringified === true &&
-    levels[Number(position)]?.type === "string" &&
+    (levels[Number(position)]?.isStringified ?? field.copying?.isMapOrSet === false) &&
+    levels[Number(position)]?.type !== "number" &&
     (owner[segment]?.kind === "applied" || isRoutedBy("string", role, partitioning, segment));
   const segments = owner.map((segment, i) =>
     printKeySegment(segment, {

@@ -14,7 +14,7 @@ import {
 import { printTableKey } from "../text/names.ts";
 import { printObject } from "../text/objects.ts";
 import { workOf } from "../../analysis/slicing/work.ts";
-import { printOwner } from "./owners.ts";
+import { ownerOf, printOwner } from "./owners.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
 type Exceptions = readonly (readonly [handler: string, fields: readonly string[]])[];
@@ -86,7 +86,9 @@ function printShare(role: Role, partitioning: Partitioning | undefined, name: st
   if (positions === undefined || field === undefined) return '"first"';
   const at = `at: [${positions.join(", ")}]`;
   if (partitioning.unknownOwners?.includes(name) === true) return `{ ${at}, owner: "unknown" }`;
-  const owner = lookUp(partitioning.owners, name);
+  // Without an owner, the check would also give the name "1" to the partition of the number, and so miss an escalation.
+  const isLentRecord = partitioning.replication?.borrowing !== undefined && field.copying?.isMapOrSet === false;
+  const owner = isLentRecord ? ownerOf(field, partitioning) : lookUp(partitioning.owners, name);
   return printObject(
     owner === undefined ? [at] : [at, `owner: ${printOwner(role, partitioning, field, owner, names)}`],
   );

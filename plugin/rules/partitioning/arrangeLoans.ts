@@ -46,7 +46,7 @@ export function arrangeLoans(step: PartitioningStep, classified: Classification)
   const scans = borrowers.flatMap(({ handler }) =>
     [...partitioned, ...indexes].flatMap((field) => {
       const scanned = { field, depth: indexes.has(field) ? 1 : 0, state };
-      const found = inferFootprint(role, handler).accesses.filter(({ cell }) => isScan(cell, scanned));
+      const found = inferFootprint(role, handler).accesses.filter(({ cell, write }) => !write && isScan(cell, scanned));
       return found.length > 0 && observesOrder(handler, scanned) ? found : [];
     }),
   );

@@ -170,7 +170,8 @@ export function refuseUseless(step: PartitioningStep, arranged: Arrangement): re
     if (escalates) return route === undefined && handler.body !== undefined && alwaysEscalates(handler.body, strays);
     const { length } = firstKeys(problem, handler, partitioned);
     const draws = problem.drawn.some((access) => access.handler === handler.name);
-    return draws || length === 1 || (length > 1 && routes.has(handler.name));
+    const hasColumn = strays.some(({ cell }) => partitioned.has(cell.field) && cell.keys[0]?.kind === "payload");
+    return draws || (length === 0 && hasColumn) || length === 1 || (length > 1 && routes.has(handler.name));
   };
   return borrowers
     .filter((one) => !mayPause(step, one.handler) && isUseless(one))

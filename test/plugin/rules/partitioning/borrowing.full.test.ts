@@ -1,5 +1,6 @@
 /** Rewrites the accepted fixtures of borrowing in other styles, and into twins that break one condition each. */
-import { compileProject } from "../../../../plugin/pipeline.ts";
+import { describePlan } from "../../../../plugin/describe/describePlan.ts";
+import { compileProject, type CompileOptions } from "../../../../plugin/pipeline.ts";
 import { readFixture, removeScratchFolder, toChecked } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
@@ -33,15 +34,16 @@ const VOTES_IN_A_RECORD: readonly Edit[] = [
   [/this.votes.keys\(\)/g, "Object.keys(this.votes).map(Number)"],
 ];
 
-function build(fixture: string, edits: readonly Edit[], forceUnsafe = false) {
+function build(fixture: string, edits: readonly Edit[], options: CompileOptions = {}) {
   const files = edits.reduce((before, [from, to]) => {
     const found = Object.entries(before).find(([, text]) => text.replace(from, to) !== text);
     if (found === undefined) throw new Error(`${fixture} lacks ${String(from)}`);
     return { ...before, [found[0]]: found[1].replace(from, to) };
   }, readFixture(fixture).files);
-  const result = compileProject(openInMemory(files), { forceUnsafe, typeCheckOutput: false });
+  const result = compileProject(openInMemory(files), { ...options, typeCheckOutput: false });
   const checked = toChecked(result);
   return {
+    ...result,
     codes: [...new Set(result.diagnostics.map(({ code }) => code))],
     errors: checked.errors.map(({ code, message, label }) => `${code} ${message}: ${label ?? ""}`).join("\n"),
     routing: result.files.find(({ path }) => path.endsWith("routing.ts"))?.text,
@@ -135,6 +137,53 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     ["rows.get(m.key)", "rows[m.key]"],
     [/rows.set\((.*), (.*)\)/g, "rows[$1] = $2"],
     member('@Ask() seed(): void { this.rows["1"] = this.rows["2"] = "one"; }'),
+  ],
+  [
+    "a numeral as a second key of a record",
+    ROWS,
+    "owner: (keys",
+    member(
+      "private hits: Record<string, number> = {}; @Ask() hit(m: { key: string; n: number }): number { const name = String(m.n); this.hits[m.key] = 0; return m.n > 0 ? (this.hits[name] = (this.hits[name] ?? 0) + 1) : 0; }",
+    ),
+  ],
+  [
+    "a ballot inside an object",
+    ACCEPTOR,
+    '"anywhere"',
+    ["private promised = 0", "private readonly meta = { promised: 0 }"],
+    [/this.promised/g, "this.meta.promised"],
+  ],
+  [
+    "an interval of the constructor",
+    ACCEPTOR,
+    "escalates",
+    member("constructor() { setInterval(() => { this.promised = this.votes.size; }, 50); }"),
+  ],
+  [
+    "entries that are forgotten",
+    ACCEPTOR,
+    "escalates",
+    ["{ Role,", "{ Forget, Role,"],
+    ["private readonly votes", "@Forget((vote: Vote) => vote.ballot > 1) $&"],
+  ],
+  [
+    "a recovery handler",
+    ACCEPTOR,
+    "escalates",
+    ...DURABLE,
+    ["Role, Ask", "OnRecover, $&"],
+    member(
+      "@OnRecover() sweep(): void { for (const slot of this.votes.keys()) if (slot > 1) this.votes.delete(slot); }",
+    ),
+  ],
+  [
+    "variants in a component of their own",
+    ROWS,
+    '"any:count"',
+    member(
+      'private n = 0; @Ask() next(): number { return this.n++; } @Ask() any(m: { op: "drop"; key: string } | { op: "count" }): boolean { return m.op === "drop" ? this.rows.delete(m.key) : this.rows.size > 1; }',
+    ),
+    ["main: {", 'rows: { moves: ["get", "put", "prepare", "decide", "inDoubt", "any"],'],
   ],
   ["a durable broker", BROKER, 'ordered: ["topics"]', ...DURABLE],
   [
@@ -230,6 +279,21 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     "RVN335",
     [LAST, "let sum = 0; for (const slot of this.votes.keys()) sum += slot; return sum;"],
   ],
+  [
+    "a collection that is moved and then listed",
+    ROWS,
+    "RVN335",
+    ["readonly rows", "rows"],
+    member(
+      "private past = new Map<string, string>(); @Ask() archive(): void { this.past = this.rows; this.rows = new Map(); } @Ask() list(): string[] { return [...this.past.keys()]; }",
+    ),
+  ],
+  [
+    "an addition that waits",
+    TOTALS,
+    "`run` cannot borrow",
+    ["this.committed++", "this.committed += (await commit) ? 1 : 0"],
+  ],
   ["a sort with ties", ACCEPTOR, "RVN335", ["a.slot - b.slot", "a.ballot - b.ballot"]],
   ["a sweep that stops at a size", ACCEPTOR, "RVN335", ["slot < m.below", "this.votes.size > m.below"]],
   ["a sweep of other entries", ACCEPTOR, "RVN335", ["delete(slot)", "delete(slot + 1)"]],
@@ -297,7 +361,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     ),
   ],
 ])("refuses %s, which the verifier catches when forced", async (title, fixture, error, ...edits) => {
-  const { errors, routing, verify } = build(fixture, edits, true);
+  const { errors, routing, verify } = build(fixture, edits, { forceUnsafe: true });
   expect(errors).toContain(error);
   expect(routing).toContain("borrows");
   expect((await verify(title, 20_000)).counterexample).toBeDefined();
@@ -310,4 +374,18 @@ it.each([
   ["borrows: false", ["RVN330", "RVN332"]],
 ])("reports for %s the codes %j", (text, codes) => {
   expect(build(ACCEPTOR, [option(text)]).codes).toEqual(codes);
+});
+
+it("offers to give up the order, but leaves that choice to the author", () => {
+  const [refusal] = build(ACCEPTOR, [["a.slot - b.slot", "0"]], { fixes: true }).diagnostics;
+  expect(refusal?.fixes[0]).toMatchObject({ edits: [{ newText: ', order: "any"' }], addsAssumption: true });
+});
+
+it("finds the key by itself, and describes each loan", () => {
+  const { exploration, rewrite } = build(ACCEPTOR, [], { explore: true });
+  expect(exploration[0]?.keys.legal).toMatchObject([{ by: "slot", proof: { rule: "borrowing" } }]);
+  expect(describePlan(rewrite)[0]?.components[0]?.loans).toEqual([
+    "accept if it escalates (promised, votes[m.slot])",
+    "lastSlot (what it uses of votes)",
+  ]);
 });

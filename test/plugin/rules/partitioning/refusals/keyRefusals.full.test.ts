@@ -158,9 +158,9 @@ describe("a request that uses a whole collection", () => {
     expect(apply(`@Ask() all(): void { ${code} }`)).toEqual([]);
   });
 
-  it("is told to return the entries if it aggregates them", () => {
+  it("is told to borrow the entries if it aggregates them", () => {
     const [refusal] = apply("@Ask() any(): boolean { return [...this.store.values()].includes(1); }");
-    expect(refusal?.help).toContain("return the matching entries");
+    expect(refusal?.help).toContain("name `any` in `borrows`");
   });
 
   it("is not told to run everywhere if it also uses one key", () => {

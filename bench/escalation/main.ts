@@ -10,10 +10,10 @@ import { builtFiles, costsOf, withRecording } from "../prices/observe.ts";
 /** A prime, so that the escalated messages reach all slots. */
 const SLOTS = 1009;
 /** One in this many messages escalates. */
-const PERIODS = [0, 100, 16];
+const PERIODS = [0, 250];
 const SCAN_PERIOD = 200;
 const MIXES = [...PERIODS.map((period) => [period, 0]), [0, SCAN_PERIOD]];
-const SETTINGS = { recordingSeconds: 2, warmUpSeconds: 1.5 };
+const SETTINGS = { recordingSeconds: 3, warmUpSeconds: 1.5 };
 
 const opened = openProject(resolve("bench/escalation/acceptor"));
 if (opened.diagnostics !== undefined) throw new Error("The protocol cannot be opened.");

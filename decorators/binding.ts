@@ -27,16 +27,6 @@ export interface NodeBinding {
   journal(): unknown;
   /** Returns the role's one-shot timers as a `Timers` object. */
   timers(): unknown;
-  /** Present where generated code can run. */
-  replies?(): Replies;
-}
-
-/** Answers requests by their reply addresses, which any instance of the asked node may use, once each. */
-export interface Replies {
-  /** Returns the reply address of the running handler, whose own outcome is then not sent. */
-  take(): string;
-  resolve(address: string, value: unknown): void;
-  reject(address: string, error: unknown): void;
 }
 
 /** Marks values that come from the topology: memberships, references and senders. They are configuration, not state. */

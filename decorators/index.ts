@@ -31,7 +31,6 @@ export {
   peer,
   self,
   component,
-  replies,
   type Peers,
   type Ref,
   type Self,

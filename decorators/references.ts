@@ -1,6 +1,6 @@
 /** References to nodes and components. Calling a method on a reference sends a message. */
 import { boundGlobals } from "./ambient.ts";
-import { BOUND, currentBinding, isInsideNode, type Replies, type RoleClass } from "./binding.ts";
+import { BOUND, currentBinding, isInsideNode, type RoleClass } from "./binding.ts";
 import { describeRole } from "./markers.ts";
 import { LOCAL_ID, membershipOf, standIn, unreachable } from "./standIns.ts";
 
@@ -167,19 +167,6 @@ type Forwards<C> = {
       : (...values: Arguments<P>) => Result
     : never;
 };
-
-/**
- * Returns the means to store a request's right to reply, and to use it in another component. Only generated code calls
- * this function.
- *
- * @example
- * ```ts
- * private readonly replies = replies();
- * ```
- */
-export function replies(): Replies {
-  return currentBinding("replies").replies?.() as Replies;
-}
 
 /**
  * Waits for the first `n` of several promises to fulfil.

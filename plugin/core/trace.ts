@@ -2,7 +2,7 @@
  * What the interpreter observed in each statement and call of a handler. `frontend/regions` combines a trace with the
  * syntax and the types of its code, and obtains the regions that slicing reads.
  */
-import type { Access, LocalUse, ThrowSite, ValueFacts, VariableFacts } from "../model/effect.ts";
+import type { Access, LocalUse, OpaqueConstruct, ThrowSite, ValueFacts, VariableFacts } from "../model/effect.ts";
 import type { Span } from "../model/span.ts";
 import type { Slot } from "./ir/ir.ts";
 
@@ -72,6 +72,9 @@ export type TraceEvent = Moment & {
     | { readonly kind: "write" }
     /** A recursive or stored function, whose accesses the trace does not list here. */
     | { readonly kind: "hidden" }
+  /** A call of a resolver whose argument never changes, and at most becomes a reply within this activation. */
+  | { readonly kind: "answer" }
+  | { readonly kind: "inexact"; readonly construct: OpaqueConstruct }
     /** Anything else that is not known to be without consequence, such as a loop that may not end. */
     | { readonly kind: "other" }
   );

@@ -1,5 +1,5 @@
 /** Describes the components that a plan produces, and their proofs, as plain JSON. */
-import { rotates, type Component, type Forward, type Rewrite, type RoutingKey } from "../model/component.ts";
+import { rotates, runEverywhere, type Component, type Forward, type Rewrite, type RoutingKey } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { printLoan } from "../model/printLoan.ts";
 
@@ -15,7 +15,7 @@ export type PlannedComponent = {
   readonly keys: readonly string[];
   readonly partitionedFields: readonly string[];
   readonly replicatedFields: readonly string[];
-  /** Handlers that every partition runs, in an order that a coordinator decides. */
+  /** The handlers and forwards that every partition runs, in one order. */
   readonly replicatedHandlers: readonly string[];
   /** What each borrowing handler takes from the partitions, such as `transfer (rows[m.from, m.to])`. */
   readonly loans?: readonly string[];
@@ -49,8 +49,8 @@ function describeComponent(component: Component): PlannedComponent {
     ),
     partitionedFields: Object.keys(partitioning?.positions ?? {}),
     replicatedFields: partitioning?.replication?.fields ?? [],
-    replicatedHandlers: Object.keys(partitioning?.replication?.handlers ?? {}),
     ...(loans.length > 0 && { loans }),
+    replicatedHandlers: Object.keys(runEverywhere(partitioning)),
     proofs,
   };
 }

@@ -194,6 +194,7 @@ export function printForwardProperties({ values, nodes, forward }: ForwardShape,
     ...values.map((value) => [value.name, printCapturedType(value, hasPick)] as const),
     ...nodes.map(({ idName }) => [idName, "string"] as const),
     ...forward.hoisted.map(({ name, operand }) => [name, operand.type] as const),
+    ...(forward.probe === undefined ? [] : [[forward.probe.name, "unknown"] as const]),
   ]);
   return [...properties].map(([name, type]) => `${name}: ${tidyType(type)}`);
 }

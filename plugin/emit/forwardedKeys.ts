@@ -19,9 +19,7 @@ export function forwardedKeys(handler: Handler, forward: Forward, route: Routing
   const { wakes = [] } = forward;
   const computed = forwardedColumns(handler, forward);
   const columns = computed.map(({ column }) => column);
-  const added = new Map<string, readonly string[]>(
-    computed.map(({ column, carrier }) => [column.path.join(), [carrier]]),
-  );
+  const added = new Map<string, readonly string[]>(computed.map(({ column, place }) => [column.path.join(), place]));
   const declared = (handler.payload?.columns ?? []).map(({ path }) => path);
   const used = [...route, ...wakes.flatMap(({ key }) => key)].flatMap(columnsOf);
   const restate = (segment: KeySegment): KeySegment => {

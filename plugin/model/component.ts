@@ -1,5 +1,5 @@
 /** The result of applying a plan: which code runs in which component, by which rule, and how messages are routed. */
-import type { LocalUse, Operand } from "./effect.ts";
+import type { Access, Answer, LocalUse, Operand } from "./effect.ts";
 import type { Span } from "./span.ts";
 
 /** The rule that makes a step safe, and the facts that it checked, as sentences about the protocol. */
@@ -54,6 +54,11 @@ export interface Forward {
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
   /** Captured local names that are bound to nodes. @defaultValue none */
   readonly references?: readonly Reference[];
+  /** The reads of upstream state that the fragment makes in its copy of an object. @defaultValue none */
+  readonly copied?: readonly CopiedRead[];
+  /** The copied object may be missing. The sender then throws, because it forwards this property as `name` too. */
+  readonly probe?: { readonly name: string; readonly carrier: string; readonly property: string };
+  readonly yields?: Yield;
   /** @defaultValue "once" */
   readonly channel?: Channel;
   /**
@@ -74,6 +79,21 @@ export type HandOff =
   | { readonly kind: "tail"; readonly replies?: string }
   /** `deciding` names the forwarded values that may decide whether the promise settles at once. */
   | { readonly kind: "wait"; readonly promise: Span; readonly deciding: readonly string[] };
+
+export interface CopiedRead {
+  readonly access: Access;
+  /** The place of the value in the forward, such as `entry.key`. It is absent if a step is computed. */
+  readonly path?: readonly string[];
+}
+
+/** The way in which a fragment computes a reply. Upstream, a placeholder stands for the value. */
+export type Yield =
+  /** The statements end the handler, so their result or exception is the reply. */
+  | { readonly kind: "outcome" }
+  /** The fragment is the argument of a resolver. */
+  | { readonly kind: "argument" }
+  /** The fragment also evaluates a later answer, which the variable `name` replaces. */
+  | { readonly kind: "later"; readonly answer: Answer; readonly name: string };
 
 /**
  * The entry `field[key]` of a map or set that a parked message awaits. The key is a function of the message's columns.
@@ -119,6 +139,8 @@ export interface Partitioning {
   readonly isChecked?: true;
   /** The handlers that create entries under random ids. @defaultValue none */
   readonly draws?: { readonly [handler: string]: Draw };
+  /** The forwards that take one position in the sequence of every partition. @defaultValue none */
+  readonly broadcasts?: { readonly [forward: string]: Broadcast };
   /** Absent if all state is partitioned. */
   readonly replication?: Replication;
 }
@@ -195,6 +217,11 @@ export interface ReplicatedHandler {
   readonly clears?: readonly string[];
   /** The round stores nothing and uses volatile state, so a partition skips it after a restart. */
   readonly repeats?: false;
+}
+
+export interface Broadcast extends Pick<ReplicatedHandler, "sends"> {
+  /** The fields that it refills, of which each partition keeps its own entries. */
+  readonly replaces: readonly string[];
 }
 
 export type ReplicatedSend =
@@ -290,4 +317,9 @@ export function rotates(
   if (ahead !== undefined) return true;
   const isHandOff = forwards.some((one) => one.name === name && one.handOff !== undefined);
   return isHandOff ? partitioning?.keys[name]?.length === 0 : partitioning?.draws?.[name]?.rotates === true;
+}
+
+/** Returns the replicated handlers or the broadcasts of a component, by name. */
+export function runEverywhere(partitioning: Partitioning | undefined): Replication["handlers"] {
+  return partitioning?.replication?.handlers ?? partitioning?.broadcasts ?? {};
 }

@@ -235,6 +235,13 @@ export interface Region {
   readonly mutations: readonly Span[];
   /** Comparisons of objects by identity, which serialization does not preserve. */
   readonly comparisons: readonly Span[];
+  /** The first construct inside that makes the handler inexact. */
+  readonly inexact?: OpaqueConstruct;
+  /** The statement's own text has an `await`. */
+  readonly suspends?: true;
+  /** A `break` or a `continue` leaves the region. */
+  readonly jumps?: true;
+  readonly answer?: Answer;
   /** Only for the body of a handler with continuations. @defaultValue none */
   readonly cuts?: readonly Cut[];
 }
@@ -275,6 +282,15 @@ export interface CutObstacle {
   readonly span: Span;
 }
 
+/**
+ * An expression whose value at most becomes a reply, within the same activation: the operand of a `return` in an `@Ask`
+ * handler, or the argument of a resolver whose promise is only returned to its asker.
+ */
+export interface Answer extends Region {
+  readonly via: "return" | "resolver";
+  readonly value: ValueFacts;
+}
+
 /** Where a statement stands in its function. */
 export interface Position {
   /** The previous child of the parent region is the statement directly before this one in the same block. */
@@ -283,6 +299,8 @@ export interface Position {
   readonly isNested: boolean;
   /** The enclosing function ends with this statement. */
   readonly isTail: boolean;
+  /** Control never passes from this statement to another, and the outcome of its function is the handler's reply. */
+  readonly endsRequest?: true;
   /** A forward cannot replace it, because a `try` surrounds it, the constructor runs it, or `this` is not the node. */
   readonly isPinned: boolean;
   /** The handler's first parameter is in scope here, and always holds the message as it arrived. */
@@ -316,6 +334,8 @@ export interface ValueFacts {
   readonly asOutcome?: (typeof OUTCOME_HAZARDS)[number];
   /** The state fields that own an object in it. A send or a loop over the value reads them. @defaultValue none */
   readonly state?: readonly string[];
+  /** For an expression that runs once and yields an object of the state, the cell from which it has read that. */
+  readonly cell?: Cell;
 }
 
 /** The worst comes first. */
@@ -412,7 +432,14 @@ export interface Operand {
 
 /** Returns the largest regions inside a span. For the span of a slice, these are its statements. */
 export function regionsIn(region: Region, span: Span): readonly Region[] {
+  if (!contains(span, region.span) && region.answer && contains(span, region.answer.span)) return [region.answer];
   return contains(span, region.span) ? [region] : region.children.flatMap((child) => regionsIn(child, span));
+}
+
+/** Lists the answers of a statement and of its branches, each of which runs at most once when the statement does. */
+export function answersIn({ kind, answer, children }: Region): readonly Answer[] {
+  if (kind !== "block" && kind !== "branch") return answer === undefined ? [] : [answer];
+  return children.filter(({ position }) => position?.isNested === true).flatMap(answersIn);
 }
 
 /** Tests whether an operand may be evaluated although the original would not have evaluated it. */
@@ -477,6 +504,8 @@ export interface Reply {
   readonly reads: readonly Access[];
   /** The reads that may precede an exception, or describe it. The text of a rejection can depend on no others. */
   readonly rejectionReads: readonly Access[];
+  /** The reads by which the runtime encodes the outcome. They lie in no statement. */
+  readonly encodingReads: readonly Access[];
 }
 
 /** An outermost loop over a whole field. */

@@ -4,6 +4,7 @@
  */
 import type { HandlerBody, OpaqueConstruct } from "./effect.ts";
 import type { Handler, Role } from "./protocol.ts";
+import { hasKind, type ReasonKind } from "./reason.ts";
 
 declare const EXACT: unique symbol;
 
@@ -71,12 +72,30 @@ function findLateThrow({ throws, effects }: HandlerBody): OpaqueConstruct | unde
  * Like {@link exactlyUntilThrow}, but also admits a reply, `clearTimeout`, a `try` whose block cannot throw, and
  * `async` code that waits for no promise. Such a handler runs in program order and ends within its activation, so its
  * guards and terms are exact. It may also read, but not write, an aliased entry or a part of one. Other handlers may
- * then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`, and must not
- * slice it.
+ * then change that value by another path (`Shape.isAliased`). The caller must account for `body.sequence`.
  */
 export function sequentially(handler: Handler): Exact<Handler> | Inexact {
   const { body } = handler;
   return exactlyUntilThrow(
     body?.sequence === undefined ? handler : { ...handler, body: { ...body, inexact: body.sequence.inexact } },
   );
+}
+
+/** Each of these constructs is recorded in every statement whose accesses, exceptions or variables it blurs. */
+const LOCAL: readonly ReasonKind[] = ["reply", "continuation", "try", "aliased", "untracked", "generic"];
+
+/**
+ * Admits a handler to slicing, which moves only statements without `Region.inexact`. Such a statement has exactly the
+ * accesses of its region whenever it runs.
+ *
+ * @param needsGuards The caller relies on how often a statement runs, and in which activation.
+ */
+export function byStatement(handler: Handler, needsGuards: boolean): Exact<Handler> | Inexact {
+  const { body } = handler;
+  if (needsGuards || body === undefined) {
+    const exact = sequentially(handler);
+    return "why" in exact ? exact : (handler as Exact<Handler>);
+  }
+  const construct = body.opaque[0] ?? body.inexact.find(({ why }) => !LOCAL.some((kind) => hasKind(why, kind)));
+  return construct === undefined ? (handler as Exact<Handler>) : { ...construct, handler: handler.name };
 }

@@ -46,6 +46,8 @@ export type FieldRole =
       readonly keyColumns?: readonly string[];
       /** The field is one kind of collection, and a key may be an object. */
       readonly hasObjectKeys?: true;
+      /** Iterating the collection yields only strings as keys. */
+      readonly hasStringKeys?: true;
     }
   /** No handler writes the field, so it is constant during a run. */
   | { readonly kind: "configuration" }

@@ -17,6 +17,7 @@ export type ReasonKind =
   | "continuation"
   | "drawn"
   | "escaped-module-object"
+  | "generic"
   | "private-member"
   | "reply"
   | "stale-function"
@@ -24,6 +25,7 @@ export type ReasonKind =
   | "too-long"
   | "try"
   | "unknown-member"
+  | "untracked"
   | "zone";
 
 export function reasonParts(reason: Reason): ReasonParts {

@@ -1,8 +1,10 @@
 /** Decouples one component of a plan: tries its candidate splits against the rules, and updates the drafts. */
+import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
+import { overlap } from "../model/span.ts";
 import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment } from "../rules/rule.ts";
 import { headline } from "../rules/wording.ts";
 import { decideStep, type Decided } from "./decideStep.ts";
@@ -50,7 +52,10 @@ export function decoupleComponent(
       ({ step }) => !inSequence || taken.every(({ handler }) => step.handlers.some((one) => one.handler === handler)),
     );
   const choose = (candidate: Candidate): Choice => decideCandidate(protocol, role, before, request, candidate);
-  const chosen = firstProved(candidates, choose) ?? choose(likely);
+  const divided = candidates
+    .filter(({ step }) => request.into !== undefined && step.handlers.length === 0 && movesState(step))
+    .map((one) => ({ ...one, step: { ...one.step, dividesByKey: true } }));
+  const chosen = firstProved([...candidates, ...divided], choose) ?? choose(likely);
   const { step, decided } = chosen;
   if (decided.diagnostics.length > 0) {
     const slices = force ? forceStep(step) : [];
@@ -89,17 +94,10 @@ function movedTwice(role: Role, drafts: readonly Draft[], sends: readonly MovedF
  */
 function crossingSlices(drafts: readonly Draft[]): readonly Diagnostic[] {
   const slices = drafts.flatMap(({ name, forwarded }) =>
-    forwarded.map(({ handler, slice }) => ({ name, handler, span: slice.region.span })),
+    forwarded.map(({ handler, slice }) => ({ name, handler, span: slice.region.span, slice })),
   );
-  return slices.flatMap(({ name, handler, span }) => {
-    const other = slices.find(
-      (one) =>
-        one.handler === handler &&
-        one.span.file === span.file &&
-        span.start < one.span.start &&
-        one.span.start < span.end &&
-        span.end < one.span.end,
-    );
+  return slices.flatMap(({ name, handler, span, slice }) => {
+    const other = slices.find((one) => one.handler === handler && crosses(slice, one.slice));
     if (other === undefined) return [];
     return [
       createDiagnostic(
@@ -114,6 +112,14 @@ function crossingSlices(drafts: readonly Draft[]): readonly Diagnostic[] {
       ),
     ];
   });
+}
+
+function crosses({ region: { span }, handOff }: Slice, other: Slice): boolean {
+  const { span: next } = other.region;
+  // A hand-off takes its text as it is, so it could not send the forward that replaces a part of it.
+  const parts = [next, ...(other.yields?.kind === "later" ? [other.yields.answer.span] : [])];
+  if (handOff !== undefined && other.handOff === undefined) return parts.some((part) => overlap(span, part));
+  return next.file === span.file && span.start < next.start && next.start < span.end && span.end < next.end;
 }
 
 interface Choice {
@@ -135,7 +141,8 @@ function firstProved(candidates: readonly Candidate[], choose: (candidate: Candi
     const choice = choose(candidate);
     if (choice.decided.diagnostics.length > 0) continue;
     if (choice.canPartition()) return choice;
-    first ??= choice;
+    // Dividing the forwards has removed the obstacles that it can, so its refusal names those that remain.
+    if (first === undefined || (choice.step.dividesByKey === true && first.step.handlers.length === 0)) first = choice;
   }
   return first;
 }

@@ -80,7 +80,7 @@ export function nameForwards(
     forwards: draft.forwarded.map(({ handler, slice, channel, above, wakes }): Forward => {
       const name = forwardName(role, handler, slice.effects, taken);
       taken.add(name);
-      const { region, effects, live, references, hoisted } = slice;
+      const { region, effects, live, references, hoisted, copied, probe, yields } = slice;
       return {
         name,
         handler,
@@ -90,6 +90,9 @@ export function nameForwards(
         live,
         hoisted,
         ...(slice.handOff && { handOff: slice.handOff }),
+        ...(copied && { copied }),
+        ...(probe && { probe }),
+        ...(yields && { yields }),
         ...(references.length === 0 ? {} : { references }),
         ...(channel === undefined ? {} : { channel }),
         ...(above === undefined ? {} : { above }),

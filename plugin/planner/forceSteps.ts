@@ -13,6 +13,8 @@ import type { Region } from "../model/effect.ts";
 import { findHandler, type Protocol, type Handler, type Role } from "../model/protocol.ts";
 import { forceBorrowing } from "../rules/partitioning/borrowing.ts";
 import { cutFragments } from "../rules/decoupling/handOff.ts";
+import { tryBroadcasts } from "../rules/partitioning/broadcasts.ts";
+import { orderedPartitioning } from "../rules/partitioning/orderedPartitioning.ts";
 import { forceReplication } from "../rules/partitioning/partialPartitioning.ts";
 import {
   statefulFragments,
@@ -85,7 +87,7 @@ export function forceSlices(
     ...proper.slices,
     ...smallestStatements(
       handler,
-      proper.refused.map(({ effect }) => effect.id),
+      proper.refused.flatMap(({ effect }) => (effect.kind === "read" ? [] : effect.id)),
     ).map((region) => sliceVerbatim(region)),
   ];
   return slices.map((slice) => ({ handler: handler.name, slice }));
@@ -117,7 +119,8 @@ function sliceVerbatim(region: Region): Slice {
  * message that lacks its key goes to the first partition.
  */
 export function forcePartitioning(step: PartitioningStep): Partitioning {
-  return forceBorrowing(step) ?? forceReplication(step) ?? partitionAsRequested(step);
+  const broadcasting = orderedPartitioning.concerns(step) ? tryBroadcasts(step, orderedPartitioning.name) : undefined;
+  return broadcasting?.outcome ?? forceBorrowing(step) ?? forceReplication(step) ?? partitionAsRequested(step);
 }
 
 function partitionAsRequested(step: PartitioningStep): Partitioning {

@@ -5,6 +5,7 @@
  */
 import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
 import { projectComponent, type PlacedSlice } from "../analysis/slicing/projectComponent.ts";
+import { allAnswers } from "../analysis/slicing/sliceReplies.ts";
 import type { Effect } from "../model/effect.ts";
 import type { Handler, Protocol, Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -43,8 +44,18 @@ export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit
   const all = [whole, ...relayed].flatMap((handlers) => candidatesWith(protocol, role, move, handlers));
   const plain: Candidate = { step: plainStep(protocol, role, move, whole), emptied: undefined };
   // A plan that names the fields of the new component leaves the shared ones behind on purpose.
+  // A reply can lead to any direct input, so its state usually moves only behind the sequence.
+  const sequenced = all.find(
+    ({ step }) =>
+      step.handlers.length === 0 &&
+      step.hold === undefined &&
+      step.fragments.some(({ effects }) => effects.length === 0),
+  );
   const likely =
-    all.find(({ step }) => step.returned.length === 0) ?? (move.fields.length > 0 ? all[0] : undefined) ?? plain;
+    sequenced ??
+    all.find(({ step }) => step.returned.length === 0) ??
+    (move.fields.length > 0 ? all[0] : undefined) ??
+    plain;
   return { all: all.length === 0 ? [plain] : all, likely };
 }
 
@@ -115,8 +126,8 @@ function withState(
   const left = leftOf(move, handlers);
   const fragments = staying.flatMap((handler) => {
     const effects = effectsAbout(handler, owned);
-    const field = fieldOf(handler, effects, owned, named);
-    if (field === undefined || effects.length === 0) return [];
+    const field = fieldOf(handler, effects, owned, named) ?? repliedField(handler, named);
+    if (field === undefined) return [];
     const request = move.fields.find(({ name }) => name === field)?.request ?? handlers[0]?.request;
     return [{ handler, effects, field, request: request ?? move.fields[0]?.request }];
   });
@@ -230,6 +241,13 @@ function fieldOf(
     })
     .filter((field) => owned.includes(field));
   return fields.find((field) => named.includes(field)) ?? fields[0];
+}
+
+/** Returns a field that a reply may depend on, although no effect does. */
+function repliedField({ body }: Handler, fields: readonly string[]): string | undefined {
+  if (body === undefined || (body.sequence?.reply === undefined && allAnswers(body.root).length === 0))
+    return undefined;
+  return fields.find((field) => body.reads.some(({ cell }) => cell.field === field));
 }
 
 function fieldsOf(role: Role, handlers: readonly Handler[]): readonly string[] {

@@ -1,5 +1,5 @@
 /** Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that. */
-import { withoutFronts, type Component, type Reliance, type Rewrite, type SealedColumn } from "../model/component.ts";
+import { runEverywhere, withoutFronts, type Component, type Reliance, type Rewrite, type SealedColumn } from "../model/component.ts";
 import { functional } from "./decoupling/functional.ts";
 import { handOff } from "./decoupling/handOff.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
@@ -44,7 +44,7 @@ interface SealedSend {
 }
 
 function sealsOf({ role, partitioning }: Component): readonly SealedSend[] {
-  return Object.values(partitioning?.replication?.handlers ?? {})
+  return Object.values(runEverywhere(partitioning))
     .flatMap(({ sends }) => Object.entries(sends))
     .flatMap(([message, send]) => (send.kind === "sealed" ? [{ sender: role, message, columns: send.columns }] : []));
 }

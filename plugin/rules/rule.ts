@@ -56,6 +56,8 @@ export interface DecouplingStep {
   readonly owned: readonly string[];
   /** The span of `hold: true`, which delays upstream outputs until this component has applied its forwards. */
   readonly hold: Span | undefined;
+  /** Prefers forwards that each use one key, or all keys alike, to fewer forwards. @defaultValue false */
+  readonly dividesByKey?: boolean;
   /** The components from which the new one is decoupled. */
   readonly others: readonly OtherComponent[];
 }

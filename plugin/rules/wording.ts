@@ -77,7 +77,8 @@ export function describeSplit(step: DecouplingStep, { slices, receiver }: Split)
   const forwards = [...new Set(slices.map(({ handler }) => handler))].map((handler) => {
     const own = slices.filter((one) => one.handler === handler).map(({ slice }) => slice);
     const values = [...new Set(own.flatMap(forwardedValues))];
-    return `\`${handler}\` forwards ${values.length === 0 ? "an empty message" : names(values)} to \`${receiver.component}\`.`;
+    const replies = own.some(({ yields }) => yields) ? ", which replies to the asker" : "";
+    return `\`${handler}\` forwards ${values.length === 0 ? "an empty message" : names(values)} to \`${receiver.component}\`${replies}.`;
   });
   const ownership =
     step.owned.length === 0

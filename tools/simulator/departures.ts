@@ -142,6 +142,6 @@ function columnsOf(
   const by = fragment?.by ?? "";
   const { replicated } = routes?.handlers[by] ?? routes?.timers[by] ?? {};
   const name = ask === undefined ? `${destination.role}.${messageOf(table, destination.role, handler)}` : "reply";
-  const send = replicated?.sends?.[name];
+  const send = (replicated ?? routes?.handlers[by]?.broadcast)?.sends?.[name];
   return typeof send === "object" ? send.sealed : [];
 }

@@ -41,15 +41,24 @@ export function decisionOf({ fragments }: Activation): Fragment | undefined {
   return fragments.find(({ outcome, durability }) => outcome === "decided" && !durability.lost);
 }
 
+/** Returns the route of a fragment that its activation has forwarded to every partition. */
+export function broadcastOf({ table }: Deployment, { instance, handler }: Fragment): ReplicatedRoute | undefined {
+  return table.roles[instance.role]?.handlers[handler]?.broadcast;
+}
+
 /** Returns the columns of a message that the runtime merges from the outputs of all partitions. */
 export function sealedColumns(
   deployment: Deployment,
-  activation: Pick<Activation, "node" | "handler">,
+  activation: Pick<Activation, "node" | "handler" | "fragments">,
   to: LogicalAddress,
   handler: string,
 ): readonly SealedColumn[] {
-  const send = replicationOf(deployment, activation)?.sends?.[`${to.role}.${handler}`];
-  return typeof send === "object" ? send.sealed : [];
+  const routes = [
+    replicationOf(deployment, activation),
+    ...activation.fragments.map((one) => broadcastOf(deployment, one)),
+  ];
+  const sends = routes.map((route) => route?.sends?.[`${to.role}.${handler}`]);
+  return sends.find((send) => typeof send === "object")?.sealed ?? [];
 }
 
 /** Tests whether an access is to state of a coordinated component that is partitioned rather than replicated. */

@@ -1,4 +1,5 @@
 /** Attributes reads of state to a statement, including reads in the functions that it calls. */
+import type { Forward } from "../../model/component.ts";
 import type { Access, HandlerBody, Operand, Region } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 
@@ -16,12 +17,24 @@ export interface RegionReads {
  */
 export function findReads(
   body: HandlerBody,
-  { region, hoisted }: { readonly region: Region; readonly hoisted: readonly { readonly operand: Operand }[] },
+  {
+    region,
+    hoisted,
+    copied = [],
+    encodingReads = [],
+  }: Pick<Forward, "copied"> & {
+    readonly region: Region;
+    readonly hoisted: readonly { readonly operand: Operand }[];
+    readonly encodingReads?: readonly Access[];
+  },
 ): RegionReads {
   const places = spansOf(region);
-  const within = new Set(region.reads);
+  const within = new Set([...region.reads, ...encodingReads]);
   const known = new Set(body.root.reads);
-  const hoistedReads = new Set(hoisted.flatMap(({ operand }) => operand.reads));
+  const hoistedReads = new Set([
+    ...hoisted.flatMap(({ operand }) => operand.reads),
+    ...copied.map(({ access }) => access),
+  ]);
   const isHoisted = (read: Access): boolean =>
     hoistedReads.has(read) || hoisted.some(({ operand }) => contains(operand.span, read.span));
   const elsewhere = spansOutside(body.root, region);

@@ -6,9 +6,10 @@ import type { LocalUse } from "../../model/effect.ts";
 import { seesPayload, type Handler, findColumn } from "../../model/protocol.ts";
 import type { Primitive, Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
+import { forwardedColumns } from "../slicing/forwardedColumns.ts";
 import { keySegmentOf, type RouteTerm } from "./keyTerms.ts";
 
-type Captures = Pick<Forward, "region" | "live" | "hoisted">;
+type Captures = Pick<Forward, "region" | "live" | "hoisted" | "copied">;
 
 /** A primitive among the variables that a forward captures, such as `key` or `entry.id`. */
 export interface Holder {
@@ -80,6 +81,7 @@ function columnReaches(handler: Handler, forward: Captures, path: readonly strin
   // A forward also has a column for each computed value that it carries.
   const isAdded =
     findColumn(handler, path) === undefined &&
-    [...forward.live, ...forward.hoisted].some(({ name }) => name === path.join());
+    ([...forward.live, ...forward.hoisted].some(({ name }) => name === path.join()) ||
+      forwardedColumns(handler, forward).some(({ column }) => column.path.join() === path.join()));
   return isCaptured || isAdded || seesPayload(handler, forward.region);
 }

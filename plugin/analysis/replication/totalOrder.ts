@@ -205,7 +205,8 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
   if (!startsEmpty(role, field) && !isChecked) return undefined;
   if (column.kind === "element") {
     const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;
-    return ORDERED.find((type) =>
+    const { is } = findStateField(role, field) ?? {};
+    const written = ORDERED.find((type) =>
       writes.every(
         ({
           handler,
@@ -215,11 +216,14 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
           value,
         }) => {
           if (key === undefined) return value !== undefined && isEmpty(value);
+          // No validation excludes that a forwarded value is missing.
+          if (termsWithin(key).some((one) => one.kind === "payload" && one.forwarded)) return false;
           const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
           return isOwn(key) || (isTyped && (type === "string" || (isNeverNaN(key) && holdsNumber(handler, key))));
         },
       ),
     );
+    return written ?? (is?.kind === "state" && is.hasStringKeys ? "string" : undefined);
   }
   if (read.cell.aspect !== "value" || !isInEveryEntry(role, read.cell)) return undefined;
   if (!isDate && read.gives !== "number") return read.gives === "string" ? "string" : undefined;

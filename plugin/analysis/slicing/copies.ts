@@ -57,6 +57,10 @@ export function findMisusedCopy(
       for (const name of step.changes) if (usesOf(region, name).some(({ value }) => !value.flat)) reached.add(name);
     }
   }
+  // The term of an entry of the state is a read, so a record term then describes an object that the region creates.
+  const onlyEntries =
+    uses.filter(carriesMutable).every(({ term }) => term?.kind === "read") &&
+    hoisted.every(({ value }) => value.primitive || value.cell !== undefined);
   for (const effect of context.body.effects) {
     const step = steps.find(({ effects }) => effects.includes(effect.id));
     if (effect.kind !== "write" || step === undefined || !mayStoreObject(context.role, effect)) continue;
@@ -65,6 +69,7 @@ export function findMisusedCopy(
       ({ state = [] }) => state,
     );
     if (sources.length === 0 && isNeverChanged(context.role, effect)) continue;
+    if (onlyEntries && isLiteralOfPrimitives(context.role, effect)) continue;
     if (!mayReach(region, effect.id, objects)) continue;
     const name = mentions(step);
     if (name !== undefined) return { kind: "stored-copy", name, effect, region };
@@ -114,6 +119,16 @@ function isNeverChanged(role: Role, { operation, cell }: WriteEffect): boolean {
           (one) => one.kind !== "write" || one.cell.field !== field || one.cell.keys.length <= keys.length,
         ),
     )
+  );
+}
+
+function isLiteralOfPrimitives(role: Role, { cell, value }: WriteEffect): boolean {
+  const shape = shapeAt(role, cell);
+  return (
+    value?.kind === "record" &&
+    value.spreads.length === 0 &&
+    shape?.kind === "record" &&
+    Object.values(shape.fields).every((one) => one.kind === "scalar" && one.gives !== undefined)
   );
 }
 

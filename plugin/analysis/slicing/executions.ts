@@ -7,7 +7,7 @@ import type { Region } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
-import { exactlyUntilThrow } from "../../model/exact.ts";
+import { byStatement } from "../../model/exact.ts";
 
 interface Execution {
   readonly handler: string;
@@ -24,6 +24,7 @@ const executionsIn = memoise((role: Role): ReadonlyMap<string, readonly Executio
       const key = keyOf(region.span);
       found.set(key, [...(found.get(key) ?? []), { handler, region, isInSharedHelper }]);
     }
+    if (region.answer?.via === "resolver") visit(handler, { ...region.answer, children: [] }, isInSharedHelper);
     for (const child of region.children) visit(handler, child, isInSharedHelper);
   };
   for (const { name, body } of role.handlers) for (const child of body?.root.children ?? []) visit(name, child, false);
@@ -44,12 +45,11 @@ export function isReplaceable(role: Role, { position, span }: Region): boolean {
 }
 
 /**
- * Tests whether exact handlers, each with one call, account for every mention of a helper. Another mention may be a
+ * Tests whether handlers, each with one call, account for every mention of a helper. Another mention may be a
  * call in the constructor.
  */
 export function areAllCallsKnown(role: Role, { helper, span }: Region): boolean {
-  // An exception only omits calls.
-  const summaries = role.handlers.filter((handler) => "why" in exactlyUntilThrow(handler)).map(({ name }) => name);
+  const summaries = role.handlers.filter((handler) => "why" in byStatement(handler, false)).map(({ name }) => name);
   const calls = executionsIn(role).get(keyOf(span)) ?? [];
   const sites = calls.flatMap(({ handler, region }) =>
     summaries.includes(handler) ? [] : (region.helper?.site ?? []),

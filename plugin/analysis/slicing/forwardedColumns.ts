@@ -4,39 +4,54 @@
  */
 import type { Forward } from "../../model/component.ts";
 import { isFieldAccess, type Operand, type ValueFacts } from "../../model/effect.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Column, Handler } from "../../model/protocol.ts";
 import { memoise, termsWithin, type Term } from "../../model/term.ts";
 import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { freshName } from "./freshNames.ts";
 
-type Carried = Pick<Forward, "live" | "hoisted">;
+type Carried = Pick<Forward, "live" | "hoisted" | "copied">;
 
 export interface ForwardedColumn {
   readonly column: Column;
   /** The name under which the forward carries the value. */
   readonly carrier: string;
+  /** The place of the value in the forward, which ends with that name. */
+  readonly place: readonly string[];
   /** The value in the original handler. */
   readonly term: Term;
   /** A computed key that names the same entries as the value. */
   readonly asKey: Term | undefined;
 }
 
-export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): readonly ForwardedColumn[] {
+export function forwardedColumns(
+  handler: Handler,
+  { live, hoisted, copied = [] }: Carried,
+): readonly ForwardedColumn[] {
   const fields = hoisted.map(({ name, operand }) => ({
     ...operand,
     name,
     asKey: undefined,
     term: termOfField(handler, operand),
   }));
-  const computed = [...live, ...fields].filter(({ term, value }) => isComputed(term, value));
+  const properties = copied.flatMap(({ access: { cell }, path }) => {
+    const term = termsIn(handler).find((one) => one.kind === "read" && one.cell === cell);
+    if (path === undefined || term?.kind !== "read" || term.gives === undefined) return [];
+    const value: ValueFacts = { primitive: true, received: true, flat: true };
+    return [{ name: path.at(-1) ?? "", place: path, term, asKey: undefined, value, type: term.gives }];
+  });
+  const variables = [...live, ...fields].map((one) => ({ ...one, place: [one.name] }));
+  const computed = [...variables, ...properties].filter(({ term, value }) => isComputed(term, value));
   if (computed.length === 0) return [];
   // A payload with an index signature has properties that are not declared as columns.
   const paths = termsIn(handler).flatMap((one) => (one.kind === "payload" ? [one] : []));
   const taken = new Set([...(handler.payload?.columns ?? []), ...paths].flatMap(({ path }) => path.slice(0, 1)));
-  return computed.flatMap(({ name: carrier, term, asKey, value, type }) => {
+  // Each read of a property has a term of its own.
+  const names = new Map<string, string>();
+  return computed.flatMap(({ name: carrier, place, term, asKey, value, type }) => {
     if (term === undefined) return [];
-    const name = freshName(carrier, taken);
+    const name = cached(names, JSON.stringify(place), () => freshName(carrier, taken));
     taken.add(name);
     const gives = term.kind === "read" ? (term.gives ?? "unknown") : primitiveOfTerm(handler, withNumericReads(term));
     const typed = gives === "unknown" ? { type } : { type: gives, gives };
@@ -44,6 +59,7 @@ export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): 
       {
         column: { path: [name], keyable: true, optional: value.mayBeMissing === true, ...typed },
         carrier,
+        place,
         term,
         asKey: isComputed(asKey, value) ? asKey : undefined,
       },
@@ -54,7 +70,7 @@ export function forwardedColumns(handler: Handler, { live, hoisted }: Carried): 
 /** Returns the handler with the columns of one of its forwards. */
 export function withForwardedColumns(handler: Handler, carried: Carried): Handler {
   const added = forwardedColumns(handler, carried).map(({ column }) => column);
-  return withColumns(handler, added);
+  return withColumns(handler, [...new Map(added.map((column) => [column.path.join(), column])).values()]);
 }
 
 export function withColumns(handler: Handler, added: readonly Column[]): Handler {
@@ -85,8 +101,9 @@ function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean 
   return primitive && term !== undefined && termsWithin(term).some(varies);
 }
 
-/** Lists the terms of a handler's effects. The effects share most of them, so one walk visits each once. */
+/** Lists the terms of a handler's effects and keys. The effects share most of them, so one walk visits each once. */
 const termsIn = memoise(({ body }: Handler): readonly Term[] => {
-  const args = [...new Set((body?.effects ?? []).flatMap(termsOf))];
+  const keys = (body?.reads ?? []).flatMap(({ cell }) => cell.keys);
+  const args = [...new Set([...(body?.effects ?? []).flatMap(termsOf), ...keys])];
   return termsWithin({ kind: "pure", name: "array", args, injective: false }).slice(1);
 });

@@ -11,11 +11,15 @@
  * does so afterwards, the original has run the slice, and the forward stands. For hoisted operands, see hoisting.ts.
  */
 import type { Exact } from "../../model/exact.ts";
-import type { Region } from "../../model/effect.ts";
+import type { Access, Region } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
+import { printTerm } from "../../model/printTerm.ts";
+import { cellsRead } from "../../model/term.ts";
 import type { Slice, SliceBlocker, Slices, RefusedEffect, SliceContext } from "./slice.ts";
-import { sliceStatements, namesDeclaredAt, type Run } from "./sliceStatements.ts";
+import { sliceStatements, namesDeclaredAt, type Run, type Sliced } from "./sliceStatements.ts";
+import { allAnswers, sliceArgument, sliceWithReply } from "./sliceReplies.ts";
+import { ownedCells } from "./copiedReads.ts";
 import { visibleNames } from "./freshNames.ts";
 import { areAllCallsKnown, isReplaceable } from "./executions.ts";
 
@@ -26,6 +30,7 @@ export type { Slice, SliceBlocker, Slices, RefusedEffect } from "./slice.ts";
  *
  * @param effects Ids of effects of the handler.
  * @param owned The fields (`timers.name` for a timer) that the downstream component owns.
+ * @param dividesByKey Prefers slices that can be routed, although that takes more forwards.
  */
 export function inferSlices(
   protocol: Protocol,
@@ -33,6 +38,7 @@ export function inferSlices(
   handler: Exact<Handler>,
   effects: readonly number[],
   owned: readonly string[] = [],
+  dividesByKey = false,
 ): Slices {
   const { body } = handler;
   if (body === undefined) return { slices: [], refused: [] };
@@ -45,6 +51,32 @@ export function inferSlices(
     taken: visibleNames(protocol, role, handler),
     quote: ({ file, start, end }) => protocol.modules.find((one) => one.file === file)?.text.slice(start, end) ?? "",
   };
+  const divided = dividesByKey ? sliceHandler({ ...context, dividesByKey }) : undefined;
+  return divided?.refused.length === 0 ? divided : sliceHandler(context);
+}
+
+/** Leaves the replies upstream, unless they need the downstream state. */
+function sliceHandler(context: SliceContext): Slices {
+  const { body, owned } = context;
+  const plain = longestSlices(context);
+  const [construct] = body.inexact;
+  if (construct === undefined || owned.size === 0) return plain;
+  const unmoved = ({ slices }: Slices): Access | undefined => {
+    const moved = new Set(slices.flatMap(({ region, encodingReads = [] }) => [...region.reads, ...encodingReads]));
+    return body.reads.find((read) => owned.has(read.cell.field) && !moved.has(read));
+  };
+  if (plain.refused.length === 0 && unmoved(plain) === undefined) return plain;
+  const replying = longestSlices({ ...context, movesReplies: true });
+  // A recursive call and a stored function have no regions, although they may run the statements of a slice.
+  const hidden = unmoved(replying);
+  if (replying.refused.length > 0 || hidden === undefined)
+    return { ...replying, refused: replying.refused.slice(0, 1) };
+  const blocker = { kind: "inexact", construct, region: body.root } as const;
+  return { ...replying, refused: [{ effect: { kind: "read", span: hidden.span }, blocker }] };
+}
+
+function longestSlices(context: SliceContext): Slices {
+  const { body } = context;
   const longest = descend(context, body.root, undefined);
   if (!longest.slices.some(({ region }) => hasDeadUse(context, region))) return longest;
   // The receiver sees only the types of forwarded values, so its analysis may not find such a statement dead.
@@ -83,9 +115,18 @@ function descend(context: SliceContext, region: Region, reason: SliceBlocker | u
   );
   const covered = new Set([...children, ...shared].flatMap(({ effects }) => effects));
   const direct = region.effects.filter((id) => context.moving.has(id) && !covered.has(id));
-  const refused = direct.map((id) => refuse(context, id, reason ?? { kind: "exits", region }));
+  const blocker = reason ?? { kind: "exits", region };
+  const refused = direct.map((id) => refuse(context, id, blocker));
+  const isDirect = (read: Access): boolean =>
+    context.owned.has(read.cell.field) && ![...children, ...shared].some(({ reads }) => reads.includes(read));
+  const read = context.movesReplies && region.reads.find(isDirect);
+  if (read) refused.push({ effect: { kind: "read", span: read.span }, blocker });
   const sequences = sequencesOf(region, children);
-  const isBody = region === context.body.root && sequences[0]?.length === region.children.length;
+  // The reply of an `@Ask` handler follows its body.
+  const isBody =
+    region === context.body.root &&
+    context.body.sequence?.reply === undefined &&
+    sequences[0]?.length === region.children.length;
   const found = [
     ...sequences.map((sequence) => sliceSequence(context, sequence, isBody)),
     ...children
@@ -124,7 +165,7 @@ function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolea
       slices.push(longest.slice);
       first += longest.length - 1;
     } else if (region !== undefined && hasMovingEffect(context, region)) {
-      const inside = descend(context, region, blockerOf(context, sequence, first, isBody));
+      const inside = sliceInside(context, region, blockerOf(context, sequence, first, isBody));
       slices.push(...inside.slices);
       refused.push(
         ...inside.refused.map((one) => ({ ...one, blocker: causeOf(context, sequence, first, one.blocker) })),
@@ -132,6 +173,32 @@ function sliceSequence(context: SliceContext, sequence: Sequence, isBody: boolea
     }
   }
   return { slices, refused };
+}
+
+function sliceInside(context: SliceContext, region: Region, reason: SliceBlocker | undefined): Slices {
+  const { answer } = region;
+  const hasAll = region.effects.every((id) => !context.moving.has(id) || answer?.effects.includes(id));
+  if (context.movesReplies !== true || answer?.via !== "resolver" || !hasAll) return descend(context, region, reason);
+  const sliced = sliceArgument(context, region, answer);
+  return "slice" in sliced ? { slices: [sliced.slice], refused: [] } : descend(context, region, sliced.blocker);
+}
+
+function sliceRun(context: SliceContext, run: Run, later: Sequence): Sliced {
+  return context.movesReplies ? sliceWithReply(context, run, later) : sliceStatements(context, run);
+}
+
+/**
+ * Tests whether a region uses one key, or whole collections and their own entries. This only guides the search: the
+ * partitioning rules decide.
+ */
+function isRoutable(context: SliceContext, region: Region): boolean {
+  const keysIn = (part: Region): readonly (string | undefined)[] =>
+    ownedCells(context, part).map(({ keys: [key] }) =>
+      key === undefined || cellsRead(key).some(({ field }) => context.owned.has(field)) ? undefined : printTerm(key),
+    );
+  const repeatsKey = (part: Region): boolean =>
+    part.kind === "loop" ? keysIn(part).some((key) => key !== undefined) : part.children.some(repeatsKey);
+  return new Set(keysIn(region)).size <= 1 && !repeatsKey(region);
 }
 
 /**
@@ -156,7 +223,8 @@ function longestRun(
     const run = runOf(sequence, first, end, isBody);
     if (run?.regions.some((region) => hasMovingEffect(context, region)) !== true) return undefined;
     if (context.avoidsDeadCode === true && run.regions.some((region) => hasDeadUse(context, region))) continue;
-    const result = sliceStatements(context, run);
+    const result = sliceRun(context, run, sequence.slice(end));
+    if ("slice" in result && context.dividesByKey && !isRoutable(context, result.slice.region)) continue;
     if ("slice" in result && isTight(context, run, result.slice))
       return { slice: result.slice, length: run.regions.length };
   }
@@ -174,7 +242,7 @@ function blockerOf(
   const last = sequence.findLastIndex(({ uses }) => uses.some(({ name }) => declared.includes(name)));
   const [alone, together] = [first, Math.max(first, last)].map((end) => {
     const run = runOf(sequence, first, end + 1, isBody);
-    const result = run === undefined ? undefined : sliceStatements(context, run);
+    const result = run === undefined ? undefined : sliceRun(context, run, sequence.slice(end + 1));
     return result !== undefined && "blocker" in result ? result.blocker : undefined;
   });
   return alone?.kind === "assigns" && together !== undefined && together.kind !== "unmovable" ? together : alone;
@@ -196,13 +264,23 @@ function isTight(context: SliceContext, { regions, isBody }: Run, slice: Slice):
   const declared = regions.flatMap(namesDeclaredAt);
   const isUsed = (name: string): boolean => regions.some(({ uses }) => uses.some((use) => use.name === name));
   const isPrepared =
-    namesDeclaredAt(first).some(isUsed) && !slice.hoisted.some(({ operand }) => contains(first.span, operand.span));
-  const isEnd = mustMove(last) || slice.region.exits || last.uses.some(({ name }) => declared.includes(name));
+    namesDeclaredAt(first).some(isUsed) &&
+    !slice.hoisted.some(({ operand }) => contains(first.span, operand.span)) &&
+    slice.copied?.some(({ access }) => first.reads.includes(access)) !== true;
+  const isEnd =
+    mustMove(last) ||
+    slice.region.exits ||
+    slice.yields?.kind === "outcome" ||
+    last.uses.some(({ name }) => declared.includes(name));
   return (mustMove(first) || isPrepared) && isEnd;
 }
 
-function hasMovingEffect({ moving }: SliceContext, { effects }: Region): boolean {
-  return effects.some((id) => moving.has(id));
+function hasMovingEffect(context: SliceContext, region: Region): boolean {
+  if (region.effects.some((id) => context.moving.has(id))) return true;
+  if (context.movesReplies !== true) return false;
+  // `return this.data` reads nothing until the reply is encoded.
+  const replied = allAnswers(region).flatMap(({ value }) => value.state ?? []);
+  return touchesOwned(context, region) || replied.some((field) => context.owned.has(field));
 }
 
 function touchesOwned({ owned }: SliceContext, region: Region): boolean {

@@ -7,7 +7,7 @@
  * and forwards appears in terms as an uninterpreted function of the message.
  */
 import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
-import type { Access, Condition, Effect, HandlerBody, Region, ThrowSite } from "../../model/effect.ts";
+import type { Access, Condition, Effect, HandlerBody, Region, Reply, ThrowSite } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
@@ -21,7 +21,7 @@ import { forwardedColumns, withForwardedColumns, type ForwardedColumn } from "./
 /** A slice of the named handler. */
 export interface PlacedSlice {
   readonly handler: string;
-  readonly slice: Pick<Slice, "region" | "effects" | "live" | "references" | "hoisted" | "handOff">;
+  readonly slice: Omit<Slice, "whole">;
 }
 
 export interface ForwardedSlice extends PlacedSlice {
@@ -153,11 +153,31 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
       reads: here.map(view.access),
       opaque: body.opaque,
       inexact: body.inexact,
+      // The statements of a slice are exact, whatever surrounds them.
+      ...(body.inexact.length > 0 && {
+        sequence: { inexact: [], isAsync: false, certain: [], reply: replyOf(body, slice, view) },
+      }),
       throws: body.throws.filter((site) => throwsDownstream(slice, site)),
       root: region,
       members: body.members,
     },
   };
+}
+
+/** Describes the reply that a slice computes. No term describes the argument of a resolver. */
+function replyOf(
+  { sequence }: HandlerBody,
+  { yields, region: { span } }: PlacedSlice["slice"],
+  view: View,
+): Reply | undefined {
+  if (yields === undefined) return undefined;
+  const isReturned = yields.kind === "outcome" || (yields.kind === "later" && yields.answer.via === "return");
+  const reply = isReturned ? sequence?.reply : undefined;
+  const here = (reads: readonly Access[] = []): readonly Access[] => reads.filter(view.isHere).map(view.access);
+  const value: Term = reply
+    ? view.term(reply.value)
+    : { kind: "opaque", id: -1, inputs: undefined, why: "the argument of a resolver", span };
+  return { value, span, reads: here(reply?.reads), rejectionReads: here(reply?.rejectionReads), encodingReads: [] };
 }
 
 function throwsDownstream({ region, hoisted }: PlacedSlice["slice"], site: ThrowSite): boolean {

@@ -1,10 +1,11 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
-import type { HandOff, Reference } from "../../model/component.ts";
+import type { Forward, HandOff, Reference } from "../../model/component.ts";
 import type {
   Access,
   Effect,
   HandlerBody,
   LocalUse,
+  OpaqueConstruct,
   Operand,
   Region,
   ThrowSite,
@@ -14,7 +15,9 @@ import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
 /** One or more consecutive statements that can move out of their handler. */
-export interface Slice {
+export interface Slice extends Pick<Forward, "copied" | "probe" | "yields"> {
+  /** The reads of downstream state by which the runtime encodes the result. @defaultValue none */
+  readonly encodingReads?: readonly Access[];
   readonly region: Region;
   /** True when the slice is the entire handler, so that the activation takes effect downstream. */
   readonly whole: boolean;
@@ -31,6 +34,8 @@ export interface Slice {
 export type SliceBlocker =
   /** The statement also has an effect that must remain upstream. */
   | { readonly kind: "unmovable"; readonly effect: Effect; readonly region: Region }
+  /** The analysis only summarises a part of the statement. */
+  | { readonly kind: "inexact"; readonly construct: OpaqueConstruct; readonly region: Region }
   /** The statement returns from or breaks out of the enclosing code. */
   | { readonly kind: "exits"; readonly region: Region }
   /** Another variant of the handler runs the statement too. */
@@ -73,7 +78,8 @@ export type SliceBlocker =
   | { readonly kind: "throws"; readonly why: string; readonly span: Span; readonly region: Region };
 
 export interface RefusedEffect {
-  readonly effect: Effect;
+  /** In a handler that replies, a read must move although no effect depends on it. */
+  readonly effect: Effect | { readonly kind: "read"; readonly span: Span };
   /** The blocker of the smallest statement around the effect. */
   readonly blocker: SliceBlocker;
 }
@@ -87,6 +93,12 @@ export interface Slices {
 export interface SliceContext {
   /** No slice may include a dead statement that names upstream state. */
   readonly avoidsDeadCode?: true;
+  /** A slice may compute a reply, and so every read of downstream state must move. */
+  readonly movesReplies?: true;
+  /** A slice uses either one key of the downstream state, or all keys alike. */
+  readonly dividesByKey?: true;
+  /** The reads that need no hoisting; see copiedReads.ts. */
+  readonly copied?: ReadonlySet<Access>;
   readonly role: Role;
   readonly handler: Handler;
   readonly body: HandlerBody;

@@ -46,7 +46,8 @@ export function chooseOperands(
   for (const child of region.children) {
     const known = hoisted.map(({ operand }) => operand);
     if (!isValueOf(child, known)) {
-      const elsewhere = contains(region.span, child.span) ? undefined : "a function defined elsewhere";
+      const elsewhere =
+        contains(region.span, child.span) || "via" in child ? undefined : "a function defined elsewhere";
       const inside = chooseOperands(context, child, mayThrow, reached, child.helper?.name ?? helper ?? elsewhere);
       hoisted.push(...inside.hoisted);
       mixed.push(...inside.mixed);
@@ -62,12 +63,13 @@ function choose(
   mayThrow: boolean,
 ): { readonly hoisted: readonly Operand[]; readonly mixed: readonly Operand[] } {
   const { moving, owned } = context;
-  const others = operand.reads.filter(({ cell }) => !owned.has(cell.field));
+  const upstream = operand.reads.filter(({ cell }) => !owned.has(cell.field));
+  const others = upstream.filter((read) => context.copied?.has(read) !== true);
   const effects = operand.effects ?? [];
   const isNeeded = others.length > 0 || effects.some((id) => !moving.has(id));
   if (!isNeeded && (mayThrow || operand.throws === undefined)) return { hoisted: [], mixed: [] };
   const isDownstream = operand.value.state?.some((field) => owned.has(field)) === true;
-  if (others.length === operand.reads.length && !isDownstream && !effects.some((id) => moving.has(id)))
+  if (upstream.length === operand.reads.length && !isDownstream && !effects.some((id) => moving.has(id)))
     return { hoisted: [operand], mixed: [] };
   const chosen = (operand.parts ?? []).map((inner) => choose(context, inner, mayThrow));
   const hoisted = chosen.flatMap((inner) => inner.hoisted);

@@ -4,6 +4,7 @@ import { isFieldAccess, isHarmless, joinValues, timerCell, UNKNOWN } from "../..
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
+import { sliceWithCopy } from "./copiedReads.ts";
 import { nameOperands } from "./freshNames.ts";
 import { findDisplacedThrow, findReordering } from "./hoisting.ts";
 import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
@@ -31,8 +32,11 @@ export function joinRegions(regions: Run["regions"]): Region {
   const isInner = (name: string): boolean => declared.has(name) || provided.some((one) => one.name === name);
   const exiting = regions.filter(({ exits }) => exits);
   const span = { ...first.span, end: last.span.end, endLine: last.span.endLine, endColumn: last.span.endColumn };
+  const inexact = regions.find((one) => one.inexact)?.inexact;
   return {
     kind: "block",
+    ...(inexact && { inexact }),
+    ...(regions.some(({ jumps }) => jumps) && { jumps: true }),
     span,
     helper: undefined,
     position: first.position && { ...first.position, isTail: last.position?.isTail === true },
@@ -106,13 +110,25 @@ export function namesDeclaredAt({ kind, declares }: Region): readonly string[] {
   return kind === "statement" ? declares : [];
 }
 
-export function sliceStatements(
-  context: SliceContext,
-  run: Run,
-): { readonly slice: Slice } | { readonly blocker: SliceBlocker } {
+export type Sliced = { readonly slice: Slice } | { readonly blocker: SliceBlocker };
+
+export function sliceStatements(context: SliceContext, { regions, isBody }: Run): Sliced {
+  return sliceRegion(context, joinRegions(regions), isBody);
+}
+
+/** @param isLast No code of the handler follows the region, not even a reply. */
+export function sliceRegion(context: SliceContext, region: Region, isLast: boolean): Sliced {
+  if (region.inexact !== undefined) return { blocker: { kind: "inexact", construct: region.inexact, region } };
+  const slice = sliceWithCopy(context, region, (copied, rest) => {
+    const sliced = hoistAndCapture({ ...context, copied }, rest, isLast);
+    return "slice" in sliced ? sliced.slice : undefined;
+  });
+  return slice === undefined ? hoistAndCapture(context, region, isLast) : { slice };
+}
+
+function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean): Sliced {
   const { body } = context;
-  const region = joinRegions(run.regions);
-  const mayThrow = run.isBody && context.owned.size > 0;
+  const mayThrow = isLast && context.owned.size > 0;
   const { hoisted: found, mixed } = chooseOperands(context, region, mayThrow);
   const operands = found.map(({ operand }) => operand).toSorted((a, b) => a.span.start - b.span.start);
 
@@ -138,7 +154,7 @@ export function sliceStatements(
     unaccountedBlocker(context, region, operands, mayThrow) ??
     nameBlocker(context, region, operands);
   if (blocker !== undefined) return { blocker };
-  const slice = makeSlice(context, region, run.isBody && acting.size === 0, operands);
+  const slice = makeSlice(context, region, isLast && acting.size === 0, operands);
   const site = findDisplacedThrow(context, region, operands);
   return site === undefined ? { slice } : { blocker: { kind: "late-throw", site, slice, region } };
 }
@@ -198,7 +214,7 @@ function operandBlocker(
     : { kind: "no-data", what: operand, region };
 }
 
-function namesDeclaredIn(region: Region): ReadonlySet<string> {
+export function namesDeclaredIn(region: Region): ReadonlySet<string> {
   const names = new Set(region.declares);
   for (const child of region.children) for (const name of namesDeclaredIn(child)) names.add(name);
   return names;
@@ -206,13 +222,15 @@ function namesDeclaredIn(region: Region): ReadonlySet<string> {
 
 /** Fails closed: every read of upstream state and every possible exception must lie inside a hoisted operand. */
 function unaccountedBlocker(
-  { owned }: SliceContext,
+  { owned, copied }: SliceContext,
   region: Region,
   operands: readonly Operand[],
   mayThrow: boolean,
 ): SliceBlocker | undefined {
   const hoistedReads = operands.flatMap(({ reads }) => reads);
-  const read = without(region.reads, hoistedReads).find(({ cell }) => !owned.has(cell.field));
+  const read = without(region.reads, hoistedReads).find(
+    (one) => !owned.has(one.cell.field) && copied?.has(one) !== true,
+  );
   if (read !== undefined) return { kind: "reads", access: read, region };
   const hoistedSites = operands.flatMap(({ throwSites }) => throwSites);
   const [site] = mayThrow ? [] : without(region.throws, hoistedSites);

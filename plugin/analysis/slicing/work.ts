@@ -60,10 +60,10 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
 }
 
 /** Lists the reads that the receiver of a forward performs. */
-function readsOf({ root }: HandlerBody, { region, hoisted, handOff }: Forward): readonly Access[] {
+function readsOf({ root }: HandlerBody, { region, hoisted, handOff, yields }: Forward): readonly Access[] {
   if (handOff !== undefined) return [];
   return without(
-    regionsIn(root, region).flatMap(({ reads }) => reads),
+    [...regionsIn(root, region), ...(yields?.kind === "later" ? [yields.answer] : [])].flatMap(({ reads }) => reads),
     hoisted.flatMap(({ operand }) => operand.reads),
   );
 }

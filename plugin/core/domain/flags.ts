@@ -98,6 +98,9 @@ export type Flag =
   //   this.checks.set(m.id, () => true);
   //   if (this.checks.get(m.id)()) this.passed++;
   | "used"
+  // It is a promise whose value reaches more than one immediate reply. Unmarked, `n` could be a forward's placeholder.
+  //   const n = await new Promise((resolve) => this.waiting.set(m.id, resolve));
+  | "observed"
   // It comes from unanalysed code, and a handler changes it. Unmarked, this write could bypass the log unreported.
   //   const job = lodash.first(this.durableJobs);
   //   this.finish = () => { job.done = true; };

@@ -101,6 +101,15 @@ export function callResolver(
   return run.undefined;
 }
 
+/** Records a call in the author's code that can only have been one of `resolve`. */
+export function noteResolution(run: Activation, callee: Value, args: Given): void {
+  if (!run.traces || run.context.isModel) return;
+  const functions = objectsOf(run, callee);
+  const promises = functions.flatMap(({ callee: one }) => (one?.kind === "resolver" && !one.rejects ? one.target : []));
+  if (promises.length > 0 && promises.length === functions.length)
+    run.record({ kind: "resolve", promises, objects: objectsOf(run, argumentAt(run, args, 0)) });
+}
+
 function resolveWith(run: Activation, target: HeapObject, compute: () => Value): void {
   const mark = run.mark();
   const { awaits } = run;
@@ -123,8 +132,9 @@ function resolveWith(run: Activation, target: HeapObject, compute: () => Value):
  */
 export function reply(run: Activation, result: Value): void {
   const { span } = run;
+  const start = run.mark();
   run.inexact(REPLY, span, "reply");
-  const settled = run.control.reachable ? awaitValue(run, result) : run.never;
+  const settled = run.control.reachable ? awaitValue(run, result, "reply") : run.never;
   const value = run.control.reachable ? encoded(run, settled) : run.undefined.term;
   const mark = run.mark();
   const errors = run.control.exits.splice(0);
@@ -148,5 +158,6 @@ export function reply(run: Activation, result: Value): void {
   const rejectionReads = events.flatMap((one, i) =>
     one.kind === "read" && (i < last || i >= mark.events) ? [one.access] : [],
   );
-  run.reply = { value, span, rejectionReads };
+  const encodingReads = run.log.since(start).flatMap((one) => (one.kind === "read" ? [one.access] : []));
+  run.reply = { value, span, rejectionReads, encodingReads };
 }

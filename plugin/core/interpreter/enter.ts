@@ -178,7 +178,7 @@ function callGeneric(
       };
   generics.set(closure, generic);
   const inputs = operands.map((operand) => peek(run, operand));
-  const why = `${closure.code().name}, which calls itself or is called very often`;
+  const why = { kind: "generic", what: `${closure.code().name}, which calls itself or is called very often` } as const;
   const unknown = (): Term => terms.opaque(why, inputs);
   const boundary = { born: 0, varies: () => true, after: 0, scope: undefined };
   const count = Math.max(operands.length, generic.operands.length);

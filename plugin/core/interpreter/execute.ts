@@ -42,7 +42,7 @@ import { has, load } from "../operations/properties.ts";
 import { define, remove, store } from "../operations/assignments.ts";
 import { snapshots } from "../operations/snapshots.ts";
 import { noteUnanalysedCall } from "./storedFunctions.ts";
-import { callAsync, resolvedAtOnce } from "./asynchronous.ts";
+import { callAsync, noteResolution, resolvedAtOnce } from "./asynchronous.ts";
 import { noteConstructing } from "./initialTimers.ts";
 import { attempt } from "./attempt.ts";
 import { call, construct } from "./calls.ts";
@@ -303,7 +303,13 @@ function step(run: Activation, frame: Frame, instruction: Instruction): void {
   const isExpression = isUser && instruction.op !== "if" && instruction.op !== "block";
   frame.temps[instruction.to] = isExpression ? at({ site: instruction.span }, value) : value;
   if (run.traces && run.describesValues && isExpression && instruction.op !== "const" && instruction.consumes !== true)
-    run.record({ kind: "value", facts: run.probe(() => factsOf(run, value)) }, instruction.span);
+    recordValue(run, value, instruction.span);
+}
+
+function recordValue(run: Activation, value: Value, span: Span): void {
+  const facts = run.probe(() => factsOf(run, value));
+  const cell = !facts.primitive && value.kind === "data" && value.term.kind === "read" ? value.term.cell : undefined;
+  run.record({ kind: "value", facts: cell === undefined ? facts : { ...facts, cell } }, span);
 }
 
 // oxlint-disable-next-line max-lines-per-function, typescript/no-invalid-void-type -- one switch, with void cases
@@ -426,13 +432,17 @@ function evaluate(run: Activation, frame: Frame, instruction: Instruction): Valu
       const discards = isUnused(frame, instruction.to);
       const awaits = instruction.awaited === true || (isAwaited && passesPromiseOn(run, frame));
       const receiver = optional(instruction.receiver) ?? run.undefined;
+      noteResolution(run, value(instruction.callee), args);
       const result = call(run, inline, value(instruction.callee), receiver, args, { discards, awaits });
       noteUnanalysedCall(run, instruction, result, receiver, args);
       return result;
     }
     case "await": {
       const operand = value(instruction.value);
-      if (run.phase === "handler") return awaitValue(run, operand);
+      const usage = usesOf(frame.code).get(instruction.to);
+      const isReply = usage === "returned" && frame.isAwaited && run.context.stack.length === 1 && !hasTry(frame.code);
+      if (run.phase === "handler")
+        return awaitValue(run, operand, isReply ? "reply" : usage === undefined ? "nowhere" : "anywhere");
       return unanalysed(run, "`await` at the top of a module", [operand]);
     }
     case "yield":

@@ -1,7 +1,7 @@
 /** Describes a role's fields by the values that the heap has found in them, whatever their declared types say. */
 import type { FieldRole, Lattice, Shape } from "../../model/protocol.ts";
 import { isValueLike, isWritten, type HeapObject } from "../domain/heap.ts";
-import { ABSENT, NOTHING, NULL, NULLISH, present, union, type Type } from "../domain/types.ts";
+import { ABSENT, NOTHING, NULL, NULLISH, present, STRING, union, type Type } from "../domain/types.ts";
 import { LATTICES } from "../library/riven.ts";
 import { isKeyProperty } from "../memory/keyProperties.ts";
 import { primitiveOf } from "../memory/state.ts";
@@ -31,14 +31,23 @@ export function fieldRole(type: Type, isState: boolean, timers: () => readonly s
       const keyColumns = columns.filter((name) => type.objects.every((map) => isKeyProperty(map, name)));
       const isOneKind = new Set(type.objects.map(({ kind }) => kind)).size === 1;
       const hasObjectKeys = isOneKind && type.objects.some(({ keys }) => keys.objects.length > 0);
+      const hasStringKeys = (shape.kind === "map" || shape.kind === "set") && type.objects.every(listsStrings);
       return {
         kind: "state",
         shape,
         ...(keyColumns.length > 0 && { keyColumns }),
         ...(hasObjectKeys && { hasObjectKeys }),
+        ...(hasStringKeys && { hasStringKeys }),
       };
     }
   }
+}
+
+function listsStrings({ kind, keys }: HeapObject): boolean {
+  return (
+    kind === "record" ||
+    ((kind === "map" || kind === "set") && keys.objects.length === 0 && (keys.bits & ~STRING) === 0)
+  );
 }
 
 export function latticeOf({ prototype }: HeapObject): Lattice | undefined {

@@ -21,7 +21,7 @@ import { operandsOf, type Event, type Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { noteZones } from "./inertStatements.ts";
 import { findStaleCheck, mayHideStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
-import { reachable } from "../domain/heap.ts";
+import { isWritten, reachable } from "../domain/heap.ts";
 
 /** A handler's body without the parts that need its syntax, which the frontend derives from the trace. */
 export interface Analysed extends Omit<HandlerBody, "root" | "members"> {
@@ -88,6 +88,8 @@ export function resultsOf(run: Activation): Analysed {
       ((event.kind === "mutate" || event.kind === "change") && (event.isOuter || event.existed))
     )
       traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, ...at }]);
+    else if (event.kind === "inexact" && event.hidesAccesses !== true) traced.set(event, [{ kind: "inexact", construct: event.construct, ...at }]);
+    else if (event.kind === "resolve" && isAnswer(event)) traced.set(event, [{ kind: "answer", ...at }]);
     else if (!isUnobservable(event)) traced.set(event, [{ kind: otherKindOf(event), ...at }]);
   }
   const inputs = events.flatMap((event) =>
@@ -136,6 +138,12 @@ function otherKindOf(event: Event): "continues" | "write" | "hidden" | "other" {
     event.writes &&
     event.objects.some(({ kind }) => kind !== "promise" && kind !== "timeout");
   return writesData ? "write" : "other";
+}
+
+/** The reply is encoded after the resolving handler has ended, so it would show later changes to its objects. */
+function isAnswer({ promises, objects }: Extract<Event, { kind: "resolve" }>): boolean {
+  const isFinal = [...reachable(objects)].every((object) => object.kind !== "promise" && !isWritten(object));
+  return isFinal && promises.every(({ flags }) => !flags.has("observed"));
 }
 
 /** Tests whether an effect may have happened at a point that has this guard, and comes after `after` effects. */

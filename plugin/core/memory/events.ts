@@ -70,6 +70,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
     }
   | { readonly kind: "comparison" }
   | { readonly kind: "sink" }
+  /** A call has resolved one of `promises`, with a value that has these `objects`. */
+  | { readonly kind: "resolve"; readonly promises: readonly HeapObject[]; readonly objects: readonly HeapObject[] }
   /**
    * A result depends on the time zone, the locale or a setting of the node. With a `why`, the handler is inexact
    * unless it only logs that result.
@@ -200,6 +202,7 @@ export function subjectsOf(event: Event): readonly (HeapObject | Binding)[] {
     case "throw":
     case "comparison":
     case "sink":
+    case "resolve":
     case "zone":
     case "input":
     case "wait":

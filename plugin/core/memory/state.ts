@@ -31,8 +31,8 @@ import type { Event, Sequential } from "./events.ts";
 import { withGuard } from "./branches.ts";
 import { demote, isHelperOrMissing, ownedBy, pathTo } from "./helpers.ts";
 
-const UNTRACKED = "a mutable object whose place is not tracked";
-const DETACHED = "an object that is used after its entry may have been replaced";
+const UNTRACKED: Reason = { kind: "untracked", what: "a mutable object whose place is not tracked" };
+const DETACHED: Reason = { kind: "untracked", what: "an object that is used after its entry may have been replaced" };
 
 /** Returns the field that a place lies in, or undefined for `this`. */
 export function fieldOf({ path: [first] }: Pick<Place, "path">): string | undefined {

@@ -4,6 +4,8 @@
  * variables and objects that the continuation shares with its creator to the flow-insensitive heap.
  */
 import { CONTINUATION } from "../../model/effect.ts";
+import type { Term } from "../../model/term.ts";
+import { leavesOf } from "../domain/choices.ts";
 import { reachable, type HeapObject } from "../domain/heap.ts";
 import { BOOLEAN, FUNCTION, isEmpty, NOTHING, pointerTo, primitive, union } from "../domain/types.ts";
 import { bitsOf, isPrimitive, type Data, type Value, type Callee } from "../domain/values.ts";
@@ -26,7 +28,20 @@ import { define } from "./assignments.ts";
 export function promise(run: Activation, values = NOTHING): Data {
   const object = run.site("promise");
   run.heap.add(object, undefined, values);
-  return run.data(run.terms.opaque("a promise", []), pointerTo(object));
+  const term = run.terms.opaque("a promise", []);
+  creations.set(term, run.log.events.length);
+  return run.data(term, pointerTo(object));
+}
+
+/** The number of events before each promise was created. */
+const creations = new WeakMap<Term, number>();
+
+/** Tests whether the running code has created a promise since it last waited, so that no earlier activation has settled it. */
+function isFresh({ log }: Activation, { term }: Data): boolean {
+  const created = creations.get(term);
+  return (
+    created !== undefined && log.events.slice(created).every((one) => one.kind !== "wait" || one.until !== undefined)
+  );
 }
 
 /** Records that the activation leaves something behind that a later message or timer resumes. */
@@ -35,10 +50,15 @@ export function suspend(run: Activation): void {
   run.record({ kind: "continues" });
 }
 
-/** Implements `await`. */
-export function awaitValue(run: Activation, value: Value): Value {
+/** Implements `await`. `use` says where the result goes. */
+export function awaitValue(run: Activation, value: Value, use: "reply" | "nowhere" | "anywhere" = "anywhere"): Value {
   run.inexact(CONTINUATION, run.span, "await");
   run.awaits += 1;
+  const isObserved = (one: Data): boolean => use === "anywhere" || (use === "reply" && !isFresh(run, one));
+  // Only the results of the last pass read this flag, so it needs no further pass.
+  for (const leaf of leavesOf(run.terms, value))
+    if (leaf.kind === "data" && isObserved(leaf))
+      for (const { kind, flags } of leaf.objects) if (kind === "promise") flags.add("observed");
   return dispatch(run, value, (one) =>
     one.kind === "data" && kindOf(one) === "promise" ? outcomeOf(run, one) : unlessThenable(run, one),
   );

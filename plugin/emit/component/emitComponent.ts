@@ -361,6 +361,16 @@ function writeMethod(method: Method, { input, writer, scope, copy }: Emission, i
   const forwarder = outputOf(input, slice.shape.forward.from).name;
   writer.generated(printMethodHead({ slice, sender, forwarder, typeParameters, typeText }, indentation));
   writer.generated(`\n${inside}${printMethodPrologue(slice.shape, inside)}`);
-  copy(slice, [...hoistEdits(slice), ...scope.detach(slice), ...indentEdits(slice, inside)]);
-  writer.generated(`${needsSemicolon(slice.last) ? ";" : ""}\n${indentation}}`);
+  const write = (range: Range): void =>
+    copy(range, [...hoistEdits(slice), ...scope.detach(range), ...indentEdits(range, inside)]);
+  const { yields } = slice.shape.forward;
+  if (yields?.kind === "argument") writer.generated("return ");
+  write(slice);
+  if (needsSemicolon(slice.last)) writer.generated(";");
+  if (slice.answer !== undefined) {
+    writer.generated(`\n${inside}return `);
+    write(slice.answer);
+    writer.generated(";");
+  }
+  writer.generated(`\n${indentation}}`);
 }

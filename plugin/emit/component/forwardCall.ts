@@ -3,6 +3,7 @@ import { ts } from "ts-morph";
 import { printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { LINE_WIDTH } from "../text/emittedFile.ts";
 import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
+import { printAccess } from "../text/names.ts";
 import { insertAt, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
 import { propertiesOf } from "../text/typeSyntax.ts";
@@ -16,17 +17,35 @@ import type { MovedText } from "./slices.ts";
  */
 export function callEdits(moved: MovedText, field: string): readonly Edit[] {
   if (moved.signature !== undefined) return replaceCut(moved, field);
+  const { answer } = moved;
+  return [
+    ...replaceStatements(moved, field),
+    ...(answer === undefined ? [] : [insertAt(answer, answer.start, answer.name), { ...answer, text: "" }]),
+  ];
+}
+
+function replaceStatements(moved: MovedText, field: string): readonly Edit[] {
   const { shape, file, start, end, last } = moved;
   const { text } = file;
-  const hoisted = hoistedOnce(moved).map(({ name, node }) => {
-    const isSequence = ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.CommaToken;
-    const label = ts.isIdentifier(node) && node.text === name ? "" : `${name}: `;
-    return { node, before: isSequence ? `${label}(` : label, after: isSequence ? ")" : "" };
-  });
-  const values = printCapturedValues(shape);
+  const { yields } = shape.forward;
+  const ofAnswer = hoistedOnce(moved).filter(({ node }) => node.end > end);
+  const hoisted = hoistedOnce(moved)
+    .filter((one) => !ofAnswer.includes(one))
+    .map(({ name, node }) => {
+      const isSequence = ts.isBinaryExpression(node) && node.operatorToken.kind === ts.SyntaxKind.CommaToken;
+      const label = ts.isIdentifier(node) && node.text === name ? "" : `${name}: `;
+      return { node, before: isSequence ? `${label}(` : label, after: isSequence ? ")" : "" };
+    });
+  const values = [
+    ...printCapturedValues(shape),
+    ...printProbe(moved),
+    ...ofAnswer.map(({ name, node }) => `${name}: ${node.getText()}`),
+  ];
   const pieces = [...values, ...hoisted.map(({ node, before, after }) => before + node.getText() + after)];
-  const begin = `this.${field}.${shape.forward.name}(`;
-  const finish = ts.isStatement(last) ? ");" : ")";
+  const use = yields?.kind === "outcome" ? "return " : yields?.kind === "later" ? `const ${yields.name} = ` : "";
+  const begin = `${use}this.${field}.${shape.forward.name}(`;
+  // The placeholder stands for a value of any type.
+  const finish = (yields === undefined ? ")" : ") as never") + (ts.isStatement(last) ? ";" : "");
   if (pieces.length === 0)
     return [{ file, start, end, text: `${begin}${shape.sender === undefined ? "" : "{}"}${finish}` }];
 
@@ -64,6 +83,18 @@ function replaceCut(moved: MovedText, field: string): readonly Edit[] {
   ];
 }
 
+function printProbe({
+  shape: {
+    forward: { probe },
+  },
+  hoisted,
+}: MovedText): readonly string[] {
+  if (probe === undefined) return [];
+  const operand = hoisted.find(({ name }) => name === probe.carrier)?.node;
+  const object = operand === undefined ? probe.carrier : `(${operand.getText()})`;
+  return [`${probe.name}: void ${printAccess(`${object}!`, probe.property)}`];
+}
+
 /** Equal expressions share a name and are evaluated once. */
 function hoistedOnce({ hoisted }: MovedText): MovedText["hoisted"] {
   return hoisted.filter(({ name }, i) => hoisted.findIndex((other) => other.name === name) === i);
@@ -98,22 +129,22 @@ export function printMethodHead(head: MethodHead, indentation: string): string {
   const from = sender === undefined ? [] : [`${sender.name}: ${typeText(sender.type)}`];
   const isEmpty = properties.length === 0 && shape.sender === undefined;
   const parameters = isEmpty ? [] : [printAnnotated(`${pattern}: `, type, inner), ...from];
-  const { isAsync, result: written } = slice.signature ?? { isAsync: false, result: "void" };
+  const { isAsync, result: written } = slice.signature ?? { isAsync: false, result: forward.yields ? undefined : "void" };
   const result = written === undefined ? "" : `: ${typeText(written)}`;
   const name = `${isAsync ? "async " : ""}${forward.name}${typeParameters.length === 0 ? "" : `<${typeParameters.join(", ")}>`}`;
   const line = `${indentation}${name}(${parameters.join(", ")})${result} {`;
   const origin = sender === undefined ? "" : ` \`${sender.name}\` is the sender of the original message.`;
-  const comment = `${indentation}/** Continues \`${forwarder}.${forward.handler}\`.${origin}${describeHandOff(slice)} */\n`;
+  const comment = `${indentation}/** Continues \`${forwarder}.${forward.handler}\`.${origin}${describeResult(slice)} */\n`;
   if (line.length <= LINE_WIDTH) return comment + line;
   const lines = parameters.map((parameter) => `${inner}${parameter},\n`).join("");
   return `${comment}${indentation}${name}(\n${lines}${indentation})${result} {`;
 }
 
-function describeHandOff({ shape, target }: MovedText): string {
-  const { handOff } = shape.forward;
+function describeResult({ shape, target }: MovedText): string {
+  const { handOff, yields } = shape.forward;
   if (handOff?.kind === "wait")
     return ` It runs in \`${target}\` once it is known to suspend, and its outcome returns.`;
-  return handOff?.replies === undefined ? "" : " The result goes to the asker.";
+  return (handOff?.replies ?? yields) === undefined ? "" : " The result goes to the asker.";
 }
 
 function unusedName(slice: MovedText): string {

@@ -21,6 +21,8 @@ export interface MovedText extends Range {
   readonly kept?: Range;
   /** For a cut, the kind and the result type of the receiving method. */
   readonly signature?: { readonly isAsync: boolean; readonly result: string | undefined };
+  /** A later expression that moves too, and the variable that replaces it. */
+  readonly answer: (Range & { readonly name: string }) | undefined;
   /** In source order. */
   readonly hoisted: readonly { readonly name: string; readonly node: ts.Node }[];
 }
@@ -56,12 +58,16 @@ function locate(shape: ForwardShape, target: string, sources: Sources): MovedTex
   const text =
     first === last && ts.isBlock(first)
       ? trimRange({ ...region, start: region.start + 1, end: region.end - 1 })
-      : withComments(region, first);
+      : shape.forward.yields?.kind === "argument"
+        ? region
+        : withComments(region, first);
   const hoisted = shape.forward.hoisted
     .flatMap(({ name, operand }) => largestNodes(sources.rangeAt(operand.span)).map((node) => ({ name, node })))
     .sort((a, b) => a.node.pos - b.node.pos);
   const properties = printForwardProperties(shape, typeQueries(sources.checker).isBuiltInAt("Pick", first));
-  return { ...text, shape, target, first, last, properties, hoisted };
+  const { yields } = shape.forward;
+  const answer = yields?.kind === "later" ? { ...sources.rangeAt(yields.answer.span), name: yields.name } : undefined;
+  return { ...text, shape, target, first, last, properties, hoisted, answer };
 }
 
 function withCut(moved: MovedText, sources: Sources): MovedText {
@@ -87,6 +93,10 @@ export function slicesIn(range: Range, slices: readonly MovedText[]): readonly M
   return inside.filter((moved) => !inside.some((other) => other !== moved && within(other, moved)));
 }
 
+function rangesOf(moved: MovedText): readonly Range[] {
+  return moved.answer === undefined ? [moved] : [moved, moved.answer];
+}
+
 function hoistedRanges({ hoisted, kept }: MovedText): readonly Range[] {
   return [
     ...hoisted.map(({ node }) => rangeOf(node)),
@@ -97,10 +107,12 @@ function hoistedRanges({ hoisted, kept }: MovedText): readonly Range[] {
 /** Returns the code of a range that is still evaluated in place: all but the slices, and their hoisted expressions. */
 export function remainingRanges(range: Range, outgoing: readonly MovedText[]): readonly Range[] {
   const slices = slicesIn(range, outgoing);
-  return [...subtract(range, slices), ...slices.flatMap(hoistedRanges)];
+  return [...subtract(range, slices.flatMap(rangesOf)), ...slices.flatMap(hoistedRanges)];
 }
 
 /** Returns the code of an incoming slice that the receiving component evaluates. */
 export function incomingRanges(slice: MovedText, outgoing: readonly MovedText[]): readonly Range[] {
-  return remainingRanges(slice, outgoing).flatMap((range) => subtract(range, hoistedRanges(slice)));
+  return rangesOf(slice)
+    .flatMap((range) => remainingRanges(range, outgoing))
+    .flatMap((range) => subtract(range, hoistedRanges(slice)));
 }

@@ -258,6 +258,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     return printRoute(shape.forward.name, component, shape.route, reader, [
       ...printInternal(shape, reader),
       ...printHandOff(shape, component),
+      ...printReplicated(component, shape.forward.name),
     ]);
   });
   return [...direct, ...forwarded];
@@ -299,6 +300,7 @@ function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
+    ...(shape.forward.yields === undefined ? [] : ["yields: true"]),
     ...(logged === true ? [`logged: "${type}"`] : []),
     ...(above === undefined ? [] : [`above: ${printBound(shape, above, reader)}`]),
     ...(waiting.length === 0 ? [] : [`wakes: [${waiting.join(", ")}]`]),

@@ -1,5 +1,5 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
-import type { Component, Replication, SealedColumn } from "../../model/component.ts";
+import type { Component, ReplicatedHandler, Replication, SealedColumn } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printList, printObject } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
@@ -30,7 +30,8 @@ export function printCoordinator({ name, partitioning }: Component): readonly st
  * every partition.
  */
 export function printReplicated({ partitioning }: Component, handler: string): readonly string[] {
-  const handled = lookUp(partitioning?.replication?.handlers, handler);
+  const broadcast = lookUp(partitioning?.broadcasts, handler);
+  const handled: ReplicatedHandler | undefined = broadcast ?? lookUp(partitioning?.replication?.handlers, handler);
   if (handled === undefined) return [];
   const sends = Object.entries(handled.sends).flatMap(([message, send]) => {
     switch (send.kind) {
@@ -46,6 +47,7 @@ export function printReplicated({ partitioning }: Component, handler: string): r
   });
   const properties = [
     ...(sends.length === 0 ? [] : [`sends: ${printObject(sends)}`]),
+    ...(broadcast?.replaces.length ? [`replaces: ${JSON.stringify(broadcast.replaces)}`] : []),
     ...(handled.readsClock === true ? ["readsClock: true"] : []),
     ...(handled.isPerEntry === true ? ["perEntry: true"] : []),
     ...(handled.repeats === false ? ["repeats: false"] : []),
@@ -53,7 +55,8 @@ export function printReplicated({ partitioning }: Component, handler: string): r
       ? []
       : [`clears: ${printList(handled.clears.map((name) => JSON.stringify(name)))}`]),
   ];
-  return [properties.length === 0 ? "replicated: {}" : `replicated: ${printObject(properties)}`];
+  const label = broadcast === undefined ? "replicated" : "broadcast";
+  return [`${label}: ${properties.length === 0 ? "{}" : printObject(properties)}`];
 }
 
 /**

@@ -54,6 +54,9 @@ export function printShares(
     const field = role.fields.find(({ is }) => is.kind === "timers" && is.names.includes(trigger.timer));
     return field === undefined ? [] : [print(trigger.timer, timerCell(field.name, trigger.timer, undefined).field)];
   });
+  const broadcasts = Object.keys(partitioning?.broadcasts ?? {}).map(
+    (name) => [name, Object.keys(partitioning?.positions ?? {})] as const,
+  );
   const isPrivate = (field: string): boolean =>
     components.every((other) => other === component || !membersOf(other).has(field));
   return [
@@ -61,7 +64,7 @@ export function printShares(
     `state: ${state.length === 0 ? "{}" : printObject(state)}`,
     ...(role.mayDiffer ? [`mayDiffer: [${role.mayDiffer.map((name) => JSON.stringify(name)).join(", ")}]`] : []),
     ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),
-    ...printExceptions("iterates", [...findIterated(role, component), ...findPruned(role, component)]),
+    ...printExceptions("iterates", [...findIterated(role, component), ...findPruned(role, component), ...broadcasts]),
     ...printExceptions("unchecked", findUnchecked(role, component, isPrivate)),
   ];
 }
@@ -165,7 +168,9 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
     }),
     ...[...new Set(component.forwards.map(({ name }) => name))].map((name) => {
       const callers = component.forwards.filter((one) => one.name === name);
-      return [name, callers.flatMap(({ handler }) => sinksOf(findHandler(role, handler)))] as const;
+      // The runtime drops the entries of other partitions from a field that a broadcast has refilled.
+      const { replaces = [] } = lookUp(component.partitioning?.broadcasts, name) ?? {};
+      return [name, [...callers.flatMap(({ handler }) => sinksOf(findHandler(role, handler))), ...replaces]] as const;
     }),
   ];
 }

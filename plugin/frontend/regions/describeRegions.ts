@@ -4,14 +4,15 @@
  */
 import { ts } from "ts-morph";
 import type { Trace } from "../../core/trace.ts";
-import { UNKNOWN, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
+import { UNKNOWN, type Answer, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
 import { boundNames, isAssigned } from "../syntax/references.ts";
+import { isOnlyResolved, resolvedArgument } from "./answers.ts";
 import { helperOf, isNodeMember } from "./helpers.ts";
 import { assignedIn, encloses, scopeOf, variablesIn } from "./locals.ts";
 import { effectsIn, Observations, readsIn, throwsIn, type RegionContext } from "./observations.ts";
 import { onlyIfHarmless, operandsOf } from "./operands.ts";
-import { declaredBy, exitsOf, expressionsOf, follows, isTail, kindOf, thisBinder } from "./statements.ts";
+import { declaredBy, exitsOf, expressionsOf, follows, hasAwait, isTail, kindOf, thisBinder } from "./statements.ts";
 
 /** What a region inherits from those around it. */
 interface Surroundings {
@@ -25,6 +26,8 @@ interface Surroundings {
   readonly isPinned: boolean;
   /** The enclosing function's result matters, whatever its declared type says. */
   readonly yields: boolean;
+  /** The way in which the result of the enclosing function becomes a reply, if it has no other use. */
+  readonly result: Answer["via"] | undefined;
 }
 
 interface Described {
@@ -33,11 +36,19 @@ interface Described {
 }
 
 /** @param trace The call of the handler. */
-export function describeRegions(trace: Trace, context: RegionContext): Region {
+export function describeRegions(trace: Trace, context: RegionContext, replies = false): Region {
   const seen = new Observations(trace, context);
   const handler = nodeOf(trace, seen);
   const body = bodyOf(handler) ?? handler;
-  const around = { seen, variables: trace.variables, hasEffects: true, mayHoist: true, isPinned: false, yields: false };
+  const around: Surroundings = {
+    seen,
+    variables: trace.variables,
+    hasEffects: true,
+    mayHoist: true,
+    isPinned: false,
+    yields: false,
+    result: replies ? "return" : undefined,
+  };
   return {
     ...describe("block", body, trace, childrenOf(trace, enter(trace, around)), seen),
     position: { follows: false, isNested: false, isTail: true, isPinned: false, seesPayload: seesPayload(body, seen) },
@@ -59,7 +70,7 @@ export function bodyOf(node: ts.Node): ts.Node | undefined {
 }
 
 function enter(call: Trace, around: Surroundings): Surroundings {
-  const hasEffects = call.events.some(({ kind }) => kind === "effect");
+  const hasEffects = mayMove(call, around);
   return {
     ...around,
     hasEffects,
@@ -67,6 +78,11 @@ function enter(call: Trace, around: Surroundings): Surroundings {
     yields: call.yields === true,
     isPinned: around.isPinned || call.constructs === true,
   };
+}
+
+/** Tests for an effect, or for a read that may feed a reply. */
+function mayMove({ events }: Trace, { result }: Surroundings): boolean {
+  return events.some(({ kind }) => kind === "effect" || kind === "answer" || (result !== undefined && kind === "read"));
 }
 
 function childrenOf(trace: Trace, around: Surroundings): readonly Region[] {
@@ -90,7 +106,10 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
   if (trace.children.length === 0) return [];
   const node = nodeOf(trace, seen);
   const body = bodyOf(node);
-  const inside = enter(trace, around);
+  const caller = trace.callSite && find(trace.callSite);
+  const isDirect =
+    caller !== undefined && ts.isCallExpression(caller) && ts.isMethodDeclaration(node) && trace.viaLibrary !== true;
+  const inside = enter(trace, { ...around, result: isDirect ? destinationOf(caller, around) : undefined });
   if (body === undefined || !ts.isBlock(body)) return describeChildren(trace, inside);
   const helper = helperOf(node, owner, checker);
   if (helper !== undefined) {
@@ -98,7 +117,6 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
     // A method from the prototype of the role is the original, which has no forward.
     const isPinned = inside.isPinned || trace.isOnNode !== true;
     const region = describe("call", body, trace, childrenOf(trace, { ...inside, isPinned }), seen);
-    const caller = trace.callSite && find(trace.callSite);
     const callee = caller && ts.isCallExpression(caller) ? caller.expression : undefined;
     const isNamed = callee !== undefined && ts.isPropertyAccessExpression(callee) && callee.name.text === helper.name;
     const site = isNamed && helper.callSites > 1 && trace.callSite !== undefined ? { site: trace.callSite } : {};
@@ -109,6 +127,11 @@ function describeCall(trace: Trace, around: Surroundings): readonly Described[] 
   const variables = new Map([...around.variables, ...trace.variables]);
   const region = describe("loop", call, trace, childrenOf(trace, inside), seen);
   return [{ node, region: { ...region, uses: usesOf(call, variables, around.hasEffects, seen) } }];
+}
+
+function destinationOf(call: ts.Node, { result, seen }: Surroundings): Surroundings["result"] {
+  if (ts.isReturnStatement(call.parent)) return result;
+  return isOnlyResolved(call, seen) ? "resolver" : undefined;
 }
 
 function describeStatement(trace: Trace, around: Surroundings): readonly Described[] {
@@ -134,7 +157,7 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const children = childrenOf(trace, {
     ...around,
     variables,
-    hasEffects,
+    hasEffects: mayMove(trace, around),
     isPinned: isPinned || ts.isTryStatement(node),
   });
   const search = { seen, events, consumed: [], conditional: false, isTyped: around.mayHoist };
@@ -144,9 +167,22 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
   const unreached = around.mayHoist ? unreachedMembers(node, children, seen) : [];
   const endsFunction = (exit: ts.Statement): boolean =>
     ts.isReturnStatement(exit) ? exit.expression === undefined || isVoid(exit.expression) : ts.isThrowStatement(exit);
+  const isLast = isTail(node) || ts.isReturnStatement(node) || ts.isThrowStatement(node);
+  const jumps = exits.some(ts.isBreakOrContinueStatement);
+  const answer = around.mayHoist && !isPinned ? describeAnswer(node, trace, children, around) : undefined;
   const region: Region = {
     ...describe(kindOf(node), node, trace, children, seen),
-    position: { follows: false, isNested, isTail: isTail(node), isPinned, seesPayload: seesPayload(node, seen) },
+    position: {
+      follows: false,
+      isNested,
+      isTail: isTail(node),
+      isPinned,
+      seesPayload: seesPayload(node, seen),
+      ...(around.result === "return" && isLast && { endsRequest: true }),
+    },
+    ...(answer && { answer }),
+    ...(jumps && { jumps }),
+    ...(events.some(({ kind }) => kind === "inexact") && hasAwait(node) && { suspends: true }),
     declares: declaredBy(node).filter((name) => !assignedIn(node, checker).includes(name)),
     provides: providedBy(node, seen),
     ...(unreached.length > 0 && { unreached }),
@@ -156,8 +192,8 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
     exits: exits.length > 0,
     ...(exits.length > 0 &&
       around.mayHoist &&
-      exits.every(endsFunction) && {
-        endsFunction: true,
+      (around.result === "return" ? !jumps : exits.every(endsFunction)) && {
+        endsFunction: exits.every(endsFunction),
         beforeExit: [...(trace.later ?? [])].map(([{ name }, { term, asKey, value, isSender, unsafeColumns }]) => ({
           name,
           term,
@@ -167,9 +203,40 @@ function describeStatement(trace: Trace, around: Surroundings): readonly Describ
           unsafeColumns,
         })),
       }),
-    changes: [...variables].flatMap(([{ name }, { changed }]) => (changed ? [name] : [])),
+    changes: changedIn(trace),
   };
   return [{ node, region }];
+}
+
+function describeAnswer(
+  statement: ts.Node,
+  trace: Trace,
+  children: readonly Region[],
+  around: Surroundings,
+): Answer | undefined {
+  const { seen } = around;
+  const isReturn = around.result !== undefined && ts.isReturnStatement(statement);
+  const node = isReturn ? statement.expression : resolvedArgument(statement, trace, children, seen);
+  if (node === undefined) return undefined;
+  const span = seen.span(node);
+  const events = trace.events.filter(({ stack }) => stack.some((site) => contains(span, site)));
+  const calls = trace.children.filter((child) => contains(span, child.callSite ?? child.span));
+  const inside = isReturn
+    ? children
+    : childrenOf({ ...trace, children: calls }, { ...around, variables: trace.variables });
+  return {
+    ...describe("statement", node, { ...trace, events }, inside, seen),
+    position: { follows: false, isNested: true, isTail: false, isPinned: false, seesPayload: seesPayload(node, seen) },
+    uses: usesOf(node, trace.variables, true, seen),
+    operands: operandsOf(node, { seen, events, consumed: [], conditional: false, isTyped: true }),
+    changes: changedIn(trace),
+    via: (isReturn ? around.result : undefined) ?? "resolver",
+    value: seen.valueOf(node),
+  };
+}
+
+function changedIn({ variables }: Trace): readonly string[] {
+  return [...variables].flatMap(([{ name }, { changed }]) => (changed ? [name] : []));
 }
 
 /** Returns the facts that statements and function bodies have in common. */
@@ -181,9 +248,11 @@ function describe(
   seen: Observations,
 ): Region {
   const span = seen.span(node);
+  const inexact = events.find((event) => event.kind === "inexact")?.construct;
   return {
     kind,
     span,
+    ...(inexact && { inexact }),
     helper: undefined,
     position: undefined,
     effects: effectsIn(events),

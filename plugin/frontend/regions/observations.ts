@@ -30,7 +30,7 @@ export class Observations {
   private readonly values = new Map<string, ValueFacts>();
 
   constructor(
-    trace: Trace,
+    readonly trace: Trace,
     readonly context: RegionContext,
   ) {
     this.types = typeQueries(context.checker);

@@ -104,3 +104,8 @@ export function thisBinder(node: ts.Node): ts.Node | undefined {
   if (ts.isDecorator(node)) return thisBinder(ts.isParameter(parent) ? parent.parent.parent : parent.parent);
   return thisBinder(ts.isComputedPropertyName(node) ? parent.parent : parent);
 }
+
+export function hasAwait(node: ts.Node): boolean {
+  if (ts.isAwaitExpression(node) || node.kind === ts.SyntaxKind.AwaitKeyword) return true;
+  return !ts.isFunctionLike(node) && node.forEachChild(hasAwait) === true;
+}

@@ -194,11 +194,7 @@ function findInterleaving(role: Role, edges: readonly Edge[], { from, to, forwar
     body !== undefined &&
     !isInLoop(body.root, forward) &&
     !to.forwards.some(
-      (one) =>
-        one !== forward &&
-        isStateful(one) &&
-        one.handler === handler &&
-        mayBothHappen(body, one.effects, forward.effects),
+      (one) => one !== forward && isStateful(one) && one.handler === handler && mayBothHappen(body, one, forward),
     );
   if (isSingle || !(hasRivals || hasInputs)) return undefined;
   return {

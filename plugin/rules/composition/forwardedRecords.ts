@@ -80,7 +80,9 @@ function check(composition: Composition, edges: readonly Edge[], edge: Edge, wri
   if (output !== undefined) return reveal(output, `${addHold(to.name)}.`);
   const early = to.forwards
     .filter((one) => changesState && isStateful(one) && dependants.includes(one.handler))
-    .flatMap((one) => effectsAheadOf(role, one, write))[0];
+    .flatMap((one): readonly Pick<Effect, "span">[] =>
+      one.yields ? [{ span: one.region }] : effectsAheadOf(role, one, write),
+    )[0];
   return early === undefined
     ? []
     : reveal(early.span, `keep the state that \`${forward.handler}\` changes in one component.`);

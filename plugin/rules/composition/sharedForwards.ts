@@ -42,7 +42,7 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
   const handler = findHandler(role, forward.handler);
   const carriers = [
     ...(handler === undefined ? [] : forwardedColumns(handler, forward)).map(
-      ({ column, carrier }) => [carrier, column.path] as const,
+      ({ column, place }) => [place.join("."), column.path] as const,
     ),
     ...live.flatMap((use) => (use.term?.kind === "payload" ? [[use.name, use.term.path] as const] : [])),
   ];
@@ -57,7 +57,12 @@ function routeOf(role: Role, { partitioning }: Component, forward: Forward): str
       : holders.map(([carrier, prefix]) => [carrier, segment.path.slice(prefix.length)]);
   };
   const key = lookUp(partitioning?.keys, name) ?? [];
-  return JSON.stringify([channel, key.map(describe), wakes.map((one) => [one.field, one.key.map(describe)])]);
+  return JSON.stringify([
+    channel,
+    lookUp(partitioning?.broadcasts, name),
+    key.map(describe),
+    wakes.map((one) => [one.field, one.key.map(describe)]),
+  ]);
 }
 
 /**
@@ -88,6 +93,9 @@ export function nameSharedForwards(role: Role, components: readonly Component[])
       const isFirst = [...names].find(([, other]) => other === shared)?.[0] === name;
       return shared === undefined || isFirst ? [[shared ?? name, key] as const] : [];
     });
+    const broadcasts = Object.entries(partitioning?.broadcasts ?? {}).map(
+      ([name, one]) => [names.get(name) ?? name, one] as const,
+    );
     return {
       ...component,
       forwards: forwards.map((forward) => {
@@ -95,7 +103,11 @@ export function nameSharedForwards(role: Role, components: readonly Component[])
         const name = names.get(forward.name);
         return name === undefined ? forward : { ...rest, name };
       }),
-      partitioning: partitioning && { ...partitioning, keys: Object.fromEntries(keys) },
+      partitioning: partitioning && {
+        ...partitioning,
+        keys: Object.fromEntries(keys),
+        ...(broadcasts.length > 0 && { broadcasts: Object.fromEntries(broadcasts) }),
+      },
     };
   });
 }

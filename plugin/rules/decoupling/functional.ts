@@ -29,7 +29,7 @@
  * activation, a forward leaves C1 only when these are stable, and C2 sends later still. C2 has nothing to recover. It
  * rejects a forward from an earlier incarnation of the node, which is an omission.
  */
-import { exactlyUntilThrow } from "../../model/exact.ts";
+import { byStatement } from "../../model/exact.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { names } from "../../analysis/quote.ts";
@@ -79,7 +79,7 @@ function decideFragment(step: DecouplingStep, fragment: MovedFragment): Decided 
   const before = [...refuseOpaqueEffect(step, fragment, handler), ...refuseOrderedFragment(step, fragment, handler)];
   if (before.length > 0) return { refusals: before, slices: [] };
   // `inferSlices` accounts for late throw sites.
-  const exact = exactlyUntilThrow(handler);
+  const exact = byStatement(handler, true);
   if ("why" in exact) return { refusals: [refuseInexactSlice(step, fragment, exact)], slices: [] };
   const { slices, refused } = inferSlices(step.protocol, step.role, exact, fragment.effects);
   return {

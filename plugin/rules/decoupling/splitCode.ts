@@ -1,5 +1,6 @@
 /** A split, or the refusals that apply to it under every rule. */
-import { exactlyUntilThrow } from "../../model/exact.ts";
+import { byStatement, exactlyUntilThrow } from "../../model/exact.ts";
+import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
@@ -90,6 +91,24 @@ function checkSplit(step: DecouplingStep, split: Split): Prepared {
   return refusals.length > 0 ? { refusals } : { split };
 }
 
+/**
+ * Tests whether the new component only applies one sequence to volatile state. Nothing can then come between two
+ * forwards, so it does not matter how many an activation sends, or whether a continuation sends them.
+ */
+function isExecutor({ role, handlers, hold, owned }: DecouplingStep, fragments: readonly MovedFragment[]): boolean {
+  const actsAtEnd = ({ handler, effects }: MovedFragment): boolean =>
+    (findHandler(role, handler)?.body?.effects ?? []).some(
+      (one) => effects.includes(one.id) && (isDurable(role, one) || (one.kind === "write" && one.forgets === true)),
+    );
+  return (
+    role.isSummary !== true &&
+    handlers.length === 0 &&
+    hold === undefined &&
+    owned.length > 0 &&
+    !fragments.some(actsAtEnd)
+  );
+}
+
 function sliceFragments(
   step: DecouplingStep,
   fragments: readonly MovedFragment[],
@@ -100,10 +119,12 @@ function sliceFragments(
     const handler = findHandler(role, fragment.handler);
     if (handler === undefined) return [];
     // `inferSlices` accounts for late throw sites.
-    const exact = exactlyUntilThrow(handler);
+    // Only state machine decoupling accepts the slices of an inexact handler, and it returns no state.
+    const exact =
+      step.returned.length > 0 ? exactlyUntilThrow(handler) : byStatement(handler, !isExecutor(step, fragments));
     if ("why" in exact)
       return [{ fragment, handler, slices: [], refusals: [refuseInexactSlice(step, fragment, exact)] }];
-    const { slices, refused } = inferSlices(protocol, role, exact, fragment.effects, owned);
+    const { slices, refused } = inferSlices(protocol, role, exact, fragment.effects, owned, step.dividesByKey);
     return [{ fragment, handler, slices, refusals: refused.map((one) => refuseSlice(step, fragment, one)) }];
   });
   const refusals = found.flatMap((one) => one.refusals);

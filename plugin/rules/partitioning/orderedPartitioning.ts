@@ -8,6 +8,7 @@
  *   direct inputs, timers, continuations or start handlers, and it forwards nothing itself.
  * - R meets the precondition of co-hashing or dependencies. The key of a forward may be any primitive that it carries,
  *   including one that S has read from its state or that changes in a loop. One activation may forward several times.
+ *   A forward that uses a whole collection goes to every partition (broadcasts.ts).
  * - The sequence has one source. `composition/partitionedSequence.ts` re-proves the channel if S is partitioned too.
  *
  * An activation takes effect where it was ordered: τ(a) is the instant at which a ran in S, however late its fragments
@@ -42,6 +43,7 @@
  */
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
+import { tryBroadcasts } from "./broadcasts.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 
 export const orderedPartitioning: PartitioningRule = {
@@ -52,10 +54,13 @@ export const orderedPartitioning: PartitioningRule = {
     const { name } = orderedPartitioning;
     const byColumns = partitionByKeys(step, name, undefined);
     const keyed = byColumns.kind === "proved" ? byColumns : partitionByKeys(step, name, keyScopeOf(step));
+    const attempt = keyed.kind === "proved" ? { ...keyed, refusals: [] } : tryBroadcasts(step, name);
     // The dependencies rule reports the missing key.
-    if (keyed.kind === "refused") return { kind: "refused", refusals: [] };
+    if (attempt === undefined) return { kind: "refused", refusals: [] };
+    const { refusals, proof, outcome } = attempt;
+    if (refusals.length > 0) return { kind: "refused", refusals, nearMiss: true, isFinal: true };
     const order = `\`${step.component}\` receives only the forwards of \`${sourceOf(step) ?? ""}\`, and each partition applies its share in order.`;
-    return { ...keyed, proof: { ...keyed.proof, facts: [order, ...keyed.proof.facts] } };
+    return { kind: "proved", outcome, proof: { ...proof, facts: [order, ...proof.facts] } };
   },
 };
 

@@ -4,6 +4,7 @@ import { CoordinatorParticipant } from "../barriers/coordinatorParticipant.ts";
 import { PartitionParticipant } from "../barriers/partitionParticipant.ts";
 import { Inbox } from "../barriers/inbox.ts";
 import { Outbox } from "../barriers/outbox.ts";
+import { BroadcastReceiver } from "./broadcastReceiver.ts";
 import { HostChannels } from "./hostChannels.ts";
 import { createFront, createPrecomputed } from "../ahead/computeAhead.ts";
 
@@ -22,6 +23,8 @@ function createParticipant(context: CoordinationContext, component: number): Par
   const { role, instance } = context;
   const deployed = role.components[component];
   if (deployed?.logsForwardsTo !== undefined) return new Outbox(context, deployed.logsForwardsTo);
+  if (deployed && [...role.handlers.values()].some((one) => one.component === component && one.broadcast))
+    return new BroadcastReceiver(context, deployed.partitions);
   const senders = (role.instances.get(instance.id) ?? []).filter(
     (_, i) => role.components[i]?.logsForwardsTo === component,
   );

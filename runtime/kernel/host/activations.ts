@@ -174,7 +174,7 @@ export class Activations {
   }
 
   /** Answers a request whose handler has returned. A value that cannot be sent rejects it. */
-  answer(request: Request, outcome: Outcome): void {
+  #answer(request: Request, outcome: Outcome): void {
     if ("error" in outcome) return this.#reject(request.ask.message, outcome.error, request);
     try {
       if (this.#parts.isServer && restoreBuiltIns()) throw new TypeError(CHANGED_BUILT_IN);
@@ -254,8 +254,8 @@ export class Activations {
 
   #replyLater(request: Request, result: Thenable): void {
     result.then(
-      (value) => this.answer(request, { value }),
-      (error) => this.answer(request, { error }),
+      (value) => this.#answer(request, { value }),
+      (error) => this.#answer(request, { error }),
     );
   }
 

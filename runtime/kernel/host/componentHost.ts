@@ -2,7 +2,7 @@
  * Hosts one instance of a component: constructs its object and runs activations on it. The host uses no network and no
  * clock, so real processes and the simulator run the same code.
  */
-import { BOUND, withBinding, type NodeBinding, type Replies } from "../../../decorators/binding.ts";
+import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
@@ -51,7 +51,7 @@ import { OwnershipCheck } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
 import { protectBuiltIns } from "./builtIns.ts";
 import { NodeReference, References } from "../system/references.ts";
-import { parseRequest, printRequest, type Outcome } from "../system/replies.ts";
+import { requestIn } from "../system/replies.ts";
 import { locateField, memberOf } from "../routing/fieldPaths.ts";
 import { shareOf } from "../routing/shares.ts";
 import { messageOf } from "../routing/variants.ts";
@@ -86,6 +86,7 @@ const undecoded = (payload: Uint8Array): unknown => payload;
 interface HostedHandler extends Entry {
   readonly ask: DeployedAsk | undefined;
   readonly wait: DeployedWait | undefined;
+  readonly yields: boolean;
   readonly method: Method;
 }
 
@@ -250,7 +251,9 @@ export class ComponentHost {
     }
     const { channels, coordination } = this;
     const { ask } = handler;
-    const request = ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
+    const request = handler.yields
+      ? requestIn(handler.decode(incoming.payload), this.#options.deployment, this.#routes.role)
+      : ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return this.#activations.run(handler, handler.method, from, incoming.payload, request);
     const method = this.#methodFor(handler, incoming);
     const running = coordination?.begin?.(incoming, method) ?? method;
@@ -503,7 +506,6 @@ export class ComponentHost {
     const binding: NodeBinding = {
       ...own,
       selfId: id,
-      replies: () => this.#createReplies(),
       peers: (target) => this.#references.peers(target),
       port: (name, deadline) =>
         requirePart(parts, "async", this.instance).bindPort(deployment, this.#outbox, name, deadline),
@@ -524,17 +526,6 @@ export class ComponentHost {
       if (continuations !== undefined) continuations.initial = undefined;
       this.#scope.leave();
     }
-  }
-
-  #createReplies(): Replies {
-    const answer = (address: string, outcome: Outcome): void =>
-      this.#activations.answer(parseRequest(address, this.#options.deployment, this.#routes.role), outcome);
-    return Object.freeze({
-      [BOUND]: true,
-      take: () => printRequest(this.#outbox.takeRequest()),
-      resolve: (address: string, value: unknown) => answer(address, { value }),
-      reject: (address: string, error: unknown) => answer(address, { error }),
-    });
   }
 
   /** Gives a coordinator an object like those of its partitions, to learn their intervals and to run loans on. */
@@ -630,6 +621,7 @@ export class ComponentHost {
         message: table.roles[role.name]?.handlers[name]?.cutFrom ?? messageOf(table, role.name, name),
         wait: route?.wait,
         ask: route?.ask,
+        yields: route?.yields === true,
         method: takingPayload(method, route?.parameters),
         decode: isRelayed ? undecoded : this.#outbox.decoderOf(name, forwarded.has(name)),
         scope: this.#ownership?.scopeOf(name),
@@ -678,10 +670,11 @@ export class ComponentHost {
       if (this.#options.onCrash === undefined) throw error;
       this.#options.onCrash(error);
     };
+    const state = { shares: this.#routes.route?.state, peek: (field: string) => this.#membrane.peek(field) };
     const onDisagreement = (problem: string): void =>
       crash(new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem)));
     return parts.coordination?.createParticipant(
-      { ...context, awaitLog, dropTimers, recoveries, crash, onDisagreement },
+      { ...context, ...state, awaitLog, dropTimers, recoveries, crash, onDisagreement },
       component,
     );
   }

@@ -1,7 +1,7 @@
 /** Turns the send statements of one instance into routed messages, and holds them until their activation ends. */
 import type { Scheduler } from "../parts/asyncPart.ts";
 import type { Channels } from "../parts/coordinationPart.ts";
-import { replyTo, type Outcome, type Request } from "../system/replies.ts";
+import { replyTo, withRequest, type Outcome, type Request } from "../system/replies.ts";
 import type { Participant } from "../parts/participant.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
@@ -43,6 +43,8 @@ export class HostOutbox implements Outbox {
   /** The messages of the running activation, or undefined between activations. */
   #messages: Outgoing[] | undefined;
   #deadLetters: DeadLetter[] = [];
+  /** The running activation's forwards that yield a result, by the placeholder of that result. */
+  #yielding: Map<symbol, { readonly handler: DeployedHandler; readonly forwards: readonly Outgoing[] }> | undefined;
   /**
    * Describes the first message that the running activation could not encode. A `catch` in the handler would hide that.
    */
@@ -75,6 +77,7 @@ export class HostOutbox implements Outbox {
   /** Begins an activation, and returns the list that receives its messages. */
   open(sender: DeployedNode, request: Request | undefined): Outgoing[] {
     this.request = request;
+    this.#yielding = undefined;
     this.sender = sender;
     return (this.#messages = []);
   }
@@ -113,6 +116,11 @@ export class HostOutbox implements Outbox {
     }
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
+    if (handler.yields === true) {
+      const placeholder = Symbol(handler.name);
+      (this.#yielding ??= new Map()).set(placeholder, { handler, forwards: this.#messages?.slice(sent) ?? [] });
+      return placeholder;
+    }
     if (ask === undefined || handler.internal) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
     const request = this.#messages?.[sent];
@@ -142,7 +150,7 @@ export class HostOutbox implements Outbox {
   }
 
   /** Takes the right to reply from the running handler. */
-  takeRequest(): Request {
+  #takeRequest(): Request {
     const { request } = this;
     if (request === undefined || request.isHandedOff === true) throw new Error("The handler has no request to answer.");
     request.isHandedOff = true;
@@ -151,8 +159,20 @@ export class HostOutbox implements Outbox {
 
   reply(request: Request, outcome: Outcome): void {
     if (request.isHandedOff === true) return;
+    if ("value" in outcome && typeof outcome.value === "symbol" && this.#delegate(request, outcome.value)) return;
     const reply = this.shareOfReply(request, outcome);
     if (reply !== undefined) this.#messages?.push(reply);
+  }
+
+  /** Lets the forward behind a placeholder answer a request. Any other symbol, or a second use, fails to encode. */
+  #delegate(request: Request, placeholder: symbol): boolean {
+    const yielding = this.#yielding?.get(placeholder);
+    if (yielding === undefined) return false;
+    this.#yielding?.delete(placeholder);
+    // The forward has its place in the sequence, and its channel retains this object, but it has not left yet.
+    for (const forward of yielding.forwards)
+      Object.assign(forward, { payload: withRequest(forward.payload, yielding.handler, request) });
+    return true;
   }
 
   /** Returns the reply, this partition's fragment of it, or undefined if this instance sends nothing. */
@@ -205,6 +225,11 @@ export class HostOutbox implements Outbox {
       return;
     }
     const from = internal ? this.sender : this.#instance.node;
+    if (handler.broadcast !== undefined) {
+      for (const destination of target.instances[handler.component] ?? [])
+        this.forward({ destination, handler: name, from, payload: encoded, internal }, handler.channel);
+      return;
+    }
     const destination = this.#router.destinationOf(target, handler, payload, from, sending?.fragment !== undefined);
     if (destination === undefined) {
       const absence = `there is no ${printLogical(target)}`;
@@ -214,7 +239,7 @@ export class HostOutbox implements Outbox {
     const { channels } = this.#host;
     const stamp = undefined;
     const fragment = sending?.fragment;
-    const ask = internal && handler.ask !== undefined ? this.takeRequest().address : returnTo;
+    const ask = internal && handler.ask !== undefined ? this.#takeRequest().address : returnTo;
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment, ask };
     const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#messages.push(stamped);

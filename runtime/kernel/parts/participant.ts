@@ -7,12 +7,15 @@ import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
 import type { NodeReference } from "../system/references.ts";
 import type { Fragment } from "../wire/fragment.ts";
-import type { InternalChannel } from "../routing/routingTable.ts";
+import type { ComponentRoute, InternalChannel } from "../routing/routingTable.ts";
 
 /** The services that a host provides to its {@link Participant}. */
 export interface CoordinationContext {
   readonly instance: DeployedInstance;
   readonly role: DeployedRole;
+  readonly shares: ComponentRoute["state"];
+  /** Returns the collection in a field, between two activations. */
+  readonly peek: (field: string) => unknown;
   /** Returns the node incarnation, on which siblings agree only after their hosts have recovered. */
   readonly incarnation: () => number;
   /** Returns undefined for an address outside the system. */

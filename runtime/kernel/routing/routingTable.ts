@@ -47,6 +47,16 @@ export interface HandlerRoute {
    */
   readonly returns?: { readonly deciding: readonly string[] };
   /**
+   * Marks a forward whose call returns a placeholder. If the calling activation answers any request with that, as by
+   * passing it to a stored resolver, the asker receives the outcome of the forward's handler.
+   */
+  readonly yields?: true;
+  /** Marks an ordered forward that takes one position in the sequence of every partition. It needs no coordinator. */
+  readonly broadcast?: Pick<ReplicatedRoute, "sends"> & {
+    /** The fields that the handler refills with all entries. Each partition then drops those of the others. */
+    readonly replaces?: readonly string[];
+  };
+  /**
    * The delivery guarantee of an internal handler.
    *
    * @defaultValue At most once, in any order.

@@ -36,6 +36,8 @@ function canonicalRole(routes: RoleRoutes): unknown {
       ...(route.replies === undefined ? [] : ["replies", route.replies]),
       ...(route.borrows === undefined ? [] : [route.escalates === undefined ? "borrows" : "escalates"]),
       ...(route.returns === undefined ? [] : ["returns"]),
+      ...(route.yields === true ? ["yields"] : []),
+      ...canonicalReplication(route.broadcast),
       ...(route.rotates === true ? ["rotates"] : []),
       ...(route.variant === undefined ? [] : [route.variant.message, route.variant.path, route.variant.value]),
     ]),

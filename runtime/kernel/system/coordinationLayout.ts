@@ -161,8 +161,8 @@ export function sealedReplies(table: RoutingTable): SealedColumns | undefined {
 
 function sealedSends(table: RoutingTable, name: string): SealedColumns | undefined {
   const found = Object.entries(table.roles).flatMap(([sender, { handlers, timers }]) =>
-    Object.entries({ ...timers, ...handlers }).flatMap(([by, { replicated }]) => {
-      const send = replicated?.sends?.[name];
+    Object.entries<HandlerRoute>({ ...timers, ...handlers }).flatMap(([by, { replicated, broadcast }]) => {
+      const send = (replicated ?? broadcast)?.sends?.[name];
       return typeof send === "object" ? [[`${sender}.${by}`, send.sealed] as const] : [];
     }),
   );

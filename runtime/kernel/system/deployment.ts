@@ -102,6 +102,8 @@ export interface DeployedHandler {
   readonly wakes: HandlerRoute["wakes"];
   /** See {@link HandlerRoute.logged}. */
   readonly logged?: string | undefined;
+  readonly yields?: HandlerRoute["yields"];
+  readonly broadcast?: HandlerRoute["broadcast"];
   /** Defined when every partition of a component runs the handler. */
   readonly replicated: DeployedReplication | undefined;
   /** If the messages go to a front, the route on which it forwards them. */
@@ -520,6 +522,8 @@ function deployHandlers(
       channel,
       above,
       logged: route.logged,
+      yields: route.yields,
+      broadcast: route.broadcast,
       parks,
       wakes,
       replicated,

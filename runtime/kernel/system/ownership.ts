@@ -90,12 +90,14 @@ export function initialTrimmer(
   if (table.roles[instance.role]?.components[instance.component]?.owners === undefined) return undefined;
   return (field, initial) => {
     const strays = listStrayEntries(table, instance, field, initial);
-    for (const { container, keys } of strays) {
-      if (container instanceof Map || container instanceof Set) container.delete(keys.at(-1));
-      else Reflect.deleteProperty(container, String(keys.at(-1)));
-    }
+    for (const { container, keys } of strays) removeEntry(container, keys.at(-1));
     return strays.length > 0;
   };
+}
+
+export function removeEntry(container: object, key: unknown): void {
+  if (container instanceof Map || container instanceof Set) container.delete(key);
+  else Reflect.deleteProperty(container, String(key));
 }
 
 export function isContainer(value: unknown): value is object {

@@ -3,7 +3,7 @@
  * instance that asked, whose payload is `{ value }` or `{ error, class?, causes? }`.
  */
 import { describeError, errorOfRejection, rejectionOf } from "./errors.ts";
-import type { DeployedAsk, DeployedRole, Deployment } from "./deployment.ts";
+import type { DeployedAsk, DeployedHandler, DeployedRole, Deployment } from "./deployment.ts";
 import { targetOf, type Target } from "./references.ts";
 import { printLogical, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { HEADROOM } from "../wire/codec/plainData.ts";
@@ -38,22 +38,30 @@ export interface Request {
   isHandedOff?: true;
 }
 
-/** Turns a request into text, which generated code can store and forward. */
-export function printRequest({ ask, asker, address }: Request): string {
-  const instance = address === undefined ? [] : [address.component, address.partition, address.id];
-  return JSON.stringify([ask.message, asker.role, asker.id, ...instance]);
+/** The property of a forward that names the request which its result answers. No variable has this name. */
+const REQUEST = "#request";
+
+type CarriedRequest = [message: string, role: string, node: string, address: ReplyAddress | undefined];
+
+/** Adds a request to an encoded forward. The header cannot hold it, because the asker need not be the forward's sender. */
+export function withRequest(
+  forward: Uint8Array,
+  { shapes }: DeployedHandler,
+  { ask, asker, address }: Request,
+): Uint8Array {
+  const carried: CarriedRequest = [ask.message, asker.role, asker.id, address];
+  return encodePayload({ ...(decodePayload(forward, shapes.reading) as object), [REQUEST]: carried }, shapes.writing);
 }
 
-/** Reverses {@link printRequest} on any instance of the asked role. */
-export function parseRequest(text: string, { roles }: Deployment, { handlers }: DeployedRole): Request {
-  const [message, role, node, component, partition, id] = JSON.parse(text) as PrintedRequest;
+/** Returns the request that {@link withRequest} has added to a forward, if it has. */
+export function requestIn(forward: unknown, { roles }: Deployment, { handlers }: DeployedRole): Request | undefined {
+  const carried = (forward as { readonly [REQUEST]?: CarriedRequest } | undefined)?.[REQUEST];
+  if (carried === undefined) return undefined;
+  const [message, role, node, address] = carried;
   const { ask } = handlers.get(message) ?? [...handlers.values()].find((route) => route.message === message) ?? {};
   const asking = roles.get(role);
-  if (ask === undefined || asking === undefined) throw new Error(`${text} is not a reply address.`);
-  return { ask, asker: targetOf(asking, node), address: id === undefined ? undefined : { component, partition, id } };
+  return ask && asking && { ask, asker: targetOf(asking, node), address };
 }
-
-type PrintedRequest = [message: string, role: string, node: string, component: number, partition: number, id?: string];
 
 /**
  * Decodes a reply. A role passes `findProblem`, which rejects an invalid one, because the compiler relies on the

@@ -72,6 +72,64 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ front: { ahead: ["weigh"]«, into: 2¦¦, by: "id", into: 2¦, by: "from.id", into: 2» } }`,
   },
+  "an executor that replies": {
+    rule: "ordered partitioning",
+    members: `
+      private applied = 0;
+      private readonly log: { id: string; n: number }[] = [];
+      private readonly waiting = new Map<number, { resolve: (n: number) => void; reject: (error: Error) => void }>();
+      private readonly sums = new Map<string, number>();
+      @Ask() async add(m: { id: string; n: number }): Promise<number> {
+        const index = this.log.push({ id: m.id, n: m.n }) - 1;
+        const done = new Promise<number>((resolve, reject) => this.waiting.set(«index¦index¦0», { resolve, reject }));
+        «¦¦if (m.n > 1) throw new Error("late");¦await new Promise((wake) => setTimeout(wake, 1));»
+        return «done¦done¦await done¦1 + (await done)¦m.n > 1 ? done : 0»;
+      }
+      @On() commit(m: { n: number }): void {
+        while (this.applied < «this.log.length¦Math.min(m.n, 5)») {
+          const index = this.applied++;
+          const sum = this.apply(this.log[index]!);
+          const waiter = this.waiting.get(«index¦index¦0»);
+          «this.waiting.delete(index);¦¦if (!waiter) continue;¦waiter?.resolve(-1);¦this.applied++;»
+          waiter?.resolve(«sum¦sum¦sum + index¦sum + this.applied»);
+        }
+      }
+      private apply(entry: { id: string; n: number }): number {
+        const sum = entry.n + (this.sums.get(«entry.id¦entry.id¦entry.id¦"a"») ?? 0);
+        this.sums.set(entry.id, sum);
+        «¦¦if (entry.n === 0) this.sums.clear();¦if (sum > 2) throw new Error("full");»
+        return sum;
+      }
+      @On() depose(_: { n: number }): void {
+        for (const { reject } of this.waiting.values()) reject(new Error("deposed"));
+      }
+      @Ask() read(m: { id: string }): number {
+        «¦if (this.applied === 0) return -1;¦if (!this.sums.has(m.id)) throw new Error(m.id);»
+        return «this.sums.get(m.id) ?? 0¦this.sums.size¦(this.sums.get(m.id) ?? 0) + this.applied++»;
+      }`,
+    plan: `{ executor: { moves: ["sums"«¦¦¦, "read"»]«, by: "id", into: 2¦, into: 3¦» } }`,
+  },
+  "an executor with snapshots": {
+    rule: "ordered partitioning",
+    members: `
+      «¦@Durable()» private version = 0;
+      private values = new Map<string, number>();
+      @On() put(m: { id: string; n: number }, from: Ref<Client>): void {
+        from.told({ id: m.id, value: ++this.version });
+        this.values.set(m.id, m.n + (this.values.get(m.id) ?? 0));
+      }
+      @On() install(m: { rows: { id: string; value: number }[] }): void {
+        this.version = 0;
+        «this.values.clear();¦¦this.values = new Map([["a", 1]]);¦for (const [id, n] of this.values) if (n > 1) this.values.delete(id);¦if (this.values.size > 1) this.values.clear();»
+        for (const { id, value } of m.rows) this.values.set(id, «value¦value¦this.values.get(id) ?? value¦this.values.size»);
+      }
+      @On() list(m: { n: number }, from: Ref<Client>): void {
+        if (m.n > this.version) return;
+        const rows = [...this.values].map(([id, value]) => ({ id, value }))«.sort((a, b) => (a.id < b.id ? -1 : 1))¦.sort((a, b) => (a.id < b.id ? 1 : -1))¦¦.sort((a, b) => a.value - b.value)»;
+        «from.listed({ rows });¦from.listed({ rows }); this.values.clear();¦for (const row of rows) from.told(row);¦from.listed({ rows: rows.slice(0, 1) });»
+      }`,
+    plan: `{ executor: { moves: ["values"], by: "id", into: 2«¦, hold: true» } }`,
+  },
   "an entry behind a mark": {
     rule: "monotonic decoupling",
     members: `

@@ -2,7 +2,15 @@
 import { coordinationKind, type DeployedInstance, type Deployment } from "../../../runtime/index.ts";
 import { changesOf, type Access, type Activation, type Cell, type Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { isAboveRoutingKey, isLoan, isPerEntry, isReplicatedCell, isPartition, replicationOf } from "../replication.ts";
+import {
+  broadcastOf,
+  isAboveRoutingKey,
+  isLoan,
+  isPerEntry,
+  isReplicatedCell,
+  isPartition,
+  replicationOf,
+} from "../replication.ts";
 import type { SealedMessages, Sent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
@@ -116,7 +124,12 @@ function compareReads(
     cause.kind === "recover" && fragments.some(({ instance }) => isPartition(deployment, instance));
   if (isPartitionedRecovery) return comparePartitionReads(deployment, activation, original, isUnspecified);
   const accesses = fragments
-    .flatMap((fragment) => fragment.accesses)
+    // A broadcast sees the size and the order of one partition's entries.
+    .flatMap((fragment) =>
+      broadcastOf(deployment, fragment)
+        ? fragment.accesses.filter(({ cell }) => cell.aspect === "value")
+        : fragment.accesses,
+    )
     .filter((access) => access.kind !== "read" || !isAboveRoutingKey(deployment, access));
   // A membrane learns the aliases of a container as handlers use them, so after a restart it reports a write under
   // fewer paths.

@@ -1,6 +1,7 @@
 /** Creates a card for each component and coordinator of the rewritten protocol. */
 import { decouplingRules, type EmittedFile, partitioningRules, printKey } from "../../../plugin/internal.ts";
 import {
+  runEverywhere,
   type Component,
   findHandler,
   type Protocol,
@@ -42,7 +43,7 @@ function describeComponent(role: Role, component: Component, codeOf: (method: st
     proofs.find(({ rule }) => rules.some(({ name }) => name === rule))?.rule ?? null;
   const placed = (row: CardRow): CardRow => {
     const key = partitioning?.keys[row.name];
-    const replicated = row.name in (partitioning?.replication?.handlers ?? {});
+    const replicated = row.name in runEverywhere(partitioning);
     return {
       ...row,
       key: key === undefined || replicated ? null : printKey(key, rotates(component, row.name)),

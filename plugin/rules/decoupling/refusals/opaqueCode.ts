@@ -1,5 +1,5 @@
 /** Opaque code may access any field of its class, so it must stay with every handler that uses a field. */
-import { hasKind, reasonParts } from "../../../model/reason.ts";
+import { reasonParts } from "../../../model/reason.ts";
 import type { Inexact } from "../../../model/exact.ts";
 import { inferFootprint, type Footprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
@@ -84,13 +84,6 @@ export function refuseInexactSlice(
   const other = step.others.find(({ handlers }) => handlers.includes(handler)) ?? step.others[0];
   const [opaque] = other === undefined ? [] : refuseOpaque(step, footprints, footprints, other.name);
   if (opaque !== undefined) return opaque;
-  if (hasKind(why, "reply"))
-    return createDiagnostic("RVN212", cannotSlice(handler, step.component, "an `@Ask` handler is never split"), span, {
-      label: `the caller waits until all of \`${handler}\` has run`,
-      related: requestedAt(fragment.request, "the move"),
-      scenario: [`the reply, even an empty one, could leave before the statement in \`${step.component}\` has run.`],
-      help: `keep all of \`${handler}\` in one component, or mark it with \`@On()\` if no caller needs to wait for it.`,
-    });
   const { what: construct, fix = `avoid ${construct}` } = reasonParts(why);
   return createDiagnostic("RVN212", cannotSlice(handler, step.component, "its statements cannot be separated"), span, {
     label: `this code hides which statements of \`${handler}\` depend on each other`,

@@ -28,12 +28,14 @@ export function refuseUnevenSlices(
 }
 
 /** Describes all that determines the generated call and the method that receives it. */
-function textOf({ slice: { region, live, references, hoisted } }: PlacedSlice): string {
+function textOf({ slice: { region, live, references, hoisted, probe, yields } }: PlacedSlice): string {
   return JSON.stringify([
     keyOf(region.span),
     region.uses.flatMap(({ name, binding }) => (binding === "sender" ? [name] : [])),
     live.map(({ name, type, columns, columnFacts }) => [name, type, columns, columnFacts.map((one) => one.type)]),
     references,
+    probe,
+    yields?.kind === "later" ? [yields.name, keyOf(yields.answer.span)] : yields,
     hoisted.map(({ name, operand }) => [name, keyOf(operand.span), operand.type]),
   ]);
 }

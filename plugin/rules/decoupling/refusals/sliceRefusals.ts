@@ -4,9 +4,11 @@ import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { type Access, type LocalUse, type Operand, type Region } from "../../../model/effect.ts";
+import { hasKind, withDefaultFix } from "../../../model/reason.ts";
 import { contains, type Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { requestedAt, cannotSlice } from "../../wording.ts";
+import { refuseInexactSlice } from "./opaqueCode.ts";
 import { describeLateThrow } from "./separatedExceptions.ts";
 
 interface Reason {
@@ -26,11 +28,20 @@ interface Move {
 }
 
 export function refuseSlice(
-  { component }: DecouplingStep,
+  step: DecouplingStep,
   fragment: MovedFragment,
   { effect, blocker }: RefusedEffect,
 ): Diagnostic {
+  const { component } = step;
   const { handler, field, request } = fragment;
+  if (blocker.kind === "inexact") {
+    const { why, span } = blocker.construct;
+    const fix =
+      hasKind(why, "continuation") && field !== undefined
+        ? `use \`${field}\` in statements without promises or timers, and pass their result only to one resolver whose promise is returned to its asker`
+        : undefined;
+    return refuseInexactSlice(step, fragment, { why: withDefaultFix(why, fix), span, handler });
+  }
   const { code, summary, span, label, notes, help } = reasonOf({ handler, component }, field, blocker);
   const moved = `this ${effect.kind} would move to \`${component}\``;
   return createDiagnostic(code, cannotSlice(handler, component, summary), span, {
@@ -44,7 +55,11 @@ export function refuseSlice(
   });
 }
 
-function reasonOf(move: Move, field: MovedFragment["field"], blocker: SliceBlocker): Reason {
+function reasonOf(
+  move: Move,
+  field: MovedFragment["field"],
+  blocker: Exclude<SliceBlocker, { kind: "inexact" }>,
+): Reason {
   const { handler, component } = move;
   switch (blocker.kind) {
     case "unmovable": {

@@ -4,6 +4,7 @@ import { inferFootprint, type StateAccess } from "../../../analysis/footprints/i
 import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusion.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Forward } from "../../../model/component.ts";
 import type { Condition, HandlerBody, Region } from "../../../model/effect.ts";
 import { findHandler, type Handler } from "../../../model/protocol.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
@@ -104,12 +105,15 @@ export function refuseForgottenBetween(step: DecouplingStep, split: Split): read
 
 /** Tests whether one activation may reach both slices. */
 export function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
-  return one.handler === other.handler && mayBothHappen(body, one.slice.effects, other.slice.effects);
+  return one.handler === other.handler && mayBothHappen(body, one.slice, other.slice);
 }
 
-/** Tests whether one activation may perform effects of both lists. */
-export function mayBothHappen(body: HandlerBody, one: readonly number[], other: readonly number[]): boolean {
-  const guardsOf = (effects: readonly number[]): readonly (readonly Condition[])[] =>
+type Outputs = Pick<Forward, "effects" | "yields">;
+
+/** Tests whether one activation may perform effects of both fragments. A reply has no guard that could exclude that. */
+export function mayBothHappen(body: HandlerBody, one: Outputs, other: Outputs): boolean {
+  if (one.yields ?? other.yields) return one.yields?.kind !== "outcome" || other.yields?.kind !== "outcome";
+  const guardsOf = ({ effects }: Outputs): readonly (readonly Condition[])[] =>
     body.effects.filter(({ id }) => effects.includes(id)).map(({ guard }) => guard);
   return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
 }
@@ -158,6 +162,9 @@ function refuseInterleaving({ receiver, slices }: Split, slice: SplitSlice, othe
 export function runsOnce(region: Region, target: Region): boolean {
   return region.children.some(
     // A slice of several statements is a synthetic region, so it is located by its first child.
-    (child) => child === target || child === target.children[0] || (child.kind !== "loop" && runsOnce(child, target)),
+    (child) =>
+      child.span === target.span ||
+      (target.kind === "block" && child.span === target.children[0]?.span) ||
+      (child.kind !== "loop" && runsOnce(child, target)),
   );
 }

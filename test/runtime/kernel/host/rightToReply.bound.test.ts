@@ -1,4 +1,4 @@
-import { Ask, component, peer, replies, Role } from "../../../../decorators/index.ts";
+import { Ask, component, peer, Role } from "../../../../decorators/index.ts";
 import { instances, system, type RewrittenSystem } from "../../../../runtime/index.ts";
 import { verifySystem } from "../../../../tools/verify/index.ts";
 
@@ -26,16 +26,8 @@ class Visitor extends Customer {
 }
 
 class Printer {
-  private readonly replies = replies();
   forwarded({ ticket }: { ticket: number }): string {
     return print(ticket);
-  }
-  stored({ ticket, address }: { ticket: number; address: string }): void {
-    try {
-      this.replies.resolve(address, print(ticket));
-    } catch (error) {
-      this.replies.reject(address, error);
-    }
   }
 }
 
@@ -47,17 +39,10 @@ class Forwarding {
   }
 }
 
-class Storing extends Forwarding {
-  private readonly replies = replies();
-  override draw(): void {
-    this.printer.stored({ ticket: this.next++, address: this.replies.take() });
-  }
-}
-
 function verdictOf(main: typeof Forwarding, route: { replies?: string }): string {
   const one = { partitions: 1, partitioned: false };
   const forward = { component: "printer", internal: true };
-  const handlers = { draw: { component: "main" }, forwarded: { ...forward, ...route }, stored: forward };
+  const handlers = { draw: { component: "main" }, forwarded: { ...forward, ...route } };
   const rewritten: RewrittenSystem = {
     components: { Desk: { main, printer: Printer } },
     routing: { roles: { Desk: { components: { main: one, printer: one }, handlers, timers: {} } } },
@@ -70,10 +55,6 @@ function verdictOf(main: typeof Forwarding, route: { replies?: string }): string
 describe("the right to reply", () => {
   it("travels in a forward, whose result or exception reaches the asker", () => {
     expect(verdictOf(Forwarding, { replies: "draw" })).toBe("refines");
-  });
-
-  it("travels as a reply address", () => {
-    expect(verdictOf(Storing, {})).toBe("refines");
   });
 
   it("stays with the handler if the route does not carry it", () => {

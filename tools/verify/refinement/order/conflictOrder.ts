@@ -10,7 +10,7 @@
 import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
-import { isAboveRoutingKey, isPartitionedState, isRound, logsForwards } from "../../replication.ts";
+import { broadcastOf, isAboveRoutingKey, isPartitionedState, isRound, logsForwards } from "../../replication.ts";
 
 /**
  * Adds the conflict edges, and returns the number of activations that have one.
@@ -24,7 +24,12 @@ export function addConflictOrder(
 ): number {
   const conflicting = new Set<number>();
   const orders = ordersRead(run);
+  const broadcasts = run.activations.flatMap(({ fragments }) =>
+    fragments.filter((one) => broadcastOf(run.deployment, one)),
+  );
+  const ofBroadcasts = new Set(broadcasts.flatMap(({ accesses }) => accesses));
   const isLocalView = (touch: ActivationAccess): boolean =>
+    ofBroadcasts.has(touch.access) ||
     touch.access.mayBeLogged === true ||
     // The replay finds a promise that two instances should have shared.
     touch.access.cell.field === INITIAL_PROMISES ||

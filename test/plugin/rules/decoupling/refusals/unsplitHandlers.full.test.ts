@@ -29,13 +29,9 @@ it("recommends two calls if one call of a helper object has both effects, and ac
   expect(errors("this.h.add(m.n); this.h.unlock();")).toEqual([]);
 });
 
-it("says that an `@Ask` handler is never split, and accepts the same code in an `@On` handler", () => {
-  const members = (
-    decorator: string,
-  ): string => `private readonly a = new Set<string>(); private readonly b = new Set<string>();
-    ${decorator} put(m: { id: string }): void { this.a.add(m.id); this.b.add(m.id); }`;
-  const plan = '{ other: { moves: ["b"] } }';
-  const { errors } = checkFixture(serverFixture(members("@Ask()"), plan));
-  expect(errors.map(({ help }) => help)).toEqual([expect.stringContaining("`@On()`")]);
-  expect(codesOf(members("@On()"), plan)).toEqual([]);
+it.each(["@Ask()", "@On()"])("moves a write or a send out of an %s handler", (decorator) => {
+  const members = `private readonly a = new Set<string>(); private readonly b = new Set<string>();
+    ${decorator} put(m: { id: string }): void { this.a.add(m.id); this.b.add(m.id); this.clients.at(m.id).got({ text: m.id }); }`;
+  expect(codesOf(members, '{ other: { moves: ["b"] } }')).toEqual([]);
+  expect(codesOf(members, '{ other: { moves: ["put -> Client.got"] } }')).toEqual([]);
 });

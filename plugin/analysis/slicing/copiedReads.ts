@@ -1,0 +1,118 @@
+/**
+ * In `this.apply(entry)`, the helper reads `log[i].key`, which is upstream state. The forward carries a copy of the
+ * entry, and a slice changes no upstream state, so the copy has the same key. Such a read needs no hoisting, and its
+ * value can route the forward.
+ */
+import type { CopiedRead } from "../../model/component.ts";
+import {
+  isHarmless,
+  type Access,
+  type LocalUse,
+  type Operand,
+  type Region,
+  type ThrowSite,
+} from "../../model/effect.ts";
+import { contains, type Span } from "../../model/span.ts";
+import { cellsRead, writtenKey, type Cell } from "../../model/term.ts";
+import { spansOf } from "../footprints/regionReads.ts";
+import { captureOf } from "./captures.ts";
+import { freshName } from "./freshNames.ts";
+import type { Slice, SliceContext } from "./slice.ts";
+
+/** Lists the downstream cells that a region accesses. */
+export function ownedCells({ body, owned }: SliceContext, { reads, effects }: Region): readonly Cell[] {
+  const writes = body.effects.flatMap((one) => (one.kind === "write" && effects.includes(one.id) ? [one] : []));
+  return [...reads.filter(({ onlyLocates }) => onlyLocates !== true), ...writes]
+    .map(({ cell }) => cell)
+    .filter(({ field }) => owned.has(field));
+}
+
+/** Slices a region whose key lies inside an upstream entry. Other values are hoisted, which carries less. */
+export function sliceWithCopy(
+  context: SliceContext,
+  region: Region,
+  trySlice: (copied: ReadonlySet<Access>, region: Region) => Slice | undefined,
+): Slice | undefined {
+  const inKeys = ownedCells(context, region).flatMap(({ keys }) => keys.flatMap(cellsRead));
+  const keys = region.reads.filter(({ cell }) => inKeys.includes(cell) && !context.owned.has(cell.field));
+  if (keys.length === 0) return undefined;
+  const entries = [...region.uses.map(entryOfVariable), ...operandsIn(region).map(entryOfOperand)];
+  const entry = entries.find((one) => one !== undefined && keys.some(({ cell }) => isInside(one, cell)));
+  if (entry === undefined) return undefined;
+  const reads = new Set(region.reads.filter(({ cell }) => isInside(entry, cell)));
+  const ifMissing = region.throws.filter(({ unless }) => unless?.kind === "read" && unless.cell === entry);
+  const [site] = ifMissing;
+  const slice = trySlice(reads, site === undefined ? region : withoutThrows(region, ifMissing));
+  const copied = slice && locateReads(slice, reads);
+  if (slice === undefined || copied === undefined) return undefined;
+  if (site === undefined) return { ...slice, copied };
+
+  // `this.apply(this.log[i])` throws for a missing entry. If nothing precedes that, the sender can throw instead.
+  const [carrier, property] = copied[0]?.path ?? [];
+  const isFirst = throwsAtOnce(context, region, site) && slice.hoisted.every(({ operand }) => isHarmless(operand));
+  if (!isFirst || carrier === undefined || property === undefined) return undefined;
+  const name = freshName("probe", new Set([...context.taken, ...slice.hoisted.map((one) => one.name)]));
+  return { ...slice, copied, probe: { name, carrier, property } };
+}
+
+/** Tests whether a region always reaches a throw site, before any effect or other exception. */
+function throwsAtOnce({ body }: SliceContext, region: Region, site: ThrowSite): boolean {
+  const isIn = (code: Region, span: Span): boolean => spansOf(code).some((one) => contains(one, span));
+  const isInLoop = ({ kind, throws, children }: Region): boolean =>
+    throws.includes(site) && (kind === "loop" || children.some(isInLoop));
+  const isCertain = site.guard?.every(({ span }) => isIn(body.root, span) && !isIn(region, span)) === true;
+  return isCertain && !isInLoop(region) && region.throws[0] === site && region.effects.every((id) => id >= site.after);
+}
+
+function withoutThrows(region: Region, sites: readonly ThrowSite[]): Region {
+  const rest = (all: readonly ThrowSite[]): readonly ThrowSite[] => all.filter((one) => !sites.includes(one));
+  const strip = ({ throwSites, parts, ...operand }: Operand): Operand => ({
+    ...operand,
+    throws: rest(throwSites)[0],
+    throwSites: rest(throwSites),
+    ...(parts && { parts: parts.map(strip) }),
+  });
+  const children = region.children.map((child) => withoutThrows(child, sites));
+  return { ...region, throws: rest(region.throws), operands: region.operands.map(strip), children };
+}
+
+/**
+ * Locates reads in a forward. Returns undefined unless exactly one of its values leads into their field, because two
+ * may be different versions of one entry.
+ */
+function locateReads({ live, hoisted }: Slice, reads: ReadonlySet<Access>): readonly CopiedRead[] | undefined {
+  const carried = [
+    ...live.map((use) => ({ ...use, entry: entryOfVariable(use) })),
+    ...hoisted.map(({ name, operand }) => ({ name, value: operand.value, entry: entryOfOperand(operand) })),
+  ];
+  const located: CopiedRead[] = [];
+  for (const access of reads) {
+    if (hoisted.some(({ operand }) => operand.reads.includes(access))) continue;
+    const [only, other] = carried.filter(({ value }) => value.state?.includes(access.cell.field));
+    if (only?.entry === undefined || other !== undefined || !isInside(only.entry, access.cell)) return undefined;
+    const steps = access.cell.keys.slice(only.entry.keys.length).map(writtenKey);
+    located.push({ access, ...(steps.every((step) => step !== undefined) && { path: [only.name, ...steps] }) });
+  }
+  return located;
+}
+
+function entryOfVariable(use: LocalUse): Cell | undefined {
+  return use.term?.kind === "read" && captureOf(use).kind === "value" ? use.term.cell : undefined;
+}
+
+/** Returns the cell whose content is the value of `this.log[i]`, `this.log.get(i)` or `pending.command`. */
+function entryOfOperand({ value }: Operand): Cell | undefined {
+  return value.unserializable === undefined ? value.cell : undefined;
+}
+
+function operandsIn(region: Region): readonly Operand[] {
+  const withParts = (operand: Operand): readonly Operand[] => [operand, ...(operand.parts ?? []).flatMap(withParts)];
+  return [...region.operands.flatMap(withParts), ...region.children.flatMap(operandsIn)];
+}
+
+/** Code that reached the cell from `this` would read the entry itself too, unless its path were constant. */
+function isInside(entry: Cell, { field, keys }: Cell): boolean {
+  const isBelow =
+    field === entry.field && keys.length > entry.keys.length && entry.keys.every((key, i) => key === keys[i]);
+  return isBelow && entry.keys.some(({ kind }) => kind !== "literal");
+}

@@ -3,5 +3,5 @@ import { Server } from "./protocol.ts";
 
 export default plan(Server, {
   consensus: {},
-  store: { moves: ["decided"] },
+  executor: { moves: ["machine"], by: "key", into: 3 },
 });

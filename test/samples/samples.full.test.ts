@@ -50,8 +50,11 @@ describe("the derived rewrite", () => {
     expect(rulesOf(compiled("rset/partial"), "Replica", "main")).toEqual([PARTLY]);
   });
 
-  it("of Raft decouples the state machine", () => {
-    expect(rulesOf(compiled("raft"), "Server", "store")).toEqual([INDEPENDENT]);
+  it("of Raft partitions the state machine behind the log", () => {
+    expect(rulesOf(compiled("raft"), "Server", "executor")).toEqual([
+      "state machine decoupling",
+      "ordered partitioning",
+    ]);
   });
 
   it("of the lock server partitions by lock and decouples the announcements", () => {

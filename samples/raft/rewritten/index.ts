@@ -10,11 +10,11 @@ import { constants } from "./constants.ts";
 import { routing } from "./routing.ts";
 import { schema } from "./schema.ts";
 import { ServerConsensus } from "./server.consensus.ts";
-import { ServerStore } from "./server.store.ts";
+import { ServerExecutor } from "./server.executor.ts";
 
 const rewritten: RewrittenSystem = {
   components: {
-    Server: { consensus: ServerConsensus, store: ServerStore },
+    Server: { consensus: ServerConsensus, executor: ServerExecutor },
   },
   roles: [Server],
   uses: ["promises"],
@@ -24,10 +24,10 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/raft/riven.plan.ts": "cb5c4f766ef7f1b4",
-      "samples/raft/protocol.ts": "1f6a1fd6da9e6aad",
+      "samples/raft/riven.plan.ts": "38804f9bbc64707c",
+      "samples/raft/protocol.ts": "c2d4ed454fea9381",
       "samples/raft/log.ts": "954f30391a0168e9",
-      "samples/raft/stateMachine.ts": "6f9f1e69f61f61ae",
+      "samples/raft/stateMachine.ts": "113dc48b8763b32b",
     },
   },
 };

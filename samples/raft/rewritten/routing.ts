@@ -7,7 +7,7 @@
 import type { RoutingTable } from "riven/runtime";
 
 export const routing: RoutingTable = {
-  messages: "51575c836a3270d7",
+  messages: "869459daf81cf570",
   roles: {
     Server: {
       components: {
@@ -23,6 +23,7 @@ export const routing: RoutingTable = {
             state: "whole",
             leader: "whole",
             committed: "whole",
+            applied: "whole",
             timer: "whole",
             waiting: "whole",
             votes: "whole",
@@ -30,15 +31,7 @@ export const routing: RoutingTable = {
             matchIndex: "whole",
           },
         },
-        store: {
-          partitions: 1,
-          partitioned: false,
-          state: {
-            "machine.values": "whole",
-            "machine.early": "whole",
-            "machine.next": "whole",
-          },
-        },
+        executor: { partitions: 3, partitioned: true, durable: ["log"], state: { "machine.values": { at: [0] } } },
       },
       handlers: {
         submit: { component: "consensus" },
@@ -47,7 +40,13 @@ export const routing: RoutingTable = {
         voted: { component: "consensus" },
         appendEntries: { component: "consensus" },
         appended: { component: "consensus" },
-        decided: { component: "store" },
+        updateMachineValues: {
+          component: "executor",
+          key: (f: { command: { key: string } }) => f.command.key,
+          by: "command.key",
+          internal: true,
+          channel: "ordered",
+        },
       },
       timers: {
         start: { component: "consensus" },

@@ -175,49 +175,17 @@ export const schema: ProtocolSchema = {
             ]
           },
           "senders": ["Server"]
-        },
-        "decided": {
-          "payload": {
-            "kind": "object",
-            "properties": [
-              {"name": "index", "schema": {"kind": "number"}},
-              {
-                "name": "command",
-                "schema": {
-                  "kind": "union",
-                  "members": [
-                    {"kind": "null"},
-                    {
-                      "kind": "object",
-                      "properties": [
-                        {"name": "id", "schema": {"kind": "string"}},
-                        {"name": "client", "schema": {"kind": "string"}},
-                        {"name": "key", "schema": {"kind": "string"}},
-                        {
-                          "name": "value",
-                          "schema": {"kind": "union", "members": [{"kind": "null"}, {"kind": "string"}]}
-                        }
-                      ]
-                    }
-                  ]
-                }
-              },
-              {"name": "answers", "schema": {"kind": "boolean"}}
-            ]
-          },
-          "senders": ["Server"]
         }
       }
     }
   },
   "definitions": {},
   "payloads": {
-    "Server.submit": ["frozen"],
-    "Server.relayed": ["frozen"],
-    "Server.requestVote": ["frozen"],
-    "Server.voted": ["frozen"],
-    "Server.appendEntries": ["frozen"],
-    "Server.appended": ["frozen"],
-    "Server.decided": ["frozen"]
+    "Server.submit": ["frozen", "ordered"],
+    "Server.relayed": ["frozen", "closed", "ordered"],
+    "Server.requestVote": ["frozen", "closed", "ordered"],
+    "Server.voted": ["frozen", "closed", "ordered"],
+    "Server.appendEntries": ["frozen", "closed", "ordered"],
+    "Server.appended": ["frozen", "closed", "ordered"]
   }
 };

@@ -4,10 +4,11 @@
  *
  * Component `consensus` of role `Server`.
  */
-import { Durable, On, OnRecover, OnStart, peers, type Ref, self } from "riven";
+import { component, Durable, On, OnRecover, OnStart, peers, type Ref, self } from "riven";
 import { type Entry, Log } from "../log.ts";
 import { type Client, Server } from "../protocol.ts";
 import type { Command } from "../stateMachine.ts";
+import type { ServerExecutor } from "./server.executor.ts";
 
 // Copied from the source, which does not export these declarations.
 
@@ -34,12 +35,14 @@ export class ServerConsensus {
   private state: "follower" | "candidate" | "leader" = "follower";
   private leader: string | null = null;
   private committed = 0;
+  private applied = 0;
   private timer: NodeJS.Timeout | undefined;
   /** The commands that arrived while no leader was known. */
   private waiting: Command[] = [];
   private readonly votes = new Set<string>();
   private readonly nextIndex = new Map<string, number>();
   private readonly matchIndex = new Map<string, number>();
+  private readonly executor = component<ServerExecutor>("executor");
 
   @OnStart() start(): void {
     this.resetElectionTimer();
@@ -85,7 +88,8 @@ export class ServerConsensus {
     const index = m.previousIndex + (ok ? m.entries.length : 0);
     if (ok) {
       this.log.merge(m.previousIndex, m.entries);
-      this.commit(Math.min(m.committed, index));
+      this.committed = Math.max(this.committed, Math.min(m.committed, index));
+      this.applyCommitted();
     }
     from.appended({ term: this.term, request: m.term, ok, index });
   }
@@ -101,6 +105,7 @@ export class ServerConsensus {
     } else if (m.index > matched) {
       this.matchIndex.set(from.id, m.index);
       this.commitIfReplicated(m.index);
+      this.applyCommitted();
     }
   }
 
@@ -138,13 +143,11 @@ export class ServerConsensus {
     this.votes.add(voter);
     if (!this.isMajority(this.votes.size)) return;
     this.state = "leader";
-    this.leader = this.self.id;
     this.matchIndex.clear();
     for (const { id } of this.servers.others) this.nextIndex.set(id, this.log.lastIndex + 1);
-    for (const command of [null, ...this.waiting]) this.log.append({ term: this.term, command });
-    this.waiting = [];
+    this.log.append({ term: this.term, command: null });
     this.heartbeat();
-    this.commitIfReplicated(this.log.lastIndex);
+    this.follow(this.self.id);
   }
 
   private follow(leader: string): void {
@@ -158,6 +161,7 @@ export class ServerConsensus {
       this.log.append({ term: this.term, command });
       for (const { id } of this.servers.others) this.replicateTo(id);
       this.commitIfReplicated(this.log.lastIndex);
+      this.applyCommitted();
     } else if (this.leader === null) this.waiting.push(command);
     else this.servers.at(this.leader).relayed(command);
   }
@@ -186,15 +190,16 @@ export class ServerConsensus {
   private commitIfReplicated(index: number): void {
     let replicas = 1;
     for (const { id } of this.servers.others) if ((this.matchIndex.get(id) ?? 0) >= index) replicas += 1;
-    if (this.isMajority(replicas) && this.log.matches(index, this.term)) this.commit(index);
+    if (this.isMajority(replicas) && this.log.matches(index, this.term))
+      this.committed = Math.max(this.committed, index);
   }
 
-  /** Hands newly committed entries to the state machine. That is a message, so consensus never waits for a command to run. */
-  private commit(index: number): void {
-    while (this.committed < index) {
-      this.committed += 1;
-      const command = this.log.at(this.committed)?.command ?? null;
-      this.servers.at(this.self.id).decided({ index: this.committed, command, answers: this.state === "leader" });
+  private applyCommitted(): void {
+    while (this.applied < this.committed) {
+      this.applied += 1;
+      const command = this.log.at(this.applied)?.command;
+      if (!command) continue;
+      this.executor.updateMachineValues({ command, state: this.state === "leader" });
     }
   }
 }

@@ -72,9 +72,9 @@ export type TraceEvent = Moment & {
     | { readonly kind: "write" }
     /** A recursive or stored function, whose accesses the trace does not list here. */
     | { readonly kind: "hidden" }
-  /** A call of a resolver whose argument never changes, and at most becomes a reply within this activation. */
-  | { readonly kind: "answer" }
-  | { readonly kind: "inexact"; readonly construct: OpaqueConstruct }
+    /** A call of a resolver whose argument never changes, and at most becomes a reply within this activation. */
+    | { readonly kind: "answer" }
+    | { readonly kind: "inexact"; readonly construct: OpaqueConstruct }
     /** Anything else that is not known to be without consequence, such as a loop that may not end. */
     | { readonly kind: "other" }
   );

@@ -1,5 +1,12 @@
 /** Describes the components that a plan produces, and their proofs, as plain JSON. */
-import { rotates, runEverywhere, type Component, type Forward, type Rewrite, type RoutingKey } from "../model/component.ts";
+import {
+  rotates,
+  runEverywhere,
+  type Component,
+  type Forward,
+  type Rewrite,
+  type RoutingKey,
+} from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { printLoan } from "../model/printLoan.ts";
 

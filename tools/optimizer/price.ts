@@ -14,8 +14,9 @@ import {
   predictedFunctions,
   type Role,
   rotates,
+  runEverywhere,
 } from "../../plugin/model/index.ts";
-import { CONTINUATIONS, partitionOf, replyHandler } from "../../runtime/index.ts";
+import { CONTINUATIONS, partitionOf, replyHandler, resumptionOf } from "../../runtime/index.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, PureCalls, RoleProfile } from "../measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 import { pausesOf, type Pause } from "./pauses.ts";
@@ -114,7 +115,7 @@ export function loadsOf(
     const own = priced.filter(({ fragment }) => fragment.component === component.name);
     const replication = component.partitioning?.replication;
     const isReplicated = ({ fragment }: Priced): boolean =>
-      Object.hasOwn(replication?.handlers ?? {}, fragment.handler);
+      Object.hasOwn(runEverywhere(component.partitioning), fragment.forward?.name ?? fragment.handler);
     const keyed = own
       .filter((one) => keyOf(component, one.fragment) !== undefined)
       .sort((a, b) => b.microseconds - a.microseconds)[0];
@@ -289,6 +290,7 @@ function priceFragments(
 /** Returns a fragment's share of the messages of one kind. The first fragment sends those that no other does. */
 function shareOfSend([entry, ...moved]: readonly Fragment[], fragment: Fragment, message: string): number {
   const shareOf = ({ sends, forward }: Fragment): number => {
+    if (forward?.yields !== undefined && resumptionOf(message)?.kind === "reply") return 1;
     const answered = forward?.handOff?.kind === "tail" ? forward.handOff.replies : undefined;
     return sends[message] ?? Number(answered !== undefined && message.endsWith(`.${replyHandler(answered)}`));
   };

@@ -67,10 +67,11 @@ function sliceHandler(context: SliceContext): Slices {
   };
   if (plain.refused.length === 0 && unmoved(plain) === undefined) return plain;
   const replying = longestSlices({ ...context, movesReplies: true });
+  const encoded = replying.slices.flatMap(({ encodingReads = [] }) => encodingReads.map(({ span }) => span));
+  const refused = replying.refused.filter(({ effect }) => effect.kind !== "read" || !encoded.includes(effect.span));
   // A recursive call and a stored function have no regions, although they may run the statements of a slice.
   const hidden = unmoved(replying);
-  if (replying.refused.length > 0 || hidden === undefined)
-    return { ...replying, refused: replying.refused.slice(0, 1) };
+  if (refused.length > 0 || hidden === undefined) return { ...replying, refused: refused.slice(0, 1) };
   const blocker = { kind: "inexact", construct, region: body.root } as const;
   return { ...replying, refused: [{ effect: { kind: "read", span: hidden.span }, blocker }] };
 }

@@ -84,9 +84,7 @@ function yielding(
   const isReturned = answers.every(({ via }) => via === "return");
   const reads = isReturned
     ? (context.body.sequence?.reply?.encodingReads ?? [])
-    : resolving
-        .flatMap((one) => one.reads)
-        .filter((read) => isOfThen(read) || answers.some(({ span }) => contains(read.span, span)));
+    : resolving.flatMap((one) => one.reads).filter(isOfThen);
   const encodingReads = reads.filter(({ cell }) => context.owned.has(cell.field));
   return { slice: { ...sliced.slice, whole: false, yields, encodingReads } };
 }

@@ -88,7 +88,8 @@ export function resultsOf(run: Activation): Analysed {
       ((event.kind === "mutate" || event.kind === "change") && (event.isOuter || event.existed))
     )
       traced.set(event, [{ kind: "mutation", isOuter: event.isOuter, ...at }]);
-    else if (event.kind === "inexact" && event.hidesAccesses !== true) traced.set(event, [{ kind: "inexact", construct: event.construct, ...at }]);
+    else if (event.kind === "inexact" && event.hidesAccesses !== true)
+      traced.set(event, [{ kind: "inexact", construct: event.construct, ...at }]);
     else if (event.kind === "resolve" && isAnswer(event)) traced.set(event, [{ kind: "answer", ...at }]);
     else if (!isUnobservable(event)) traced.set(event, [{ kind: otherKindOf(event), ...at }]);
   }

@@ -129,7 +129,10 @@ export function printMethodHead(head: MethodHead, indentation: string): string {
   const from = sender === undefined ? [] : [`${sender.name}: ${typeText(sender.type)}`];
   const isEmpty = properties.length === 0 && shape.sender === undefined;
   const parameters = isEmpty ? [] : [printAnnotated(`${pattern}: `, type, inner), ...from];
-  const { isAsync, result: written } = slice.signature ?? { isAsync: false, result: forward.yields ? undefined : "void" };
+  const { isAsync, result: written } = slice.signature ?? {
+    isAsync: false,
+    result: forward.yields ? undefined : "void",
+  };
   const result = written === undefined ? "" : `: ${typeText(written)}`;
   const name = `${isAsync ? "async " : ""}${forward.name}${typeParameters.length === 0 ? "" : `<${typeParameters.join(", ")}>`}`;
   const line = `${indentation}${name}(${parameters.join(", ")})${result} {`;

@@ -396,7 +396,13 @@ export function analyseClasses(
     if (!isOwn) return { ...rest, root: emptyRegion(spanOf(entry.getBody() ?? entry, root)) };
     const cuts =
       rest.continues === undefined || rest.opaque.length > 0 ? [] : describeCuts(trace, rest.effects, context);
-    return { ...rest, root: { ...describeRegions(trace, context, rest.sequence?.reply !== undefined), ...(cuts.length > 0 && { cuts }) } };
+    return {
+      ...rest,
+      root: {
+        ...describeRegions(trace, context, rest.sequence?.reply !== undefined),
+        ...(cuts.length > 0 && { cuts }),
+      },
+    };
   }
 
   const specialised: ProjectAnalysis["specialised"] = (owner, method) => {

@@ -1,5 +1,12 @@
 /** Finds what the proofs of a rewrite assume about messages, so that the runtime enforces no more than that. */
-import { runEverywhere, withoutFronts, type Component, type Reliance, type Rewrite, type SealedColumn } from "../model/component.ts";
+import {
+  runEverywhere,
+  withoutFronts,
+  type Component,
+  type Reliance,
+  type Rewrite,
+  type SealedColumn,
+} from "../model/component.ts";
 import { functional } from "./decoupling/functional.ts";
 import { handOff } from "./decoupling/handOff.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";

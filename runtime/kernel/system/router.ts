@@ -7,6 +7,9 @@ import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { Target } from "./references.ts";
 
+/** Consecutive Fibonacci numbers, of which the larger is prime. */
+const GOLDEN_RATIO = { step: 144, period: 233 };
+
 export class Router {
   readonly #sender: DeployedInstance;
   /** The next partition of each component to which messages rotate, by the number of its first instance. */
@@ -23,7 +26,7 @@ export class Router {
    */
   destinationOf(
     target: Pick<Target, "instances">,
-    { component, key, rotates }: DeployedHandler,
+    { component, key, rotates, onward }: DeployedHandler,
     payload: unknown,
     from: LogicalAddress,
     isFragment = false,
@@ -31,6 +34,7 @@ export class Router {
     const partitions = target.instances[component];
     if (partitions === undefined || partitions.length === 1) return partitions?.[0];
     if (key !== undefined) return partitions[partitionOfMessage(key, payload, from, partitions.length)];
+    if (onward !== undefined) return partitions[this.#scatter(partitions)];
     return partitions[rotates && !isFragment ? this.#rotate(partitions) : 0];
   }
 
@@ -38,10 +42,20 @@ export class Router {
     return [...this.#turns].sort(([a], [b]) => a - b);
   }
 
+  /**
+   * Spreads messages evenly, also every n-th one. In plain turns, a leader that alternates between a block and a vote
+   * would send all blocks to one of two fronts.
+   */
+  #scatter(partitions: readonly DeployedInstance[]): number {
+    const { step, period } = GOLDEN_RATIO;
+    const position = (Math.abs(this.#rotate(partitions, period)) * step) % period;
+    return Math.floor((position * partitions.length) / period);
+  }
+
   /** Takes the next of a component's partitions. Senders begin at different ones. */
-  #rotate(partitions: readonly DeployedInstance[]): number {
+  #rotate(partitions: readonly DeployedInstance[], period = partitions.length): number {
     const component = partitions[0]?.number ?? 0;
-    const turn = (this.#turns.get(component) ?? this.#sender.number) % partitions.length;
+    const turn = (this.#turns.get(component) ?? this.#sender.number) % period;
     this.#turns.set(component, turn + 1);
     return turn;
   }

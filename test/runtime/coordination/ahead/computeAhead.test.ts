@@ -1,7 +1,9 @@
 import { createSecretKey } from "node:crypto";
 import { createFront, createPrecomputed } from "../../../../runtime/coordination/ahead/computeAhead.ts";
 import { describeResult, describeValues } from "../../../../runtime/coordination/ahead/describeValues.ts";
-import { deploy, type DeployedRole } from "../../../../runtime/kernel/system/deployment.ts";
+import { deploy, type DeployedHandler, type DeployedRole } from "../../../../runtime/kernel/system/deployment.ts";
+import { Router } from "../../../../runtime/kernel/system/router.ts";
+import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { LinkDecoder, numberingOf, type Peer } from "../../../../runtime/network/transport/linkCodec.ts";
 import type { MessageFrame } from "../../../../runtime/network/transport/frame.ts";
@@ -136,4 +138,13 @@ it("forwards only results that are fresh and writable", () => {
   expect(
     [() => ({ constant }), () => bytes.subarray(1), () => Object.freeze({}), () => keyOf(1)].map(isForwarded),
   ).not.toContain(true);
+});
+
+it("spreads every second message of a sender over two fronts", () => {
+  const { roles, instances: all } = deployWith(0);
+  const [router, fronts] = [new Router(all[0] as DeployedInstance), all.slice(0, 2)];
+  const route = roles.get("Server")?.handlers.get("take") as DeployedHandler;
+  const next = () => router.destinationOf({ instances: [[], fronts] }, route, {}, { role: "Client", id: "a" });
+  const even = Array.from({ length: 466 }, next).filter((_, i) => i % 2 === 0);
+  expect(fronts.map((front) => even.filter((one) => one === front).length)).toEqual([117, 116]);
 });

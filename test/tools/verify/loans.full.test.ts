@@ -56,9 +56,8 @@ describe("catches", () => {
       "a commit before its sync",
       ON_DISK,
       mutants.leavesBeforeSync("commit"),
-      /had already been sent|but its coordinator has decided/,
+      /had already been sent|on stable storage|but its coordinator has decided/,
     ],
-    ["an acknowledgement before its sync", ON_DISK, mutants.acknowledgesBeforeSync, DISAGREEING],
     ["a decision that is not repeated", ON_DISK, mutants.forgetsDecisions, DISAGREEING],
     ["a decision that is applied twice", ON_DISK, mutants.appliesLoansTwice, STALE],
     ["a partition that serves before the repeat", ON_DISK, mutants.servesBeforeRepeat, STALE],
@@ -72,5 +71,13 @@ describe("catches", () => {
       faults: sketch.isDurable,
     });
     expect(violations[0]?.summary).toMatch(symptom);
+  });
+
+  // The next vote waits for a commit that has changed a field, so this needs transfers between missing accounts.
+  it("an acknowledgement before its sync", () => {
+    const program = bank({ operations: ["charge", "transfer"], isDurable: true });
+    const interceptor = mutants.acknowledgesBeforeSync;
+    const { violations } = verifySystem({ ...program, ...SIZE, interceptor, seeds: 150, faults: true });
+    expect(violations[0]?.summary).toMatch(DISAGREEING);
   });
 });

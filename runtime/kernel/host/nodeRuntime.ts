@@ -407,7 +407,7 @@ export function describeFailure(failure: ActivationFailure): string {
   const text =
     error instanceof Error || message === "" || Object(error) !== error ? String(error) : `${name}: ${message}`;
   if (isRefusal(failure)) return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
-  const detail = error instanceof Error ? (error.stack ?? error.message) : text;
+  const detail = error instanceof Error ? (typeof error.stack === "string" ? error.stack : error.message) : text;
   const outcome = isRolledBack
     ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
     : "failed, and its earlier effects stand";

@@ -14,11 +14,10 @@ export function printableError(error: unknown): unknown {
   if (Object(error) !== error) return error;
   const raw = rawOf(error as object) ?? (error as object);
   const isPrimitive = (name: string): boolean => {
+    // Node 20 formats the stack even for its descriptor, which costs several times as much as a rejected request.
+    if (name === "stack" && isNativeError(raw) && Object.hasOwn(raw, name)) return true;
     const property = descriptorOf(raw, name) ?? { value: undefined };
-    // Newer engines keep the stack behind an accessor of their own.
-    return "value" in property
-      ? Object(property.value) !== property.value
-      : name === "stack" && isNativeError(raw) && Object.hasOwn(raw, name);
+    return "value" in property && Object(property.value) !== property.value;
   };
   // V8 formats the stack when it is first read, from the name and the message.
   const names = [

@@ -28,8 +28,7 @@ const WINDOWS = { recording: 20, warmUp: 1.25, replay: 0.25 };
 const CLOSE = 0.85;
 const MOST_FINALISTS = 2;
 /**
- * A real workload has some rejected requests. With more than this for each command, the result would be the cost of an
- * error.
+ * A real workload has some rejected requests. Above this share, the result would be the cost of an error.
  */
 const MOST_FAILURES = 0.5;
 
@@ -77,7 +76,7 @@ export async function measureCapacity(options: CapacityOptions): Promise<void> {
 /** Replays every component once, and returns those that may be the slowest. */
 async function survey(contender: string, system: RecordedSystem, log: ReplayLog): Promise<readonly Subject[]> {
   log.addRecording(contender, system);
-  if (system.failuresPerCommand > MOST_FAILURES) {
+  if (system.failedShare > MOST_FAILURES) {
     throw new UsageError(
       `Most of the workload fails, with ${system.problem ?? ""}\nWrite clients that send valid commands, in bench.ts or run.ts.`,
     );

@@ -76,7 +76,7 @@ export type Report =
   | { readonly error: string; readonly isStalled: boolean };
 
 export interface Recordings {
-  readonly failuresPerCommand: number;
+  readonly failedShare: number;
   readonly commands: number;
   readonly inFlight: number;
   /** The busiest instance of each component that has work. The one whose handlers took longest comes first. */

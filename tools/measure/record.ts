@@ -66,7 +66,7 @@ export function record(deployment: Deployment, options: RecordOptions, progress:
     processes,
     identities,
     problem: describeFailures(run),
-    failuresPerCommand: run.failuresPerCommand,
+    failedShare: run.failedShare,
   };
 }
 

@@ -46,6 +46,8 @@ export interface RunSummary {
   readonly problem: string | undefined;
   /** The number of such failures, divided by that of the completed commands. A rejected request also completes. */
   readonly failuresPerCommand: number;
+  /** The same for each request, if a command makes several. One of them may be a lookup that is meant to fail. */
+  readonly failedShare: number;
   /** False if the run was too short to spread the clients over a `PERIOD`. */
   readonly coversPeriod: boolean;
 }
@@ -105,6 +107,7 @@ class SteadyRun {
   #hops = 0;
   #problem: string | undefined;
   #failures = 0;
+  #requests = 0;
 
   constructor(deployment: Deployment, load: Load, probe: Probe) {
     this.#load = load;
@@ -144,7 +147,14 @@ class SteadyRun {
       window++;
     }
     const failuresPerCommand = this.#failures / this.#completed;
-    return { hops: this.#hops / this.#completed, problem: this.#problem, failuresPerCommand, coversPeriod };
+    const failedShare = this.#failures / Math.max(this.#completed, this.#requests);
+    return {
+      failedShare,
+      hops: this.#hops / this.#completed,
+      problem: this.#problem,
+      failuresPerCommand,
+      coversPeriod,
+    };
   }
 
   #create(deployment: Deployment, instance: DeployedInstance) {
@@ -162,6 +172,7 @@ class SteadyRun {
         for (const message of messages)
           this.#inboxes[message.destination.number]?.push({ kind: "message", sender: instance.number, message });
         this.#queued += messages.length;
+        if (probe === undefined) for (const { ask } of messages) if (ask !== undefined) this.#requests++;
         probe?.sent?.(station, messages);
       },
       onResult: (result) => {

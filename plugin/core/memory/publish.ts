@@ -351,10 +351,7 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     const loops = loopsOf(entry);
     const own = key !== undefined && loops.length === 0 ? key : terms.opaque("some key", layoutOf([entry]));
     const name = entry.kind === "put" && kind === "record" ? nameOf(entry.key) : undefined;
-    if (run.phase === "module" && isSetting(value) && entry.kind === "put" && !isKeyed) {
-      const property = nameOf(entry.key);
-      if (property?.includes(PRIVATE_MEMBER) === false) return noteSetting(site, property, value);
-    }
+    if (run.phase === "module" && !isKeyed && noteSetting(site, entry)) return primitive(bitsOf(value));
     const draw = (): unknown => (site.drawn ??= new Set()).add(name ?? EVERY_KEY);
     const member = name === undefined ? undefined : arrowMember(run, object, value);
     if (member !== undefined) return pointerTo(member);
@@ -442,9 +439,12 @@ function mergeLog(walk: Walk, object: Local, path: readonly Term[] | undefined):
     site.constants = constantsOf(entries);
 }
 
-function noteSetting(owner: HeapObject, name: string, value: Value): Type {
+/** Notes an entry that stores a setting under a name that the runtime can compare. Returns whether it is one. */
+function noteSetting(owner: HeapObject, entry: Entry): boolean {
+  const name = entry.kind === "put" && isSetting(entry.value) ? nameOf(entry.key) : undefined;
+  if (name === undefined || name.includes(PRIVATE_MEMBER)) return false;
   (owner.settings ??= new Map()).set(name, "unused");
-  return primitive(bitsOf(value));
+  return true;
 }
 
 /** Lists the literal properties of an object that was built by unconditional assignments alone. */

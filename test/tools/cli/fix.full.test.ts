@@ -94,7 +94,7 @@ test("check --fix keeps a byte order mark, and does not add assumptions", async 
 });
 
 test("check --fix changes nothing if there is no fix", async () => {
-  const cwd = copyOf("key-from-arguments");
+  const cwd = copyOf("export-with-a-private-name");
   const before = ["protocol.ts", "riven.plan.ts"].map((file) => read(cwd, file));
   const { exitCode, out } = await riven(["check", "--fix"], { cwd });
   expect(exitCode).toBe(1);
@@ -154,7 +154,7 @@ test("check --fix refuses a file that is not UTF-8", async () => {
 test("check --fix corrects a language error although that reveals a refusal of the plan", async () => {
   const cwd = copyOf("key-from-arguments");
   const source = `import { Durable, On, Role } from "riven";
-    @Role() export class Store { @Durable() #total = 0; @On() put(m: { key: string }): void { if (++this.#total > 1) throw new Error(m.key); } }`;
+    class Base {} @Role() export class Store extends Base { @Durable() #total = 0; @On() put(m: { key: string }): void { if (++this.#total > 1) throw new Error(m.key); } }`;
   for (const file of readdirSync(cwd).filter((name) => name.endsWith(".ts"))) rmSync(join(cwd, file));
   writeFileSync(join(cwd, "protocol.ts"), source);
   writeFileSync(

@@ -15,7 +15,11 @@ export function alwaysEscalates({ effects, sequence }: HandlerBody, strays: read
   if (first.some((term) => term !== undefined && readsStray(term))) return true;
   if (changes.some(({ guard }) => guard.length === 0)) return true;
   const own = effects.filter((one) => one.kind === "write" && !isAmong(one.cell, strays));
-  const work = own.length > 0 ? own : effects.filter(({ kind }) => kind === "send");
+  const sends = effects.filter(({ kind }) => kind === "send");
+  // Most votes stay on their partition, but a number for each decision still costs one loan per command.
+  const isNumbered = (send: Effect): boolean => changes.some((write) => counts(write) && accompanies(write, send));
+  if (sequence?.reply === undefined && sends.length > 0 && sends.every(isNumbered)) return true;
+  const work = own.length > 0 ? own : sends;
   const escalates = (effect: Effect): boolean =>
     termsOf(effect).some(readsStray) || changes.some((write) => accompanies(write, effect));
   return work.length > 0 && work.every(escalates);
@@ -71,6 +75,10 @@ function strayWrites(effects: readonly Effect[], strays: readonly StateAccess[])
 function evaluatedParts(term: Term): readonly Term[] {
   const isLazy = term.kind === "pure" && ["&&", "||", "??", "?:"].includes(term.name);
   return isLazy ? term.args.slice(0, 1) : subterms(term);
+}
+
+function counts({ operation, value }: WriteEffect): boolean {
+  return operation === "increment" || (value?.kind === "pure" && value.name === "+" && value.args[0]?.kind === "read");
 }
 
 /** Tests whether a write happens whenever an effect does. */

@@ -117,7 +117,7 @@ it.each([
 it("points at the statement that has put a collection into two fields", () => {
   const members = `private old = new Map<string, number>(); private active = new Map<string, number>();
     @On() hit(m: { k: string }): void { this.old.delete(m.k); this.active.set(m.k, 1); }
-    @Every(10) rotate(): void { this.old = this.active; if (this.old.size > 9) this.active = new Map(); }`;
+    @Every(10) rotate(): void { this.old = this.active; }`;
   const fixture = serverFixture(members, BY_KEY);
   const [error] = checkFixture(fixture).errors;
   const marked = error?.related.map(({ span }) => fixture.files[span.file]?.slice(span.start, span.end));

@@ -48,10 +48,10 @@ const STATEFUL = 1.7;
 const GUESSED_SHARE = 1.25;
 
 /**
- * A loan costs as much as this many messages beyond those of its round, and each value in it as much as this many, on
- * its way from a partition to the coordinator.
+ * The work of a loan on a partition and then on the coordinator, in messages: for each vote, for the commit, and for each
+ * copied value. These are rough, and not fitted with the other prices; `npm run bench -- escalation` measures loans.
  */
-const LOAN = { fixed: 40, value: 1 };
+const LOAN = { vote: 750, commit: 750, value: 2 };
 
 /** The way in which work is distributed over partitions. */
 type Spread =
@@ -456,7 +456,7 @@ function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calib
 export function pauseCost(pauses: readonly Pause[], partitions: number, calibration: Calibration): number {
   return total(pauses, ({ kind, rounds, votes, values }) => {
     const messages = (2 * votes + rounds) * partitions;
-    const copying = kind === "replicated" ? 0 : LOAN.fixed * votes + LOAN.value * values;
+    const copying = kind === "replicated" ? 0 : LOAN.vote * votes + LOAN.commit * rounds + LOAN.value * values;
     return (
       STATEFUL * (inHost(messages, 0, calibration) + inTransport(messages, 0, calibration)) +
       flushCost(votes * partitions, messages, calibration) +

@@ -80,6 +80,9 @@ function runsInPlace(
   handler: Handler,
 ): boolean {
   if (stateFields(inferFootprint(role, handler)).some((field) => merges.has(field) || indexes.has(field))) return false;
+  // Only a coordinator with a log keeps the partitions frozen until they have recovered.
+  const hasLog = [...state.fields].some((field) => findStateField(role, field)?.durable === true);
+  if (handler.trigger.kind === "recover" && !hasLog) return false;
   const { blockers, sealed } = checkReplicated(handler, state);
   return blockers.length === 0 && sealed.every((send) => checkSealing(protocol, send).length === 0);
 }

@@ -43,6 +43,7 @@ function compile(members: string) {
 
 const recover = (body: string): string => `@OnRecover() ${body.includes("await") ? "async " : ""}resume() { ${body} }`;
 const each = (body: string): string => `for (const [id, o] of this.orders) { ${body} }`;
+const BORROWING = "@Ask() most(): number { return Math.max(0, ...[...this.orders.values()].map((o) => o.tries)); }";
 const retrying = (body: string): string => `private readonly busy = new Set<string>();
   @Every(50) retry() { ${each("if (o.open && !this.busy.has(id)) void this.attempt(id, o);")} }
   async attempt(id: string, o: Order) { this.busy.add(id); try { ${body} } finally { this.busy.delete(id); } }`;
@@ -92,6 +93,7 @@ it.each(
     @Ask() touch(m: { id: string }): number { const n = (this.seen.get(m.id) ?? 0) + this.place(m) + 1; this.seen.set(m.id, n); return n; }
     @Ask() count(): number { return this.seen.size; }
     @Every(50) age() { for (const [id, n] of this.seen) { this.seen.delete(id); this.bank.note({ n }); } }`,
+    "a recovery beside loans": `${BORROWING} ${recover(each("o.tries++; void this.drive(id);"))}`,
     "two recovery handlers": `${recover(each("o.tries++;"))} @OnRecover() tell() { ${each("this.bank.note({ n: o.tries });")} }`,
     "a periodic retry": `@Every(50) retry() { ${each("if (o.open && o.tries++ < 4) void this.drive(id);")} }`,
     "a periodic retry of volatile entries": `/* volatile */ @Every(50) retry() { ${each("if (o.open) void this.drive(id);")} }`,
@@ -175,4 +177,9 @@ it.each([
   "try { await this.drive(id); } catch { o.tries++; }",
 ])("refuses a periodic round that reads a volatile mark, and may store at once: %s", (body) => {
   expect(compile(retrying(body)).errors).toEqual([expect.stringMatching(/^RVN336/)]);
+});
+
+it("refuses a recovery beside loans if the coordinator has no log", () => {
+  const { errors } = compile(`/* volatile */ ${BORROWING} ${recover(each("void this.drive(id);"))}`);
+  expect(errors[0]).toMatch(/^RVN3/);
 });

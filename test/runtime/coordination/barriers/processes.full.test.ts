@@ -11,6 +11,13 @@ import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/sup
 import { register, rewrittenRegister } from "./register.ts";
 import { longOnly } from "../../../support/tier.ts";
 import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
+import {
+  checkFixture,
+  loadBoth,
+  readFixture,
+  removeScratchFolder,
+  writeToScratchFolder,
+} from "../../../support/fixtures.ts";
 
 const data = mkdtempSync(join(tmpdir(), "riven-register-"));
 const log: string[] = [];
@@ -27,9 +34,9 @@ const options: LaunchOptions = {
 const processNames = ["main.0", "main.1", "main.2", "coordinator.0"].map((instance) => `Register/register#${instance}`);
 
 /** Replays the log of an instance. */
-function stored(component: string, partition: number): ReadonlyMap<unknown, unknown> {
+function stored(component: string, partition: number, role = "Register"): ReadonlyMap<unknown, unknown> {
   const replay = new DurableReplay();
-  const address = { role: "Register", id: "register", component, partition };
+  const address = { role, id: role.toLowerCase(), component, partition };
   for (const record of readWholeLog(instanceDirectory(data, address))) replay.apply(decodeRecord(record));
   return replay.fields;
 }
@@ -79,6 +86,27 @@ describe("partitions and their coordinator, as processes", () => {
     expect(replicas.map((replica) => replica.get("#round"))).toEqual([rounds, rounds, rounds]);
     expect(new Set(replicas.map((replica) => replica.get("epoch"))).size).toBe(1);
   });
+});
+
+it("applies a recovery handler once on every partition for each restart of the processes", async () => {
+  const fixture = readFixture("recovery-raises-epochs");
+  const checked = checkFixture(fixture);
+  const folder = writeToScratchFolder(fixture, checked);
+  const { system, rewritten } = await loadBoth(fixture, checked);
+  const paths = { modulePath: join(folder, "run.ts"), rewrittenPath: join(folder, "rewritten/index.ts") };
+  const running = await RunningSystem.start(system, { ...options, ...paths, rewritten });
+  try {
+    await progressOf(running, ({ commands }) => commands > 100);
+    await running.kill("Locks/locks#main.1");
+    await running.restart("Locks/locks#main.1");
+    await progressOf(running, ({ commands }) => commands > 100);
+  } finally {
+    await running.stop();
+  }
+  const epochs = [0, 1, 2].map((partition) => stored("main", partition, "Locks").get("epochs") as Map<string, number>);
+  rmSync(data, { recursive: true, force: true });
+  removeScratchFolder();
+  expect(epochs.flatMap((own) => [...own.values()])).toEqual([1, 1, 1]);
 });
 
 describe("a run", () => {

@@ -123,7 +123,7 @@ function withFronts(role: Role, plans: readonly Trial[], { isCostly }: Guide, at
 }
 
 export type Concessions = Pick<ComponentRequest, "order" | "checked">;
-type Key = Pick<ComponentRequest, "by"> & Concessions;
+type Key = Pick<ComponentRequest, "by" | "borrows"> & Concessions;
 type Attempt = (requests: readonly ComponentRequest[]) => Trial;
 
 /** Returns the legal key that spreads a component's load best, or undefined if it has none. */
@@ -134,7 +134,10 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     .flatMap((one) => findHandler(role, one) ?? [])
     .filter(({ trigger }) => trigger.kind === "message");
   if (messages.length === 0) return undefined;
-  const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, key]]));
+  // The rules refuse a handler that has a key and always borrows, as a transfer does, unless the plan calls it rare.
+  const cold = handlers.filter((one) => !guide.heat.handler(one) && findHandler(role, one)?.trigger.kind === "message");
+  const rare = cold.length === 0 ? {} : { borrows: cold };
+  const partitioned = (key: Key): Trial => attempt(withKeys(trial, [[name, { ...rare, ...key }]]));
   const costOf = (one: Trial): number => (isLegal(one) ? guide.cost(one.components, name) : Infinity);
   // The compiler finds a key if there is one, so its refusal saves a trial for every column.
   const plain = partitioned({});
@@ -158,7 +161,7 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
     // Borrowing makes many keys legal, and the one with the least skew may pause the partitions most often.
     if (explicit.components.every(({ partitioning }) => partitioning?.replication?.borrowing === undefined)) break;
   }
-  return best.key;
+  return { ...rare, ...best.key };
 }
 
 /** Partitions all keyed components. If the composition rules refuse that, returns the largest legal subsets. */

@@ -82,7 +82,7 @@ function keyText(component: Component | undefined, handler: string | undefined):
 
 /** Returns the requests of a choice, with its numbers of partitions. */
 export function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[] {
-  return option.trial.requests.map((request) => {
+  return option.trial.requests.map(({ borrows: _cold, ...request }) => {
     const { by: _by, into: _into, order: _order, checked: _checked, ...whole } = request;
     const index = option.loads.findIndex(({ name }) => name === request.name);
     const into = partitions[index] ?? 1;

@@ -103,6 +103,9 @@ function keysOf({ effects }: Path, field: string): readonly string[] {
   return effects.filter((effect) => effect.startsWith(prefix)).map((effect) => effect.slice(prefix.length));
 }
 
+/** After about this many requests for more, a coordinator has asked for the whole field. */
+const MOST_TRIPS = 4;
+
 type Copied = Pick<Pause, "votes" | "entries" | "values">;
 
 /** Estimates what one loan copies of each field, and how many further votes it needs for that. */
@@ -112,7 +115,7 @@ function copiedBy(path: Path, loan: Loan, { positions }: Partitioning, { sizes }
     if (extent === "whole" || !Object.hasOwn(positions, field)) return { votes: 0, ...size };
     const keys = keysOf(path, field).length;
     const scans = path.effects.includes(`scan ${field}`);
-    const votes = Number(scans) + (extent === "on demand" ? keys : 0);
+    const votes = Math.min(MOST_TRIPS, Number(scans) + (extent === "on demand" ? keys : 0));
     if (scans && keys === MOST_KEYS) return { votes, ...size };
     // A scan that opens no entry borrows only the keys.
     const listed = scans ? size.entries : 0;

@@ -62,7 +62,7 @@ const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
 /** Operations without a reply stay pending, so the list needs a bound. */
 const MAX_PENDING = 10_000;
 const REJECT_ONE_IN = 6;
-export const RARE_ONE_IN = 1000;
+export const RARE_ONE_IN = 5000;
 
 /**
  * Creates a class that extends `external` and sends generated messages.
@@ -110,7 +110,9 @@ export function generateDriver(
       opens,
     } = pick(choose, creators.length > 0 ? creators : style === "load" ? mixOf(permitted, choose) : permitted);
     const ids = [rivenSelf.id, ...[...rivenPeers.values()].flatMap((members) => members.ids)];
-    const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation };
+    // If `prepare` is rare, a ballot must not keep rising through `accept` either.
+    const number = style === "load" && spec.rare !== undefined ? operation % profile.keys : operation;
+    const options = { ...spec, ...profile, boundary: style === "boundary", ids, fresh, operation: number };
     const recall = (property: NamedSchema): { readonly value: unknown } | undefined => {
       const fitting = state.received.filter(([, value]) => !findMismatch(property.schema, value, definitions));
       const namesakes = fitting.filter(([key]) => key === property.name);

@@ -14,7 +14,7 @@ it("partitions an acceptor whose ballot seldom rises, without a driver", async (
   expect(componentsOf(optimized)).toEqual(["Acceptor.main by slot × 3", "Acceptor.coordinator"]);
   expect(optimized.file?.text).toMatch(/borrows: \[.*"accept"/);
   expect(render(optimized.prediction)).toMatch(
-    /pause all partitions of Acceptor.main:.* accept: .*1 in 1000 calls: Acceptor.prepare/,
+    /pause all partitions of Acceptor.main:.* accept: .*1 in 5000 calls: Acceptor.prepare/,
   );
 });
 

@@ -30,7 +30,7 @@ function compile(members: string) {
         ${members}
       }`.replaceAll("@Durable()", members.includes("/* volatile */") ? "" : "@Durable()"),
     "riven.plan.ts": `import { plan } from "riven"; import { Shop } from "./protocol.ts";
-      export default plan(Shop, { main: { by: "id", into: 2, borrows: false } });`,
+      export default plan(Shop, { main: { by: "id", into: 2, borrows: ${members.includes(BORROWING) ? '["most"]' : "false"} } });`,
   };
   const result = compileProject(openInMemory(files));
   const errors = result.diagnostics.filter(({ severity }) => severity === "error");

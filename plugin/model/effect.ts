@@ -256,7 +256,7 @@ export interface Cut {
   /** The expression with which a wait ends. The rest of its statement stays. */
   readonly promise?: Span;
   readonly effects: readonly number[];
-  /** The reads and the uses of `this`, in helpers too, apart from `hoisted`. A use without a name may be of any member. */
+  /** The reads and the uses of `this`, in helpers too, apart from `hoisted`. A nameless use may be of any member. */
   readonly reads: readonly Access[];
   readonly members: readonly { readonly name?: string; readonly span: Span }[];
   readonly live: readonly LocalUse[];

@@ -17,7 +17,7 @@
  *
  * τ(a) is the instant at which the fragment of a in C1 ran. An activation that only resumes a cut has none, and takes
  * effect when it runs in C2; but if it follows the activation r that settles a wait, then no earlier than just after
- * τ(r). For the original, the return trip is thus a delay of the reply or the timer that began r, and of the later ones.
+ * τ(r). For the original, the return trip is thus a delay of the reply or the timer that began r, and of later ones.
  * - Conflict order: only fragments in C1 access state, one at a time, and each activation has at most one, because a
  *   wait suspends. Those that resume one cut conflict on its locals, and keep the order in which C2 ran them. They
  *   follow the activation that forwarded the cut.

@@ -4,12 +4,14 @@
  *
  * The original may draw any values, so every assignment is legitimate, and a wrong one can only make a replay fail. The
  * first guess matches draws by the cell that was accessed before them. A loop over a copy, such as `[...keys]`, may
- * access none. Inputs are then swapped for as long as that takes the replay further.
+ * access none. Inputs are then swapped for as long as that takes the replay further. So are the names of equal
+ * timers that several cuts of one activation start.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { Activation, RecordedInput, SimulatedRun } from "../../simulator/index.ts";
 import { isPerEntry } from "../replication.ts";
 import type { ReplayEvidence } from "./evidence.ts";
-import type { ReplayAction } from "./replayOriginal.ts";
+import { hasCuts, type ReplayAction } from "./replayOriginal.ts";
 
 /** Bounds the time that is spent on a run that has no witness. */
 const MAX_REPLAYS = 400;
@@ -47,11 +49,16 @@ function* swapsOf(
   const giving = (activation: Activation, inputs: readonly RecordedInput[]): readonly ReplayAction[] =>
     actions.map((one) => (one.kind === "activation" && one.activation === activation ? { ...one, inputs } : one));
   for (const [activation, step] of [...steps].reverse()) {
-    if (!isPerEntry(deployment, activation)) continue;
+    const isLoop = isPerEntry(deployment, activation);
+    const { node, fragments, lostForwards } = activation;
+    if (!isLoop && !(hasCuts(deployment, node.role) && fragments.length + lostForwards > 1)) continue;
+    const areAlike = (i: number, j: number): boolean =>
+      step.inputs[i]?.kind !== "origin" && isDeepStrictEqual(step.inputs[i]?.named, step.inputs[j]?.named);
     const inputs = step.inputs.map(({ kind, value }) => ({ kind, value }));
     for (const [i, one] of inputs.entries()) {
       for (const [j, other] of inputs.slice(0, i).entries())
-        if (one.kind === other.kind) yield giving(activation, inputs.with(i, other).with(j, one));
+        if (one.kind === other.kind && (isLoop || areAlike(i, j)))
+          yield giving(activation, inputs.with(i, other).with(j, one));
     }
   }
 }

@@ -70,6 +70,15 @@ const TIMEOUT = "new Promise<boolean[]>((_, reject) => setTimeout(() => reject(n
 type Table<T = Proposer> = { readonly [name: string]: T };
 
 export const TAILS: Table = {
+  "has variants": {
+    head: '@Ask() async propose(m: { kind: "put"; value: string } | { kind: "skip" }): Promise<number>',
+    body: `if (m.kind === "skip") return this.ballot++; const members = [...this.acceptors]; const ballot = this.ballot; await quorum(1, members.map((a) => a.accept({ slot, ballot, value: m.value }))); return slot;`,
+    plan: '{ proxy: { moves: ["propose:put -> Acceptor.accept"], into: 2 } }',
+  },
+  "waits in two timers of one activation": {
+    body: "void this.race(slot, m); void this.race(this.next++, m); return slot;",
+    members: `private async race(slot: number, m: { value: string }): Promise<void> { await Promise.race([Promise.all(${ASK}), ${TIMEOUT}]).catch(() => undefined); ${COMMIT} }`,
+  },
   "reads its ballot in the requests": {
     body: `await quorum(${MAJORITY}, ${ASK}); ${COMMIT} return slot;`,
     plan: BY_SLOT,
@@ -106,6 +115,19 @@ export const TAILS: Table = {
 };
 
 export const WAITS: Table = {
+  "is itself partitioned": {
+    body: "return slot;",
+    members: `private readonly keys = new Map<string, number>(); @Ask() async put({ value }: { value: string }): Promise<number> { const slot = this.keys.get(value) ?? 0; await quorum(1, ${asking("{ slot: slot + 1, ballot: 1, value }")}); this.keys.set(value, slot + 1); return slot; }`,
+    plan: '{ store: { moves: ["put"], by: "value", into: 2 }, proxy: { moves: ["put -> Acceptor.accept"], into: 2 } }',
+  },
+  "passes callbacks to a helper that throws": {
+    top: `export class NoQuorum extends Error {} async function gather<T>(to: Peers<Acceptor>, ask: (a: Ref<Acceptor>) => Promise<T>, isYes: (reply: T) => boolean): Promise<T[]> { const all = await Promise.allSettled([...to].map(ask)); const yes = all.flatMap((one) => (one.status === "fulfilled" && isYes(one.value) ? [one.value] : [])); if (2 * yes.length <= to.size) throw new NoQuorum(); return yes; }`,
+    body: `try { await gather(this.acceptors, (a) => a.accept(${VOTE}), (yes) => yes); } catch (error) { return error instanceof NoQuorum ? -1 : -2; } ${RECORD}`,
+  },
+  "lists its parameters, and cleans up": {
+    head: '@Ask({ parameters: ["value"] }) async propose(value: string): Promise<number>',
+    body: `const { ballot } = this; try { return (await Promise.all(Array.from(this.acceptors, (a) => a.accept({ slot, ballot, value })))).length; } finally { this.log.set(slot, value); }`,
+  },
   "records the decision": {
     body: `const votes = await quorum(${MAJORITY}, ${ASK}); if (!votes.every(Boolean)) return -1; ${COMMIT} ${RECORD}`,
     plan: BY_SLOT,
@@ -205,6 +227,16 @@ export const REFUSED: Table<Proposer & { readonly reason: string; readonly isCau
     isCaught: true,
     top: "export const NONE = { n: 0 }; function ask(to: Peers<Acceptor>, vote: Vote): Promise<{ n: number }> { return Promise.all([...to].map((a) => a.accept(vote))).then(() => NONE); }",
     body: `if ((await ask(this.acceptors, ${VOTE})) === NONE) return -1; ${RECORD}`,
+  },
+  "reads its ballot through a getter": {
+    reason: "would use state",
+    members: "private get now(): number { return this.ballot; }",
+    body: `await Promise.all([...this.acceptors].map(async (a) => (await a.accept({ slot, ballot: 1, ...m })) && this.now)); return slot;`,
+  },
+  "sends an entry that changes meanwhile": {
+    reason: "would use state",
+    members: "private last: Vote | undefined; @On() spoil(): void { if (this.last) this.last.ballot++; }",
+    body: `const vote = ${VOTE}; this.last = vote; for (const a of this.acceptors) await a.accept(vote); return slot;`,
   },
   "moves an ordered send": {
     reason: "@Fifo",

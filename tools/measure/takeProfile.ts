@@ -138,15 +138,26 @@ export function timeHandlers(deployment: Deployment, commands: number, variants:
   };
 }
 
-function handlerOf({ host }: Station, input: Input, variants: readonly Variant[]): string {
+/** The handlers that each station has run, the latest last. */
+const recentHandlers = new WeakMap<Station, Set<string>>();
+
+function handlerOf(station: Station, input: Input, variants: readonly Variant[]): string {
+  const { host } = station;
   if (input.kind === "start" || input.kind === "acknowledgement") return "";
   const { handler } = input.kind === "message" ? input.message : input;
   if (variants.length === 0) return handler;
   const own = variants.filter(({ role, message }) => role === host.instance.role && message === handler);
+  const recent = recentHandlers.get(station) ?? new Set();
+  // An election may make the same requests as every command does, and must not be charged for all of their replies.
+  if (resumptionOf(handler) !== undefined)
+    return [...recent].findLast((name) => own.some((one) => one.name === name)) ?? own[0]?.name ?? handler;
   const decoded = input.kind === "message" && own.length > 0 ? decodePayload(input.message.payload) : undefined;
   const columnAt = (path: readonly string[]): unknown =>
     path.reduce((value, name): unknown => Reflect.get(Object(value) as object, name), decoded);
-  return own.find(({ path, value }) => path === undefined || columnAt(path) === value)?.name ?? handler;
+  const name = own.find(({ path, value }) => path === undefined || columnAt(path) === value)?.name ?? handler;
+  recent.delete(name);
+  recentHandlers.set(station, recent.add(name));
+  return name;
 }
 
 type Value = HotValue[0];

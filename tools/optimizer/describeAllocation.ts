@@ -7,7 +7,7 @@ import {
   type PredictedPlan,
   printKey,
 } from "../../plugin/internal.ts";
-import type { Component, Protocol } from "../../plugin/model/index.ts";
+import { rotates, type Component, type Protocol } from "../../plugin/model/index.ts";
 import type { Allocation, Choice } from "./allocate.ts";
 import { hotKeyOf, pauseCost } from "./price.ts";
 import type { Profile } from "../measure/measurements.ts";
@@ -75,9 +75,10 @@ function keyText(component: Component | undefined, handler: string | undefined):
   const names = [handler, ...(component?.forwards ?? []).flatMap((one) => (one.handler === handler ? [one.name] : []))];
   const busiest = keys.find(([name]) => names.includes(name)) ?? keys[0];
   const others = keys.filter(([name]) => component?.handlers.includes(name));
-  return [
-    ...new Set([busiest, ...others].map((entry) => printKey(entry?.[1] ?? [], component?.ahead !== undefined))),
-  ].join(" or ");
+  const isRotating =
+    component?.ahead !== undefined ||
+    names.some((name) => component !== undefined && name !== undefined && rotates(component, name));
+  return [...new Set([busiest, ...others].map((entry) => printKey(entry?.[1] ?? [], isRotating)))].join(" or ");
 }
 
 /** Returns the requests of a choice, with its numbers of partitions. */

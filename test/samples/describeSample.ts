@@ -13,6 +13,8 @@ import { folderOfSample, loadSample } from "./sampleNames.ts";
 /** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
 const SEEDS = 30;
 const SEEDS_WITH_FAULTS = 15;
+/** Under faults, few runs of this sample keep a leader for long enough to reach every instance. */
+const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([["paxos-textbook", 80]]);
 
 /** Searching for further possible rewrites takes longer than checking the plan. */
 const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
@@ -63,7 +65,7 @@ function expectCommitted({ files, root }: CompileResult): void {
 }
 
 async function expectRefinement(name: string, faults: boolean): Promise<void> {
-  const seeds = faults ? SEEDS_WITH_FAULTS : SEEDS;
+  const seeds = faults ? (MORE_SEEDS_WITH_FAULTS.get(name) ?? SEEDS_WITH_FAULTS) : SEEDS;
   const { system: declared, rewritten } = await loadSample(name);
   const system = faults && VOLATILE.has(name) ? { ...declared, invariants: [] } : declared;
   const { verdict, violations, coverage } = verifySystem({ system, rewritten, faults, seeds });

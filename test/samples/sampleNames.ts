@@ -19,6 +19,7 @@ export const SAMPLES = [
   "order-pipeline",
   "crdt-cart",
   "paxos",
+  "paxos-textbook",
   "saga",
   "raft",
 ] as const;

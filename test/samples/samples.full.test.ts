@@ -57,6 +57,12 @@ describe("the derived rewrite", () => {
     ]);
   });
 
+  it("of the textbook Paxos has proxy leaders, and an acceptor that escalates", () => {
+    const result = compiled("paxos-textbook");
+    expect(rulesOf(result, "Proposer", "proxy")).toEqual(["hand-off decoupling", BY_KEY]);
+    expect(rulesOf(result, "Acceptor", "main")).toEqual(["borrowing"]);
+  });
+
   it("of the lock server partitions by lock and decouples the announcements", () => {
     const result = compiled("lock-server");
     expect(rulesOf(result, "LockServer", "main")).toEqual([BY_KEY]);

@@ -1,4 +1,4 @@
-/** Checks that Riven derives the paper's hand-made rewrite of Multi-Paxos, and refuses the textbook acceptor. */
+/** Checks that Riven derives the paper's hand-made rewrite of Multi-Paxos. */
 import { join } from "node:path";
 import { compile } from "../../../plugin/pipeline.ts";
 import { deploy } from "../../../runtime/kernel/system/deployment.ts";
@@ -30,10 +30,4 @@ describe("samples/paxos", () => {
     const before = deploy(system, { clients: 1 }).instances.filter(({ role }) => role !== "Client");
     expect(before).toHaveLength(8);
   });
-});
-
-it("refuses to partition the textbook acceptor, which raises its promise when it accepts", () => {
-  const { diagnostics } = compile(folder("paxos-textbook"));
-  expect(diagnostics.map(({ code }) => code)).toEqual(["RVN330"]);
-  expect(diagnostics[0]?.message).toContain("`promised`");
 });

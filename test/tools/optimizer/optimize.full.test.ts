@@ -4,6 +4,7 @@ import { withTexts } from "../../../plugin/frontend/project/withTexts.ts";
 import { compileProject, isUneditedPlan } from "../../../plugin/internal.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
 import paxos from "../../../samples/paxos/bench.ts";
+import textbook from "../../../samples/paxos-textbook/bench.ts";
 import twopc from "../../../samples/twopc/bench.ts";
 import voting from "../../../samples/voting/run.ts";
 import { componentsOf, openFolder, plannerFor } from "./fixedProfile.ts";
@@ -188,4 +189,12 @@ describe("a sequential role with a pure function", () => {
     expect(await planFor(95)).toEqual(["Ledger.main", "Ledger.front: checksum by from.id × 3"]);
     expect([...(await planFor(1)), ...(await planFor(95, true))].join()).not.toContain("front");
   });
+});
+
+it("gives the textbook proposer proxies for its commands, and none for the election that makes the same requests", async () => {
+  const optimized = await plannerFor(openFolder("samples/paxos-textbook"), textbook)({ machines: 15 });
+  expect(componentsOf(optimized).filter((one) => one.startsWith("Proposer"))).toEqual([
+    "Proposer.main",
+    expect.stringContaining("Proposer.proxy: propose -> Acceptor.accept by no key (partitions in turn)"),
+  ]);
 });

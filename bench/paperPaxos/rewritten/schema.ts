@@ -183,6 +183,6 @@ export const schema: ProtocolSchema = {
     "Proposer.p2b": ["frozen", "closed", "ordered"],
     "Acceptor.p1a": ["frozen", "ordered"],
     "Acceptor.p2a": ["frozen", "closed", "ordered"],
-    "Replica.commit": ["frozen", "closed", "ordered"]
+    "Replica.commit": ["frozen", "closed"]
   }
 };

@@ -161,6 +161,6 @@ export const schema: ProtocolSchema = {
     "Leader.put": ["frozen", "ordered"],
     "Leader.stored": ["frozen", "closed", "ordered"],
     "Storage.store": ["frozen", "closed"],
-    "Storage.find": ["frozen"]
+    "Storage.find": ["frozen", "ordered"]
   }
 };

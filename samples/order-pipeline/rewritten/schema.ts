@@ -308,9 +308,9 @@ export const schema: ProtocolSchema = {
     "Orders.returned": ["frozen", "ordered"],
     "Inventory.reserve": ["frozen"],
     "Inventory.giveBack": ["frozen"],
-    "Inventory.restock": ["frozen"],
+    "Inventory.restock": ["frozen", "ordered"],
     "Payments.charge": ["frozen"],
-    "Payments.consent": ["frozen"],
+    "Payments.consent": ["frozen", "ordered"],
     "Shipping.ship": ["frozen"]
   }
 };

@@ -122,6 +122,6 @@ export const schema: ProtocolSchema = {
     "Leader.insert": ["frozen", "closed", "ordered"],
     "Leader.acked": ["frozen", "ordered"],
     "Replica.store": ["frozen"],
-    "Replica.find": ["frozen"]
+    "Replica.find": ["frozen", "ordered"]
   }
 };

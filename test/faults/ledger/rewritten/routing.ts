@@ -20,6 +20,7 @@ export const routing: RoutingTable = {
           replicates: ["epoch"],
           lent: ["transfers"],
           merges: { deposits: "sum" },
+          copiesShared: true,
           state: {
             deposits: "whole",
             transfers: "whole",

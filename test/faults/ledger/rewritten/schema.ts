@@ -62,8 +62,8 @@ export const schema: ProtocolSchema = {
   },
   "definitions": {},
   "payloads": {
-    "Ledger.deposit": ["frozen", "closed", "ordered"],
-    "Ledger.transfer": ["frozen", "closed", "ordered"],
-    "Ledger.audit": ["frozen", "closed", "ordered"]
+    "Ledger.deposit": ["frozen", "ordered"],
+    "Ledger.transfer": ["frozen", "ordered"],
+    "Ledger.audit": ["frozen", "ordered"]
   }
 };

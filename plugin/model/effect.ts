@@ -263,11 +263,11 @@ export interface Cut {
   readonly hoisted: readonly Operand[];
   /** The occurrences of `live` and `hoisted` that may decide whether a wait settles in its first activation. */
   readonly deciding: readonly Span[];
-  readonly obstacle: CutObstacle | undefined;
+  readonly blocker: CutBlocker | undefined;
 }
 
 /** The reason why a cut cannot move. rules/decoupling/refusals/cutRefusals.ts explains each kind. */
-export interface CutObstacle {
+export interface CutBlocker {
   readonly kind:
     | "state"
     | "input"

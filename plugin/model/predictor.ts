@@ -1,6 +1,6 @@
 /**
- * A predictor is the part of a handler that leads to its pure calls, with helpers inlined and tests of the state left
- * out. It is a guess: no proof relies on it, because the runtime compares the operands.
+ * A predictor is the part of a handler that leads to its pure calls, with helpers inlined and tests of the state
+ * omitted. It is a guess: no proof relies on it, because the runtime compares the operands.
  */
 import type { Span } from "./span.ts";
 

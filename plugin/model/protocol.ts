@@ -85,7 +85,7 @@ export interface Field {
 /** The facts that decide whether copies can stand in for the objects in a field. */
 export interface Copying {
   /** A noun phrase for a value that has no faithful copy, such as "a function". */
-  readonly obstacle?: string;
+  readonly blocker?: string;
   /** The classes of the objects, each with the module that exports it under its name, if one does. */
   readonly classes: readonly { readonly name: string; readonly file?: string }[];
   /** A mutable object may be reachable in two ways. */

@@ -141,7 +141,7 @@ function firstProved(candidates: readonly Candidate[], choose: (candidate: Candi
     const choice = choose(candidate);
     if (choice.decided.diagnostics.length > 0) continue;
     if (choice.canPartition()) return choice;
-    // Dividing the forwards has removed the obstacles that it can, so its refusal names those that remain.
+    // Dividing the forwards has removed the blockers that it can, so its refusal names those that remain.
     if (first === undefined || (choice.step.dividesByKey === true && first.step.handlers.length === 0)) first = choice;
   }
   return first;

@@ -451,7 +451,7 @@ function divide({ tasks, coordinator }: ComponentLoad, partitions: number, calib
 
 /**
  * Returns the microseconds per command for which rounds occupy a coordinator. It exchanges a request and a vote with each
- * partition, and then a commit. They travel on stateful channels, and alone, because everything waits for them.
+ * partition, and then a commit. They use stateful channels, and alone, because everything waits for them.
  */
 export function pauseCost(pauses: readonly Pause[], partitions: number, calibration: Calibration): number {
   return total(pauses, ({ kind, rounds, votes, values }) => {

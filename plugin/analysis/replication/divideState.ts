@@ -4,7 +4,7 @@ import { findHandler, findStateField, findTimer } from "../../model/protocol.ts"
 import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
 import { isKeyed } from "./replicatedHandler.ts";
 import { isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { needsRound } from "../keys/recoveryBlockers.ts";
+import { needsRound } from "./recoveryBlockers.ts";
 
 export interface Division {
   /** The fields that every partition replicates. */

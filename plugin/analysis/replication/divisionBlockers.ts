@@ -103,9 +103,7 @@ export function isNeverRepeated(division: Division, handler: Handler): boolean {
   const hasLog = [...fields, ...division.replicas].some((name) => findStateField(role, name)?.durable === true);
   if (body === undefined || trigger.kind === "recover" || volatile.length === 0 || !hasLog) return false;
   const stores = body.entryLoops?.storesAtOnce ?? body.effects.some((effect) => isDurable(role, effect));
-  return (
-    !stores && volatile.every(({ name, copying }) => fields.has(name) && copying && copying.obstacle === undefined)
-  );
+  return !stores && volatile.every(({ name, copying }) => fields.has(name) && copying && copying.blocker === undefined);
 }
 
 /**

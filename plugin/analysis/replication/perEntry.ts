@@ -8,7 +8,7 @@ import type { Handler } from "../../model/protocol.ts";
 import { isSameSpan, type Span } from "../../model/span.ts";
 import type { Cell } from "../../model/term.ts";
 import { inferEffectFootprint } from "../footprints/inferFootprints.ts";
-import type { RecoveryProblem } from "../keys/recoveryBlockers.ts";
+import type { RecoveryProblem } from "./recoveryBlockers.ts";
 import { isAllEntries, isOwnKey } from "./entryLists.ts";
 import { isWallClock, type PartitionedState } from "./partitionedState.ts";
 import { needsOnlyOwnEntry } from "./throwSites.ts";

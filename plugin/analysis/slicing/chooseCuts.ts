@@ -1,5 +1,5 @@
 /** Chooses the cuts that move the sends of a handler with continuations. See rules/decoupling/handOff.ts. */
-import type { Cut, CutObstacle, HandlerBody, Region } from "../../model/effect.ts";
+import type { Cut, CutBlocker, HandlerBody, Region } from "../../model/effect.ts";
 import { memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../model/span.ts";
 import { cellsRead, termsWithin } from "../../model/term.ts";
@@ -11,7 +11,7 @@ export interface TriedCut {
   readonly cut: Cut;
   /** One slice for each handler that runs the cut, because the forward replaces its text for all of them. */
   readonly slices: readonly { readonly handler: string; readonly slice: Slice }[];
-  readonly obstacle: CutObstacle | undefined;
+  readonly blocker: CutBlocker | undefined;
 }
 
 /** Tries the cuts around a send. Tails come first, because they need no return trip. */
@@ -42,13 +42,13 @@ function tryCut(protocol: Protocol, role: Role, cut: Cut): TriedCut {
     const twin = body?.root.cuts?.find(({ span, outcome }) => isSameSpan(span, cut.span) && outcome === cut.outcome);
     if (body === undefined || twin === undefined) return [];
     return [
-      { handler: handler.name, slice: sliceOf(handler, body, twin, taken), obstacle: findObstacle(role, body, twin) },
+      { handler: handler.name, slice: sliceOf(handler, body, twin, taken), blocker: findBlocker(role, body, twin) },
     ];
   });
   const isEven = twins.length === callers.length && new Set(twins.map(({ slice }) => textOf(slice))).size === 1;
   const uneven = isEven ? undefined : ({ kind: "shared", span: cut.span } as const);
   const slices = twins.map(({ handler, slice }) => ({ handler, slice }));
-  return { cut, slices, obstacle: twins.find((one) => one.obstacle)?.obstacle ?? uneven };
+  return { cut, slices, blocker: twins.find((one) => one.blocker)?.blocker ?? uneven };
 }
 
 /** Describes all that determines the generated code and its route. */
@@ -60,7 +60,7 @@ function textOf({ live, references, hoisted, handOff }: Slice): string {
   return JSON.stringify([values, references, handOff]);
 }
 
-function findObstacle(role: Role, body: HandlerBody, cut: Cut): CutObstacle | undefined {
+function findBlocker(role: Role, body: HandlerBody, cut: Cut): CutBlocker | undefined {
   // Logs and metrics have left the body, but not its cuts.
   const reads = cut.reads.filter((read) => body.root.reads.includes(read));
   const input = reads.find((read) => read.input !== undefined && (read.input.source !== "random" || isWait(cut)));
@@ -79,7 +79,7 @@ function findObstacle(role: Role, body: HandlerBody, cut: Cut): CutObstacle | un
   const untraced = body.effects.find(({ id, span }) => contains(cut.span, span) && !cut.effects.includes(id));
   if (untraced !== undefined) return { kind: "hidden", span: untraced.span };
   const varying = cut.deciding.find((span) => !isSteady(body, cut, span));
-  return cut.obstacle ?? (varying && { kind: "may not suspend", span: varying });
+  return cut.blocker ?? (varying && { kind: "may not suspend", span: varying });
 }
 
 /**

@@ -11,16 +11,16 @@ import { lostContent, observationsOf } from "./recovery.ts";
 /** @param role Stands for a use whose place is unknown. */
 export function examineCopying({ objects }: Type, role: Span): Copying {
   const all = [...reachable(objects)];
-  const obstacle = all.map((object) => findObstacle(object, role)).find((one) => one !== undefined);
+  const blocker = all.map((object) => findBlocker(object, role)).find((one) => one !== undefined);
   return {
-    ...(obstacle !== undefined && { obstacle }),
+    ...(blocker !== undefined && { blocker }),
     classes: [...new Set(all.flatMap(classNamesOf))].map((name) => ({ name })),
     hasAliases: all.some((object) => isWritten(object) && object.flags.has("shared")),
     isMapOrSet: objects.length > 0 && objects.every(({ kind }) => kind === "map" || kind === "set"),
   };
 }
 
-function findObstacle(object: HeapObject, role: Span): string | undefined {
+function findBlocker(object: HeapObject, role: Span): string | undefined {
   if (latticeOf(object) !== undefined) return "a lattice";
   const isOfOwnClass = object.kind === "record" && prototypesOf(object) !== undefined;
   if (observationsOf(object, "").some(({ isSuspected }) => isSuspected !== true))

@@ -28,7 +28,7 @@ function concatenations(holes: readonly (readonly string[])[], texts: readonly s
   );
 }
 
-/** Lists the literals in the type of a part of the message. The runtime then validates it, whoever has sent it. */
+/** Lists the literals in the type of a part of the message. The runtime then validates it for every sender. */
 function declaredValues(run: Activation, term: Term): readonly string[] | undefined {
   const { owner, name = "" } = stepTo(run, term) ?? {};
   const records = owner && receivedObjects(run, owner);

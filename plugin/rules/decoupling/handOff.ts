@@ -25,7 +25,7 @@
  *   takes effect. The second is why a wait must not send once it has been resumed.
  * - Channel order: as in functional decoupling.
  *
- * Quiescence: losing the forward of a tail omits its sends, which are all that it can do. A wait travels on reliable
+ * Quiescence: losing the forward of a tail omits its sends, which are all that it can do. A wait is sent on reliable
  * channels, because the original would resume the handler at a deadline even if all messages were lost.
  *
  * Durability: the forward passes the output gate of C1, and a cut depends on no later record. Both components have
@@ -69,7 +69,7 @@ export function cutFragments(step: DecouplingStep): {
       ({ handler, slice }) =>
         slice.effects.some((id) => isMoved(handler, id)) || step.handlers.some((one) => one.handler === handler),
     )
-      ? { ...tried, obstacle: tried.obstacle ?? { kind: "moved", span: tried.cut.span } }
+      ? { ...tried, blocker: tried.blocker ?? { kind: "moved", span: tried.cut.span } }
       : tried;
   for (const fragment of continuingFragments(step)) {
     const handler = findHandler(step.role, fragment.handler);
@@ -78,11 +78,11 @@ export function cutFragments(step: DecouplingStep): {
       const tried = tryCuts(step.protocol, step.role, handler, send.id).map(unlessMoved);
       const orderOf = ({ cut: { effects } }: TriedCut): readonly Diagnostic[] =>
         refuseOrderedFragment(step, { ...fragment, effects }, handler);
-      const free = tried.filter(({ obstacle }) => obstacle === undefined);
+      const free = tried.filter(({ blocker }) => blocker === undefined);
       const chosen = free.find((one) => orderOf(one).length === 0) ?? free[0];
       const own = chosen === undefined ? [refuseCuts(step, fragment, send.span, tried)] : orderOf(chosen);
       refusals.push(...[...refuseOpaqueEffect(step, fragment, handler), ...own].slice(0, 1));
-      slices.push(...((chosen ?? tried.find(({ obstacle }) => obstacle?.kind !== "state") ?? tried[0])?.slices ?? []));
+      slices.push(...((chosen ?? tried.find(({ blocker }) => blocker?.kind !== "state") ?? tried[0])?.slices ?? []));
     }
   }
   return { slices, refusals };

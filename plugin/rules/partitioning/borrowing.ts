@@ -95,7 +95,7 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const state = { ...division.state, fields: new Set([...division.state.fields, ...indexes]) };
   const lending: Division = { ...division, state, replicated: borrowers.map(({ handler }) => handler), others: [] };
   const starting = findStartingEntries(lending);
-  const obstacles = [
+  const blockers = [
     ...refuseLoans(step, arranged, rest.outcome),
     ...rest.refusals,
     ...starting.blockers.map((blocker) => refuseDivision(step, lending, blocker)),
@@ -107,8 +107,8 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
   return {
-    refusals: obstacles.length > 0 ? obstacles : refuseOrder(step, arranged),
-    isNearMiss: obstacles.length === 0 || step.borrows !== undefined,
+    refusals: blockers.length > 0 ? blockers : refuseOrder(step, arranged),
+    isNearMiss: blockers.length === 0 || step.borrows !== undefined,
     proof: prove(step, arranged, loans, rest.proof),
     outcome: {
       ...rest.outcome,

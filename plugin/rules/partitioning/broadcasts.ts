@@ -46,7 +46,7 @@ interface Attempt {
   readonly outcome: Partitioning;
 }
 
-/** Returns undefined unless the forwards that use whole collections are the only obstacle to partitioning. */
+/** Returns undefined unless the forwards that use whole collections are the only blocker to partitioning. */
 export function tryBroadcasts(step: PartitioningStep, rule: string): Attempt | undefined {
   const { role, protocol } = step;
   const division = divisionsOf(role, step.handlers).find(({ replicas }) => replicas.size === 0);

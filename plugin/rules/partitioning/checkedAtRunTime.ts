@@ -112,7 +112,10 @@ function withKnownAccesses(role: Role, collections: Collections): Role {
     if (body === undefined) return handler;
     // `Reflect.get(this.rows, m.id)` counts as a read of all rows, only because the analysis stops there.
     const isKnown = ({ cell, onlyLocates, span }: Access): boolean =>
-      !onlyLocates && !body.opaque.some((construct) => isSameSpan(construct.span, span)) && mayChange(cell) && hasKnownKey(cell);
+      !onlyLocates &&
+      !body.opaque.some((construct) => isSameSpan(construct.span, span)) &&
+      mayChange(cell) &&
+      hasKnownKey(cell);
     const effects = body.effects
       .filter((effect) => (effect.kind === "write" ? hasKnownKey(effect.cell) : effect.kind === "timer"))
       .map((effect) => ({ ...effect, guard: [], reads: [], value: undefined, milliseconds: undefined }));

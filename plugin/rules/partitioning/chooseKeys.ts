@@ -37,7 +37,11 @@ import {
   startsEmpty,
 } from "../../model/protocol.ts";
 import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
-import { findRecoveryBlocker, type KeyPositions, type RecoveryBlocker } from "../../analysis/keys/recoveryBlockers.ts";
+import {
+  findRecoveryBlocker,
+  type KeyPositions,
+  type RecoveryBlocker,
+} from "../../analysis/replication/recoveryBlockers.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
 import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";

@@ -13,7 +13,7 @@
  *   key, and the handler of a timer with a key is routed by that key.
  * - All `@Fifo` handlers are routed by their sender alone, and no handler sends to a `@Fifo` handler.
  * - A recovery handler consists of loops over whole collections, in which each iteration accesses, arms and sends only
- *   for its own entry (analysis/keys/recoveryBlockers.ts). It changes no durable state and cannot throw.
+ *   for its own entry (analysis/replication/recoveryBlockers.ts). It changes no durable state and cannot throw.
  * - No code in the component is opaque. Journals are not state, because no handler reads them.
  *
  * τ(a) is the instant at which the only fragment of a ran.

@@ -35,7 +35,7 @@ export interface HandlerRoute {
   /** Marks a handler of forwards. Only other components of the same node can reach it. */
   readonly internal?: boolean;
   /**
-   * Names an `@Ask` method whose right to reply travels in this forward. The asker receives the outcome of the
+   * Names an `@Ask` method whose right to reply is sent in this forward. The asker receives the outcome of the
    * forward's handler, instead of that of the handler which has forwarded.
    */
   readonly replies?: string;

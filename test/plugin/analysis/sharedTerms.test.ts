@@ -1,7 +1,7 @@
 /** These terms have 2^60 paths, so an analysis that visits a shared term twice never ends. */
 import { inferFootprint } from "../../../plugin/analysis/footprints/inferFootprints.ts";
 import { inferKeys } from "../../../plugin/analysis/keys/inferKeys.ts";
-import { findRecoveryBlocker } from "../../../plugin/analysis/keys/recoveryBlockers.ts";
+import { findRecoveryBlocker } from "../../../plugin/analysis/replication/recoveryBlockers.ts";
 import { inferOrderSensitivity } from "../../../plugin/analysis/monotonicity/inferOrderSensitivity.ts";
 import { checkReplicated } from "../../../plugin/analysis/replication/replicatedHandler.ts";
 import { findOrderDependence } from "../../../plugin/analysis/replication/sealConsumers.ts";

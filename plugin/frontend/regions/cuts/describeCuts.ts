@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import type { Trace } from "../../../core/trace.ts";
-import type { Cut, CutObstacle, Effect } from "../../../model/effect.ts";
+import type { Cut, CutBlocker, Effect } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses, scopeOf } from "../locals.ts";
@@ -13,7 +13,7 @@ import { thisBinder } from "../statements.ts";
 import { findCarried, type Carried } from "./carried.ts";
 import { Executions, nodesIn } from "./executions.ts";
 import { codeOf, isWellFormed, placesAround, statementsOf, type Place } from "./places.ts";
-import { findOutcomeObstacle, isOnlySent } from "./waits.ts";
+import { findOutcomeBlocker, isOnlySent } from "./waits.ts";
 
 /** Lists the cuts by their first send. For each send, those in a caller precede those in its callee. */
 export function describeCuts(trace: Trace, effects: readonly Effect[], context: RegionContext): readonly Cut[] {
@@ -34,7 +34,7 @@ function describeCut(place: Place, executions: Executions): Cut {
   const { method, block, first, last, promise, outcome } = place;
   const span = seen.span(first === last ? (promise ?? first) : first, (promise ?? last).end);
   const carried = findCarried(place, span, executions);
-  // A variable that cannot travel, such as a list of promises, may be created after the hand-off instead.
+  // A variable that cannot be sent, such as a list of promises, may be created after the hand-off instead.
   const earlier = block.statements.find(
     (one) => one.pos < first.pos && carried.missing.some(({ local }) => encloses(one, local.declaration)),
   );
@@ -62,7 +62,7 @@ function describeCut(place: Place, executions: Executions): Cut {
     live: carried.live.map(({ use, nodes: all }) => ({ ...use, occurrences: all.map((one) => seen.span(one)) })),
     hoisted,
     deciding: inputs.filter(decides).map((node) => seen.span(node)),
-    obstacle: findObstacle(place, carried, executions) ?? findWaitObstacle(place, span, nodes, executions),
+    blocker: findBlocker(place, carried, executions) ?? findWaitBlocker(place, span, nodes, executions),
   };
 }
 
@@ -77,7 +77,7 @@ function memberAt(node: ts.Node, seen: Observations): Cut["members"] {
   ];
 }
 
-function findObstacle(place: Place, { missing }: Carried, executions: Executions): CutObstacle | undefined {
+function findBlocker(place: Place, { missing }: Carried, executions: Executions): CutBlocker | undefined {
   const { seen } = executions;
   const code = codeOf(place);
   const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));
@@ -100,17 +100,17 @@ function findObstacle(place: Place, { missing }: Carried, executions: Executions
   return shared && { kind: "variable", span: seen.span(shared) };
 }
 
-function findWaitObstacle(
+function findWaitBlocker(
   place: Place,
   span: Span,
   nodes: readonly ts.Node[],
   executions: Executions,
-): CutObstacle | undefined {
+): CutBlocker | undefined {
   if (place.promise === undefined) return undefined;
   const events = codeOf(place).flatMap((node) => executions.eventsIn(node));
   const late = events.find((one) => one.kind === "effect" && !executions.isImmediate(one, place.first, span));
   if (late !== undefined) return { kind: "late send", span: late.stack.at(-1) ?? span };
-  return findOutcomeObstacle(
+  return findOutcomeBlocker(
     place.promise,
     nodes,
     events.some(({ kind }) => kind === "write"),

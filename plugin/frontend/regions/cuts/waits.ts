@@ -1,6 +1,6 @@
 /** The facts that a wait needs besides those of a tail: what decides whether it suspends, and what it gives back. */
 import { ts } from "ts-morph";
-import type { CutObstacle } from "../../../model/effect.ts";
+import type { CutBlocker } from "../../../model/effect.ts";
 import { boundNames, callOf, isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../syntax/references.ts";
 import { encloses, scopeOf } from "../locals.ts";
 import { expressionsOf } from "../statements.ts";
@@ -102,12 +102,12 @@ function runsLater(node: ts.Node, code: readonly ts.Node[], executions: Executio
  * @param nodes All code of the wait, with the functions that it calls.
  * @param writes True if that code may change an object that a continuation holds.
  */
-export function findOutcomeObstacle(
+export function findOutcomeBlocker(
   promise: ts.Expression,
   nodes: readonly ts.Node[],
   writes: boolean,
   executions: Executions,
-): CutObstacle | undefined {
+): CutBlocker | undefined {
   const { seen } = executions;
   const { asOutcome } = seen.valueOf(promise);
   const foreign = asOutcome === "uncopyable" ? promise : nodes.find((node) => mayThrowUncopyable(node, executions));

@@ -2,14 +2,14 @@
 import { isWait, type TriedCut } from "../../../analysis/slicing/chooseCuts.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { CutObstacle } from "../../../model/effect.ts";
+import type { CutBlocker } from "../../../model/effect.ts";
 import { isSameSpan, type Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { cannotSlice, requestedAt } from "../../wording.ts";
 
 type Wording = { readonly [part in "reason" | "label" | "note" | "help"]: string };
 
-const WORDINGS: { readonly [kind in CutObstacle["kind"] | "none"]: Wording } = {
+const WORDINGS: { readonly [kind in CutBlocker["kind"] | "none"]: Wording } = {
   none: {
     reason: "the send is in no tail and no wait",
     label: "other code of the role goes on after this send",
@@ -78,18 +78,18 @@ const WORDINGS: { readonly [kind in CutObstacle["kind"] | "none"]: Wording } = {
   },
 };
 
-/** Reports the obstacle of the smallest wait, which asks least of the code, and adds that of the tail. */
+/** Reports the blocker of the smallest wait, which asks least of the code, and adds that of the tail. */
 export function refuseCuts(
   { component }: DecouplingStep,
   { handler, request }: MovedFragment,
   send: Span,
   tried: readonly TriedCut[],
 ): Diagnostic {
-  const ofTail = tried.findLast(({ cut }) => !isWait(cut))?.obstacle;
-  const ofWaits = tried.flatMap(({ cut, obstacle }) =>
-    isWait(cut) && !isSameSpan(cut.span, send) ? (obstacle ?? []) : [],
+  const ofTail = tried.findLast(({ cut }) => !isWait(cut))?.blocker;
+  const ofWaits = tried.flatMap(({ cut, blocker }) =>
+    isWait(cut) && !isSameSpan(cut.span, send) ? (blocker ?? []) : [],
   );
-  const { kind, span } = ofWaits.at(-1) ?? ofTail ?? tried[0]?.obstacle ?? { kind: "none" as const, span: send };
+  const { kind, span } = ofWaits.at(-1) ?? ofTail ?? tried[0]?.blocker ?? { kind: "none" as const, span: send };
   const { reason, label, note, help } = WORDINGS[kind];
   const other =
     ofTail === undefined || isSameSpan(ofTail.span, span)

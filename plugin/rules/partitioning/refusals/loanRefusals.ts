@@ -16,25 +16,25 @@ import type { Arrangement, Borrower } from "../arrangeLoans.ts";
 import { refuse, type Refusal } from "./refusal.ts";
 import { describeSortBlocker } from "./replicationRefusals.ts";
 
-type Obstacle = Pick<Refusal, "span" | "label" | "help"> & { readonly because: string };
+type Blocker = Pick<Refusal, "span" | "label" | "help"> & { readonly because: string };
 
-/** Returns the first obstacle of each borrower. */
+/** Returns the first blocker of each borrower. */
 export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed: Partitioning): readonly Diagnostic[] {
   return arranged.borrowers.flatMap(({ handler }) => {
-    const inAccess = (access: StateAccess): Obstacle | undefined =>
+    const inAccess = (access: StateAccess): Blocker | undefined =>
       findUncopyable(step, arranged, keyed, access) ?? findHeldCollection(step, arranged, access);
-    const obstacle =
+    const blocker =
       findMisplaced(step, handler) ??
       inferFootprint(step.role, handler).accesses.map(inAccess).find(Boolean) ??
       findAlias(step, arranged, handler) ??
       findMixedDurability(step, arranged);
-    if (obstacle === undefined) return [];
+    if (blocker === undefined) return [];
     const summary = `\`${handler.name}\` cannot borrow the state that it needs`;
-    return refuse(step, { ...obstacle, code: "RVN360", summary, scenario: [obstacle.because] });
+    return refuse(step, { ...blocker, code: "RVN360", summary, scenario: [blocker.because] });
   });
 }
 
-function findMisplaced(step: PartitioningStep, handler: Handler): Obstacle | undefined {
+function findMisplaced(step: PartitioningStep, handler: Handler): Blocker | undefined {
   const { name, nameSpan, trigger, body } = handler;
   const help = `let \`${name}\` use only the state under one key, and give the rest a message of its own.`;
   if ((trigger.kind !== "message" && trigger.kind !== "every") || step.forwarding?.includes(name) === true) {
@@ -56,9 +56,9 @@ function findUncopyable(
   { partitioned }: Arrangement,
   { unknownOwners = [] }: Partitioning,
   { cell: { field }, span, isDrawn }: StateAccess,
-): Obstacle | undefined {
+): Blocker | undefined {
   const copying = findStateField(role, field)?.copying;
-  const held = isDrawn ? "a value that the constructor has drawn" : copying === undefined ? "timers" : copying.obstacle;
+  const held = isDrawn ? "a value that the constructor has drawn" : copying === undefined ? "timers" : copying.blocker;
   if (held !== undefined)
     return {
       span,
@@ -85,7 +85,7 @@ function findUncopyable(
 }
 
 /** Finds a store that may give a mutable object to two keys, or an alias in a field that all keys share. */
-function findAlias({ role }: PartitioningStep, arranged: Arrangement, handler: Handler): Obstacle | undefined {
+function findAlias({ role }: PartitioningStep, arranged: Arrangement, handler: Handler): Blocker | undefined {
   const isAliased = (field: string): boolean => findStateField(role, field)?.copying?.hasAliases === true;
   const accesses = inferFootprint(role, handler).accesses.filter(({ cell }) => isAliased(cell.field));
   const hasOneKey = accesses.every((access) => isOwn(arranged, access) || access.cell.aspect === "size");
@@ -109,7 +109,7 @@ function findHeldCollection(
   { role }: PartitioningStep,
   { partitioned, indexes, handlers }: Arrangement,
   { cell: { field, keys }, span, write }: StateAccess,
-): Obstacle | undefined {
+): Blocker | undefined {
   if (write !== "set" || keys.length > 0 || !(partitioned.has(field) || indexes.has(field))) return undefined;
   const holder = handlers.find(
     (one) => one.body?.continues !== undefined && stateFields(inferFootprint(role, one)).includes(field),
@@ -124,7 +124,7 @@ function findHeldCollection(
   );
 }
 
-function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangement): Obstacle | undefined {
+function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangement): Blocker | undefined {
   const used = handlers.flatMap((handler) => stateFields(inferFootprint(role, handler)));
   const fields = role.fields.filter(({ name }) => used.includes(name));
   const volatile = fields.find(({ durable }) => !durable);

@@ -1,6 +1,6 @@
 /** Refusals for a recovery or periodic handler that cannot run separately on each partition. */
 import { printReason } from "../../../model/reason.ts";
-import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/keys/recoveryBlockers.ts";
+import type { RecoveryBlocker, RecoveryProblem } from "../../../analysis/replication/recoveryBlockers.ts";
 import { verbOf } from "../../wording.ts";
 import { describeInitialEntries, labelThrow, type Refusal } from "./refusal.ts";
 

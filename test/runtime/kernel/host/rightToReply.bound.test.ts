@@ -53,7 +53,7 @@ function verdictOf(main: typeof Forwarding, route: { replies?: string }): string
 }
 
 describe("the right to reply", () => {
-  it("travels in a forward, whose result or exception reaches the asker", () => {
+  it("is sent in a forward, whose result or exception reaches the asker", () => {
     expect(verdictOf(Forwarding, { replies: "draw" })).toBe("refines");
   });
 

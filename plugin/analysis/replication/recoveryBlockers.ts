@@ -14,7 +14,7 @@ import { findStateField, type Handler, type Role } from "../../model/protocol.ts
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
-import { isWallClock } from "../replication/partitionedState.ts";
+import { isWallClock } from "./partitionedState.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
 
 export interface RecoveryBlocker {

@@ -1,4 +1,4 @@
-import { findRecoveryBlocker, type KeyPositions } from "../../../../plugin/analysis/keys/recoveryBlockers.ts";
+import { findRecoveryBlocker, type KeyPositions } from "../../../../plugin/analysis/replication/recoveryBlockers.ts";
 import { handlerOf, readSource, roleOf, textAt } from "../../../support/protocolInMemory.ts";
 
 /** Partitions each of these fields by its first key. */

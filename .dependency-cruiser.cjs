@@ -61,6 +61,7 @@ const layers = {
     "slicing",
     "keys",
     "uniqueness",
+    "borrowing",
   ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],

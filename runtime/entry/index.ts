@@ -20,7 +20,7 @@ export type { ConnectOptions } from "../network/process/connect.ts";
 export type { RunningNode, StartNodeOptions } from "../network/process/startNode.ts";
 export { unexported } from "../kernel/constants/moduleConstant.ts";
 export { partitionOf } from "../kernel/routing/partitionOf.ts";
-export type { Bound, KeyFunction, KeyValue, RoutingTable } from "../kernel/routing/routingTable.ts";
+export type { Bound, KeyValue, RoutingTable } from "../kernel/routing/routingTable.ts";
 export { InputError } from "../kernel/schema/inputRules.ts";
 export { invariantsOf, type NodeSnapshot, type Snapshot } from "../kernel/system/invariants.ts";
 export type { Program } from "../kernel/system/membership.ts";

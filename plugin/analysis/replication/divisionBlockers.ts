@@ -19,6 +19,7 @@ import { isAllEntries } from "./entryLists.ts";
 import { shapeOf } from "./partitionedState.ts";
 import { isKeyed } from "./replicatedHandler.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
+import { loopsOverEntries } from "./perEntry.ts";
 
 export type DivisionBlocker =
   | { readonly kind: "mixed-durability"; readonly durable: string; readonly volatile: string; readonly span: Span }
@@ -60,6 +61,7 @@ export function findSweepingTimer(handler: Handler, state: Division["state"]): S
   const { accesses, opaque } = inferFootprint(state.role, handler);
   if (opaque.length > 0 || handler.trigger.kind === "start") return undefined;
   if (handler.name === ALL_INITIAL_TIMERS) return handler.nameSpan;
+  if (loopsOverEntries(handler, state)) return undefined;
   const sweeps = accesses.filter(
     ({ cell, write }) =>
       write !== undefined &&

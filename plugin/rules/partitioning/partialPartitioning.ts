@@ -135,7 +135,6 @@ import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { isAllEntries } from "../../analysis/replication/entryLists.ts";
 import { isWallClock, shapeOf } from "../../analysis/replication/partitionedState.ts";
-import { loopsOverEntries } from "../../analysis/replication/perEntry.ts";
 
 export const partialPartitioning: PartitioningRule = {
   name: "partial partitioning",
@@ -445,7 +444,7 @@ function findPlacementBlockers(step: PartitioningStep, { replicated, state }: Di
     const { name } = handler;
     const isFragment = step.fragments.some((fragment) => fragment.name === name);
     const forwards = step.forwarding?.includes(name) === true;
-    const timer = loopsOverEntries(handler, state) ? undefined : findSweepingTimer(handler, state);
+    const timer = findSweepingTimer(handler, state);
     const ordered = orderedSends(step.protocol, step.role, name);
     return [
       ...(isFragment || forwards ? [{ kind: "forwards", handler, span: handler.nameSpan } as const] : []),

@@ -84,10 +84,3 @@ it("does not take a port's result for a key of the partition", () => {
     }`;
   expect(messagesOf(check(members))).toEqual([expect.stringMatching(/^RVN3/)]);
 });
-
-it("keeps the call of a port upstream", () => {
-  const members = `${FIELD} @On() run(m: { key: string }): void { void this.store.get(m.key); }`;
-  expect(messagesOf(check(members, `{ caller: { moves: ["run -> store.get"] } }`))).toEqual([
-    expect.stringMatching(/^RVN2/),
-  ]);
-});

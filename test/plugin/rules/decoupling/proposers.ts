@@ -15,7 +15,7 @@ export function filesOf(proposer: Proposer): { readonly [path: string]: string }
   const { plan = '{ proxy: { moves: ["propose -> Acceptor.accept"], into: 2 } }' } = proposer;
   const stored = isDurable ? "@Durable()" : "";
   return {
-    "protocol.ts": `import { Ask, Durable, Fifo, On, peers, quorum, Role, type Peers, type Ref } from "riven";
+    "protocol.ts": `import { Ask, Durable, Fifo, On, peers, port, quorum, Role, type Peers, type Ref } from "riven";
 @Role({ external: true }) export abstract class Client { abstract told(m: { slot: number }): void; }
 export interface Vote { slot: number; ballot: number; value: string }
 ${top}
@@ -70,6 +70,11 @@ const TIMEOUT = "new Promise<boolean[]>((_, reject) => setTimeout(() => reject(n
 type Table<T = Proposer> = { readonly [name: string]: T };
 
 export const TAILS: Table = {
+  "awaits a port": {
+    members: 'private readonly store = port<{ save(slot: number): Promise<number> }>("store");',
+    body: "return slot + (await this.store.save(slot));",
+    plan: '{ proxy: { moves: ["propose -> store.save"], into: 2 } }',
+  },
   "has variants": {
     head: '@Ask() async propose(m: { kind: "put"; value: string } | { kind: "skip" }): Promise<number>',
     body: `if (m.kind === "skip") return this.ballot++; const members = [...this.acceptors]; const ballot = this.ballot; await quorum(1, members.map((a) => a.accept({ slot, ballot, value: m.value }))); return slot;`,

@@ -24,7 +24,7 @@ export type PlannedComponent = {
   readonly replicatedFields: readonly string[];
   /** The handlers and forwards that every partition runs, in one order. */
   readonly replicatedHandlers: readonly string[];
-  /** What each borrowing handler takes from the partitions, such as `transfer (rows[m.from, m.to])`. */
+  /** The loan of each borrowing handler, such as `transfer (rows[m.from, m.to])`. */
   readonly loans?: readonly string[];
   readonly proofs: readonly { readonly rule: string; readonly statement: string; readonly facts: readonly string[] }[];
 };

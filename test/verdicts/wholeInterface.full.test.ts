@@ -30,6 +30,7 @@ const CASES: { readonly [fixture: string]: { readonly setup?: Messages; readonly
   "participant-locks-several-rows": {
     frequent: (_, key) => ({ "Shard.put": { key, value: "v" }, "Shard.get": { key } }),
   },
+  "proposer-awaits-a-quorum": { frequent: (_, value) => ({ "Proposer.propose": { value } }) },
   "replica-with-watermarks": {
     frequent: (seq, digest) => ({
       "Replica.prePrepare": { view: 0, seq, digest },

@@ -11,8 +11,12 @@ import { kindOf } from "../kernel/wire/codec/plainData.ts";
 type Part = { readonly value: unknown } | number;
 type Entry = readonly [key: unknown, part: Part, isEnumerable?: boolean];
 
-/** An empty container or a whole leaf, or else the class of an error. */
-type Flattened = ({ readonly start: object } | { readonly class: string }) & { readonly entries: readonly Entry[] };
+/** An empty container or a whole leaf, the class of an error, or the arguments of a `DOMException`. */
+type Shell =
+  | { readonly start: object }
+  | { readonly class: string; readonly isCoded: boolean }
+  | { readonly exception: readonly [message: string, name: string] };
+type Flattened = Shell & { readonly entries: readonly Entry[] };
 
 /** Plain data. The first of the objects is the outcome. */
 export type Returned = Outcome | { readonly objects: readonly Flattened[] };
@@ -40,19 +44,14 @@ export function flattenOutcome(outcome: Outcome, classes: ErrorClasses): Returne
       partOf(value),
       Object.prototype.propertyIsEnumerable.call(object, String(key)),
     ]);
-    objects.push(
-      isNativeError(object) ? { class: classOf(object, classes), entries } : { start: emptied(object), entries },
-    );
+    objects.push({ ...shellOf(object, classes), entries });
   }
   return { objects };
 }
 
 export function restoreOutcome(returned: Returned, classes: ErrorClasses): Outcome {
   if (!("objects" in returned)) return returned;
-  const prototypeOf = (name: string): object => RUNTIME_ERRORS.get(name) ?? (classes.get(name) as object);
-  const objects = returned.objects.map((one) =>
-    "start" in one ? one.start : (Object.setPrototypeOf(new Error(), prototypeOf(one.class)) as object),
-  );
+  const objects = returned.objects.map((shell) => create(shell, classes));
   for (const [i, object] of objects.entries()) {
     for (const [key, part, enumerable = true] of returned.objects[i]?.entries ?? []) {
       const value = typeof part === "number" ? objects[part] : part.value;
@@ -65,13 +64,13 @@ export function restoreOutcome(returned: Returned, classes: ErrorClasses): Outco
 
 function isTreeOfData(value: unknown, seen: Set<object>): boolean {
   if (typeof value !== "object" || value === null) return true;
-  if (seen.has(value) || isNativeError(value)) return false;
+  if (seen.has(value) || isError(value)) return false;
   seen.add(value);
   return entriesOf(value).every(([, part]) => isTreeOfData(part, seen));
 }
 
 function entriesOf(object: object): readonly (readonly [unknown, unknown])[] {
-  if (isNativeError(object)) {
+  if (isError(object)) {
     const names = Object.getOwnPropertyNames(object).filter((name) => name !== "stack");
     return names.map((name) => [name, Reflect.get(object, name)]);
   }
@@ -85,8 +84,28 @@ function emptied(object: object): object {
   return kind === "array" ? [] : kind === "record" ? {} : kind === "map" ? new Map() : object;
 }
 
-function classOf(error: Error, classes: ErrorClasses): string {
-  const known = [...RUNTIME_ERRORS, ...classes].find(([, prototype]) => prototype === Object.getPrototypeOf(error));
-  if (known === undefined) throw new TypeError(`An error of the class ${error.name} cannot return. Export its class.`);
-  return String(known[0]);
+function isError(object: object): object is Error {
+  return isNativeError(object) || object instanceof DOMException;
+}
+
+function shellOf(object: object, classes: ErrorClasses): Shell {
+  if (object instanceof DOMException) return { exception: [object.message, object.name] };
+  if (!isError(object)) return { start: emptied(object) };
+  // An error of Node, such as ERR_OUT_OF_RANGE, has a hidden subclass whose `constructor` is the built-in one.
+  const [name, prototype] =
+    [...RUNTIME_ERRORS, ...classes].find(([, one]) => one === object.constructor.prototype) ?? [];
+  if (name === undefined) throw new TypeError(`An error of the class ${object.name} cannot return. Export its class.`);
+  return { class: name as string, isCoded: prototype !== Object.getPrototypeOf(object) };
+}
+
+function create(shell: Shell, classes: ErrorClasses): object {
+  if ("start" in shell) return shell.start;
+  if ("exception" in shell) return new DOMException(...shell.exception);
+  const base = RUNTIME_ERRORS.get(shell.class) ?? (classes.get(shell.class) as object);
+  const prototype = shell.isCoded ? (Object.create(base, { toString: { value: printCoded } }) as object) : base;
+  return Object.setPrototypeOf(new Error(), prototype) as object;
+}
+
+function printCoded(this: NodeJS.ErrnoException): string {
+  return `${this.name} [${String(this.code)}]: ${this.message}`;
 }

@@ -8,7 +8,7 @@ class Preempted extends Error {
   readonly ballot = 7;
 }
 
-function returned<T>(value: T, classes = new Map([["Preempted", Preempted.prototype]])): T {
+function returned<T>(value: T, classes = new Map<string, object>([["Preempted", Preempted.prototype]])): T {
   const bytes = encodePayload(flattenOutcome({ value }, classes));
   const outcome = restoreOutcome(decodePayload(bytes, new MessageShapes([]).reading) as Returned, classes);
   return (outcome as { value: T }).value;
@@ -23,6 +23,15 @@ describe("the outcome of a wait", () => {
     expect([reason.message, Object.keys(reason)]).toEqual(["few", []]);
     expect(reason.errors).toEqual([expect.any(Preempted), expect.any(OutcomeUnknown)]);
     expect(reason.errors[0]).toMatchObject({ message: "no", ballot: 7 });
+  });
+
+  it.each([
+    ["a short buffer", () => Buffer.alloc(2).readUInt32BE(0)],
+    ["bad Base64", () => atob("a")],
+  ])("keeps the error that Node throws for %s", async (_, fail) => {
+    const thrown = (await new Promise(fail).catch((error: unknown) => error)) as NodeJS.ErrnoException;
+    const copy = returned(thrown, new Map([[thrown.name, thrown.constructor.prototype as object]]));
+    expect([copy.constructor, copy.code, String(copy)]).toEqual([thrown.constructor, thrown.code, String(thrown)]);
   });
 
   it("keeps its aliases", () => {

@@ -117,11 +117,18 @@ export function findOutcomeBlocker(
 }
 
 /** The runtime knows the built-in and the exported classes of errors, and copies only their properties. */
-function mayThrowUncopyable(node: ts.Node, { seen }: Executions): boolean {
+function mayThrowUncopyable(node: ts.Node, executions: Executions): boolean {
+  const { seen } = executions;
+  // The core treats the rejection of an awaited `Promise.all` as an exception, so the wait's own value lacks it.
+  if (originatesRejection(node, seen.context.checker)) return seen.valueOf(node).asOutcome === "uncopyable";
   if (ts.isThrowStatement(node)) {
     const thrown = unwrapped(node.expression);
     const variable = ts.isIdentifier(thrown) ? referencedSymbol(thrown, seen.context.checker) : undefined;
-    if (variable?.valueDeclaration?.parent.kind === ts.SyntaxKind.CatchClause) return false;
+    const caught = variable?.valueDeclaration;
+    if (caught !== undefined && ts.isVariableDeclaration(caught) && ts.isCatchClause(caught.parent))
+      return !boundNames(caught.name).every((name) =>
+        usesOf(name, executions).every((use) => addsNoObject(use, executions)),
+      );
     return seen.valueOf(thrown).asOutcome !== undefined;
   }
   const created = ts.isNewExpression(node) ? seen.types.at(node) : undefined;
@@ -130,6 +137,29 @@ function mayThrowUncopyable(node: ts.Node, { seen }: Executions): boolean {
     return false;
   const isExported = (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.Export) !== 0;
   return !isExported || created?.getProperties().some(({ name }) => name.startsWith("#")) === true;
+}
+
+/** These functions of `Promise` reject only with the reasons of the promises that they receive. */
+const COMBINATORS: ReadonlySet<string> = new Set(["resolve", "all", "allSettled", "race", "any"]);
+
+/** Recognises `new Promise` and `Promise.reject`, whose reasons pass no `throw` statement. */
+function originatesRejection(node: ts.Node, checker: ts.TypeChecker): node is ts.Expression {
+  if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return false;
+  const member = checker.getResolvedSignature(node)?.declaration;
+  const statics = checker.resolveName("PromiseConstructor", undefined, ts.SymbolFlags.Type, false);
+  if (member === undefined || statics?.declarations?.some((one) => one === member.parent) !== true) return false;
+  return !ts.isMethodSignature(member) || !COMBINATORS.has(member.name.getText());
+}
+
+/** Tests whether a use leaves a caught error as copyable as it was, unlike `error.peer = acceptor`. */
+function addsNoObject(use: ts.Node, executions: Executions): boolean {
+  const { parent } = use;
+  const isPrimitive = (node: ts.Node): boolean => isScalar(executions.seen.types.at(node));
+  if (isAssigned(use)) return ts.isBinaryExpression(parent) && isPrimitive(parent.right);
+  if (isPrimitive(use)) return true;
+  if (isWrapper(parent) || ts.isPropertyAccessExpression(parent)) return addsNoObject(parent, executions);
+  if (ts.isCallExpression(parent)) return parent.arguments.every((one) => one === use || isPrimitive(one));
+  return ts.isThrowStatement(parent) || ts.isTemplateSpan(parent) || (ts.isExpression(parent) && isPrimitive(parent));
 }
 
 /** These members of a collection yield nothing that follows its later changes. */

@@ -67,6 +67,11 @@ const REPLICATE = `private async replicate(slot: number, m: { value: string }): 
 }`;
 const TIMEOUT = "new Promise<boolean[]>((_, reject) => setTimeout(() => reject(new Error(`slot ${slot}`)), 50))";
 
+/** Awaits `each` for every acceptor `a`, and tests the error `e`. */
+const catching = (each: string, test: string): string =>
+  `try { await Promise.all([...this.acceptors].map(${each})); } catch (e) { if (${test}) return -this.ballot; } ${RECORD}`;
+const ACCEPT = "a.accept({ slot, ballot: 1, value: m.value })";
+
 type Table<T = Proposer> = { readonly [name: string]: T };
 
 export const TAILS: Table = {
@@ -120,6 +125,18 @@ export const TAILS: Table = {
 };
 
 export const WAITS: Table = {
+  "rejects with a new error": {
+    body: catching(
+      `(a) => ${ACCEPT}.then((ok) => ok || Promise.reject(new TypeError("no")))`,
+      "e instanceof TypeError",
+    ),
+  },
+  "logs an error and throws it again": {
+    body: catching(
+      `async (a) => { try { return await ${ACCEPT}; } catch (e) { if (e instanceof TypeError) console.error("failed", e); throw e; } }`,
+      "e instanceof RangeError",
+    ),
+  },
   "is itself partitioned": {
     body: "return slot;",
     members: `private readonly keys = new Map<string, number>(); @Ask() async put({ value }: { value: string }): Promise<number> { const slot = this.keys.get(value) ?? 0; await quorum(1, ${asking("{ slot: slot + 1, ballot: 1, value }")}); this.keys.set(value, slot + 1); return slot; }`,
@@ -232,6 +249,27 @@ export const REFUSED: Table<Proposer & { readonly reason: string; readonly isCau
     isCaught: true,
     top: "export const NONE = { n: 0 }; function ask(to: Peers<Acceptor>, vote: Vote): Promise<{ n: number }> { return Promise.all([...to].map((a) => a.accept(vote))).then(() => NONE); }",
     body: `if ((await ask(this.acceptors, ${VOTE})) === NONE) return -1; ${RECORD}`,
+  },
+  "rejects with a constant": {
+    reason: "cannot return",
+    isCaught: true,
+    top: 'export const NO = new Error("no");',
+    body: catching(`(a) => ${ACCEPT}.then((ok) => ok || Promise.reject(NO))`, "e === NO"),
+  },
+  "rejects an inner promise with an instance": {
+    reason: "cannot return",
+    top: "export class Nack { n = 1; }",
+    body: catching(
+      `(a) => new Promise((yes, no) => { ${ACCEPT}.then(yes, () => no(new Nack())); })`,
+      "e instanceof Nack",
+    ),
+  },
+  "adds a node to an error": {
+    reason: "cannot return",
+    body: catching(
+      `async (a) => { try { return await ${ACCEPT}; } catch (e) { (e as { peer?: unknown }).peer = a; throw e; } }`,
+      "e",
+    ),
   },
   "reads its ballot through a getter": {
     reason: "would use state",

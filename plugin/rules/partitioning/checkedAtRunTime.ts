@@ -48,7 +48,8 @@ const OFFER = 'Or add `checked: "at run time"` to the component, so that an acti
 
 export const checkedAtRunTime: PartitioningRule = {
   name: "co-hashing, checked at run time",
-  mechanism: "Senders compute the partition from the key. An activation that leaves its key fails without effect.",
+  mechanism:
+    "Senders compute the partition from the key. An activation that leaves its key fails without effect, or restarts the node if it has resumed a continuation.",
   concerns: (step) => step.original.confinement !== undefined && opaqueHandlers(step).length > 0,
   decide: (step) => {
     const verdict = decideChecked(step);

@@ -76,7 +76,7 @@ export function pack(root: object, names: Names, locate?: (object: object) => re
     if (isLeaf(raw)) return ["leaf", [raw]];
     const kind = kindOfContainer(raw, names);
     const items: unknown[] = [];
-    for (const [key, value] of pairsOf(object)) items.push(itemOf(requireKey(raw, key)), itemOf(value));
+    for (const [key, value] of pairsOf(object)) items.push(itemOf(requireKey(key)), itemOf(value));
     return Object.isFrozen(raw) ? [kind, items, true] : [kind, items];
   };
   itemOf(root);
@@ -129,10 +129,14 @@ function kindOfContainer(raw: object, { classes }: Names): string {
   return Object.getPrototypeOf(raw) === null ? "bare" : "record";
 }
 
-/** No path could lead to an object that is a key. After `list[-1] = x`, a partition could not apply the decision. */
-function requireKey(container: object, key: unknown): unknown {
+/** After `list[-1] = x` in a loan, a partition with tracked state could not apply the decision. */
+function requireWritable(container: object, key: unknown): void {
   if (Array.isArray(container) && key !== "length" && !isIndex(key))
     refuse(`an array with the property ${String(key)}`);
+}
+
+/** No path could lead to an object that is a key. */
+function requireKey(key: unknown): unknown {
   return isObject(key) && !(key instanceof NodeReference) ? refuse("an object as a key, or as a member of a Set") : key;
 }
 
@@ -177,13 +181,14 @@ export class Copy {
         if (Buffer.compare(before, encodePayload(object)) !== 0) changes.push([object, copyPayload(object)]);
       } else {
         for (const edit of editsBetween(before, object)) {
-          requireKey(object, edit[0]);
+          requireWritable(object, requireKey(edit[0]));
           changes.push([object, ...edit]);
         }
       }
     }
     return pack(changes, this.#names, (object) => {
       if (this.has(object)) return this.#pathTo(object);
+      if (Array.isArray(object)) for (const [key] of pairsOf(object)) requireWritable(object, key);
       onNew(object);
       return undefined;
     });

@@ -61,3 +61,15 @@ it("gives the state the values, orders and aliases that the same writes give it 
     { numRuns: 300 },
   );
 });
+
+it("lends a list to which a client's index has added a property", () => {
+  const instance = { acks: Object.assign(["a"], { [-1]: "b" }) };
+  const copy = new Copy(pack(instance, NAMES), NAMES);
+  (copy.root["acks"] as string[]).push("c");
+  applyChanges(
+    instance,
+    copy.packChanges(() => undefined),
+    NAMES,
+  );
+  expect(Object.entries(instance.acks)).toEqual(Object.entries({ 0: "a", 1: "c", [-1]: "b" }));
+});

@@ -273,7 +273,7 @@ export function hasSummaries({ protocol }: CompileResult): boolean {
 }
 
 /**
- * Tests whether a summary may be the cause of an error or of the warning that a role is opaque, or may hide a warning.
+ * Tests whether a summary may cause an error, a loan or the warning that a role is opaque, or may hide a warning.
  */
 function needsPrecision(result: CompileResult): boolean {
   if (!hasSummaries(result) || result.isUnreadable) return false;
@@ -285,8 +285,15 @@ function needsPrecision(result: CompileResult): boolean {
     (opaque.length > 0 || handlers.some(isDoubtful)) && !handlers.some(isTooLong);
   return (
     result.diagnostics.some(({ severity }) => severity === "error") ||
-    result.protocol.roles.some((role) => role.isSummary === true && hasDoubts(role))
+    result.protocol.roles.some((role) => role.isSummary === true && (hasDoubts(role) || borrows(result.rewrite, role)))
   );
+}
+
+/** A summary can only prove a loan where the precise analysis may run the handler in place, which is far cheaper. */
+function borrows({ roles }: Rewrite, { name }: Role): boolean {
+  return roles
+    .flatMap(({ components }) => components)
+    .some(({ role, partitioning }) => role === name && partitioning?.replication?.borrowing !== undefined);
 }
 
 /** Adds the generated files, or the errors from generating them, to a result that has no errors. */

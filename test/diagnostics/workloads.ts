@@ -193,6 +193,12 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       ticket: "this.cloakroom.collect({ id: 0 });",
     },
   },
+  RVN261: {
+    client: { request: 'for (const text of ["a", "b", "c", "d"]) this.chain.append({ text, mac: `signed ${text}` });' },
+  },
+  RVN265: {
+    client: { request: "void this.proposer.propose().then(() => this.proposer.losses()).catch(() => undefined);" },
+  },
   RVN301: {
     client: {
       request: 'this.boxOffice.buy({ event: n % 2 === 0 ? "opera" : "circus" });',
@@ -361,5 +367,8 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
     client: {
       request: "if (n === 1) this.store.link({ source: 5, target: 6 }); else this.store.hit({ id: n === 2 ? 6 : 5 });",
     },
+  },
+  RVN375: {
+    client: { request: 'for (const id of ["a", "b", "c", "d"]) this.store.add({ id }).catch(() => undefined);' },
   },
 };

@@ -1,5 +1,6 @@
 /** Reads the components of a plan from the second argument of `plan`. */
 import { Node, type CallExpression, type Expression } from "ts-morph";
+import { names } from "../../analysis/quote.ts";
 import { nearestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
@@ -91,7 +92,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
           label: "unknown property",
           help:
             meant === undefined
-              ? "use `moves`, `ahead`, `by`, `into` or `hold`, or remove the property."
+              ? `use ${names(STEP_PROPERTIES, "or")}, or remove the property.`
               : `did you mean \`${meant}\`?`,
         });
       }

@@ -174,6 +174,8 @@ export interface ThrowSite {
   readonly why: string;
   /** How to avoid the exception, if computing the value in a `pure` function would not. */
   readonly fix?: string;
+  /** The exception comes from a `pure` function, so the trace does not show what is thrown. */
+  readonly isInPure?: true;
   readonly span: Span;
   /** The conditions under which the expression is evaluated. Absent if unknown. */
   readonly guard?: readonly Condition[];

@@ -19,6 +19,7 @@ export type ReasonKind =
   | "escaped-module-object"
   | "generic"
   | "private-member"
+  | "pure-throw"
   | "reply"
   | "stale-function"
   | "stored-call"

@@ -2,6 +2,7 @@
  * Copies the outcome of a wait to the instance that has handed it off. Unlike a reply, it must arrive as the handler
  * would have seen it: with errors anywhere, as in the result of `Promise.allSettled`, and with its aliases.
  */
+import { AssertionError } from "node:assert";
 import { isNativeError } from "node:util/types";
 import type { ErrorClasses } from "../kernel/system/errors.ts";
 import { OutcomeUnknown, type Outcome } from "../kernel/system/replies.ts";
@@ -25,6 +26,7 @@ export type Returned = Outcome | { readonly objects: readonly Flattened[] };
 const RUNTIME_ERRORS: ErrorClasses = new Map([
   ["#Error", Error.prototype],
   ["#AggregateError", AggregateError.prototype],
+  ["#AssertionError", AssertionError.prototype],
   ["#OutcomeUnknown", OutcomeUnknown.prototype],
 ]);
 

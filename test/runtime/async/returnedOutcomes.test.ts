@@ -1,3 +1,4 @@
+import { AssertionError } from "node:assert";
 import { flattenOutcome, restoreOutcome, type Returned } from "../../../runtime/async/returnedOutcomes.ts";
 import { OutcomeUnknown } from "../../../runtime/kernel/system/replies.ts";
 import { MessageShapes } from "../../../runtime/kernel/wire/codec/messageShapes.ts";
@@ -32,6 +33,10 @@ describe("the outcome of a wait", () => {
     const thrown = (await new Promise(fail).catch((error: unknown) => error)) as NodeJS.ErrnoException;
     const copy = returned(thrown, new Map([[thrown.name, thrown.constructor.prototype as object]]));
     expect([copy.constructor, copy.code, String(copy)]).toEqual([thrown.constructor, thrown.code, String(thrown)]);
+  });
+
+  it("keeps a failed assertion", () => {
+    expect(returned(new AssertionError({ message: "no" }))).toBeInstanceOf(AssertionError);
   });
 
   it("keeps its aliases", () => {

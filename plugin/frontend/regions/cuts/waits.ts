@@ -1,7 +1,7 @@
 /** The facts that a wait needs besides those of a tail: what decides whether it suspends, and what it gives back. */
 import { ts } from "ts-morph";
 import type { CutBlocker } from "../../../model/effect.ts";
-import { boundNames, callOf, isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../syntax/references.ts";
+import { boundNames, callOf, isAssigned, isWrapper, unwrapped } from "../../syntax/references.ts";
 import { encloses, scopeOf } from "../locals.ts";
 import { expressionsOf } from "../statements.ts";
 import { isScalar } from "../types.ts";
@@ -120,17 +120,11 @@ export function findOutcomeBlocker(
 function mayThrowUncopyable(node: ts.Node, executions: Executions): boolean {
   const { seen } = executions;
   // The core treats the rejection of an awaited `Promise.all` as an exception, so the wait's own value lacks it.
-  if (originatesRejection(node, seen.context.checker)) return seen.valueOf(node).asOutcome === "uncopyable";
-  if (ts.isThrowStatement(node)) {
-    const thrown = unwrapped(node.expression);
-    const variable = ts.isIdentifier(thrown) ? referencedSymbol(thrown, seen.context.checker) : undefined;
-    const caught = variable?.valueDeclaration;
-    if (caught !== undefined && ts.isVariableDeclaration(caught) && ts.isCatchClause(caught.parent))
-      return !boundNames(caught.name).every((name) =>
-        usesOf(name, executions).every((use) => addsNoObject(use, executions)),
-      );
-    return seen.valueOf(thrown).asOutcome !== undefined;
-  }
+  if (ts.isCallOrNewExpression(node) && originatesRejection(node, seen.context.checker))
+    return seen.valueOf(node).asOutcome === "uncopyable";
+  if (ts.isThrowStatement(node)) return seen.valueOf(unwrapped(node.expression)).asOutcome !== undefined;
+  if (ts.isCallExpression(node))
+    return executions.eventsAt(node, "throw").some((event) => event.kind === "throw" && event.site.isInPure === true);
   const created = ts.isNewExpression(node) ? seen.types.at(node) : undefined;
   const declaration = created?.getSymbol()?.valueDeclaration;
   if (declaration === undefined || !ts.isClassLike(declaration) || declaration.heritageClauses === undefined)
@@ -143,23 +137,11 @@ function mayThrowUncopyable(node: ts.Node, executions: Executions): boolean {
 const COMBINATORS: ReadonlySet<string> = new Set(["resolve", "all", "allSettled", "race", "any"]);
 
 /** Recognises `new Promise` and `Promise.reject`, whose reasons pass no `throw` statement. */
-function originatesRejection(node: ts.Node, checker: ts.TypeChecker): node is ts.Expression {
-  if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return false;
+function originatesRejection(node: ts.CallExpression | ts.NewExpression, checker: ts.TypeChecker): boolean {
   const member = checker.getResolvedSignature(node)?.declaration;
   const statics = checker.resolveName("PromiseConstructor", undefined, ts.SymbolFlags.Type, false);
   if (member === undefined || statics?.declarations?.some((one) => one === member.parent) !== true) return false;
   return !ts.isMethodSignature(member) || !COMBINATORS.has(member.name.getText());
-}
-
-/** Tests whether a use leaves a caught error as copyable as it was, unlike `error.peer = acceptor`. */
-function addsNoObject(use: ts.Node, executions: Executions): boolean {
-  const { parent } = use;
-  const isPrimitive = (node: ts.Node): boolean => isScalar(executions.seen.types.at(node));
-  if (isAssigned(use)) return ts.isBinaryExpression(parent) && isPrimitive(parent.right);
-  if (isPrimitive(use)) return true;
-  if (isWrapper(parent) || ts.isPropertyAccessExpression(parent)) return addsNoObject(parent, executions);
-  if (ts.isCallExpression(parent)) return parent.arguments.every((one) => one === use || isPrimitive(one));
-  return ts.isThrowStatement(parent) || ts.isTemplateSpan(parent) || (ts.isExpression(parent) && isPrimitive(parent));
 }
 
 /** These members of a collection yield nothing that follows its later changes. */

@@ -68,7 +68,7 @@ const WORDINGS: { readonly [kind in CutBlocker["kind"] | "none"]: Wording } = {
     reason: "the outcome cannot return",
     label: "a copy of this value would differ from it",
     note: "only plain data and errors of built-in or exported classes can return, and they get a new identity.",
-    help: "settle the promise with new plain data, and export the classes of its errors.",
+    help: "settle the promise with new plain data, export the classes of its errors, and throw them outside `pure` functions.",
   },
   "changing outcome": {
     reason: "late replies may change the outcome",

@@ -264,6 +264,11 @@ export const REFUSED: Table<Proposer & { readonly reason: string; readonly isCau
       "e instanceof Nack",
     ),
   },
+  "throws a constant in a pure function": {
+    reason: "cannot return",
+    top: 'import { pure } from "riven"; const NO = { n: 1 }; export const check = pure((ok: boolean) => { if (!ok) throw NO; return ok; });',
+    body: catching(`async (a) => check(await ${ACCEPT})`, "e === NO"),
+  },
   "adds a node to an error": {
     reason: "cannot return",
     body: catching(

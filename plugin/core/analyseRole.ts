@@ -483,7 +483,7 @@ function activate(
     );
   }
   run.entryLoops = run.loopWatch && describeLoops(run, run.loopWatch);
-  for (const moved of refutedMoves(run)) share(run, moved);
+  for (const { value, span } of refutedMoves(run)) share(run, value, span);
   accountForUntracked(run);
   // A view outlives its activation only if that activation stores it.
   for (const [object, span] of run.viewed)

@@ -70,6 +70,14 @@ export interface World {
   readonly call: (run: Activation, callee: Value, receiver: Value, args: readonly Value[]) => Value;
 }
 
+/** A store of the collection in the field `from` into the field `to`. */
+export interface Move {
+  readonly from: string;
+  readonly to: string;
+  readonly value: Data;
+  readonly span: Span;
+}
+
 /** What the executions of one role share. */
 export interface Instance {
   /** An activation of a handler has exceeded the limits of the analysis. */
@@ -79,7 +87,7 @@ export interface Instance {
   /** The payload of each handler that has one. */
   payloads?: Map<string, Type>;
   /** The collections that handlers move out of each field; see moves.ts. */
-  moved?: Map<string, Data>;
+  moved?: Map<string, Move>;
   /** The names of the durable fields. */
   durable?: readonly string[];
   /** The objects that a function has captured which a handler stores, each with the code of that function. */
@@ -217,7 +225,7 @@ export class Activation {
   readonly startedAt: number;
   /** The heap objects that initialisation has stored so far. */
   readonly published = new Set<HeapObject>();
-  readonly moves: { readonly from: string; readonly to: string; readonly value: Data }[] = [];
+  readonly moves: Move[] = [];
   /** The byte arrays of which the activation has created a view. */
   readonly viewed = new Map<HeapObject, Span>();
   /** For each part of the modules' top level, the parts whose variables and objects it has used. */

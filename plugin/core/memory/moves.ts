@@ -5,7 +5,7 @@
 import type { Term } from "../../model/term.ts";
 import { beyond } from "../domain/guard.ts";
 import type { Data } from "../domain/values.ts";
-import type { Activation } from "./activation.ts";
+import type { Activation, Move } from "./activation.ts";
 import type { Event } from "./events.ts";
 import { fieldOf } from "./state.ts";
 
@@ -18,7 +18,7 @@ export function noteMove(run: Activation, value: Data, path: readonly Term[] | u
       helper === undefined && (prototype === "Map" || prototype === "Set" || (kind === "record" && isTable(value))),
   );
   if (run.phase !== "handler" || run.scope !== undefined || from === undefined || to === undefined) return false;
-  if (isCollection) run.moves.push({ from, to, value });
+  if (isCollection) run.moves.push({ from, to, value, span: run.span });
   return isCollection;
 }
 
@@ -27,12 +27,12 @@ function isTable({ objects }: Data): boolean {
 }
 
 /** Returns, at the end of an activation, the moved collections that may have two paths after all. */
-export function refutedMoves(run: Activation): readonly Data[] {
+export function refutedMoves(run: Activation): readonly Move[] {
   const { moves, instance, heap, log } = run;
-  if (moves.length > 0 && !areClean(run)) return moves.map(({ value }) => value);
-  for (const { from, value } of moves) {
-    if (instance.moved?.has(from) !== true) heap.version += 1;
-    (instance.moved ??= new Map()).set(from, value);
+  if (moves.length > 0 && !areClean(run)) return moves;
+  for (const move of moves) {
+    if (instance.moved?.has(move.from) !== true) heap.version += 1;
+    (instance.moved ??= new Map()).set(move.from, move);
   }
   if (instance.moved === undefined) return [];
   // A continuation may keep a collection across its move, and an untracked access is listed under its first field.
@@ -55,7 +55,7 @@ function areClean({ terms, moves, log }: Activation): boolean {
     .filter(({ action }) => action.kind === "write" && action.operation === "set" && action.cell.keys.length === 0);
   const [first] = assignments;
   if (first === undefined) return false;
-  const isReplacedAfterLoad = ({ from, value }: (typeof moves)[number]): boolean =>
+  const isReplacedAfterLoad = ({ from, value }: Move): boolean =>
     assignments.some((one) => cellOf(one)?.field === from && one.id >= (value.place?.after ?? Infinity));
   return (
     events.every((event) => event.kind !== "inexact" || event.sequential === "async") &&

@@ -106,14 +106,14 @@ export function loseTrack(run: Activation, values: readonly Value[], cause: Esca
   );
 }
 
-export function share(run: Activation, { objects }: Type): void {
+export function share(run: Activation, { objects }: Type, span = run.span): void {
   // The paths of `this` and of a helper stay known. The constructor's sharing reaches the inner objects when it has
   // returned.
   const enters = (object: HeapObject): boolean =>
     run.phase !== "constructor" && object !== run.instance.root && object.helper === undefined;
   const reached = reachable(objects, enters);
   for (const object of reached) {
-    if (run.phase === "handler" && !object.flags.has("shared")) object.witnesses.sharedAt = run.span;
+    if (run.phase === "handler" && !object.flags.has("shared")) object.witnesses.sharedAt = span;
     run.heap.flag(object, "shared");
   }
   demoteShared(run, reached);

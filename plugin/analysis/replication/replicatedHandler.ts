@@ -8,7 +8,7 @@ import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
 import { findStateField, type Handler, memberOfField } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { type Cell, type Input, type Term } from "../../model/term.ts";
+import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
 import { entryLoop, isOwnKey } from "./entryLists.ts";
@@ -34,6 +34,10 @@ export type ReplicationProblem =
   | { readonly kind: "replica-from-entries"; readonly effect: Effect }
   /** A write to an entry is not independent of the other entries. */
   | { readonly kind: "other-entry"; readonly effect: Effect }
+  /**
+   * An effect in a loop over the entries uses a value that the analysis describes only by all that it may depend on.
+   */
+  | { readonly kind: "unclear-entry"; readonly effect: Effect; readonly value: Span }
   /** A column of the payload aggregates entries other than by union. */
   | { readonly kind: "not-a-union"; readonly effect: SendEffect }
   /** The guard or the destination of a send depends on partitioned state. */
@@ -234,9 +238,24 @@ function checkChange(effect: Exclude<Effect, SendEffect>, state: PartitionedStat
       const loop = loopAround(effect, state);
       const [key] = keys;
       const isOwn = loop !== undefined && key !== undefined && isOwnKey(key, loop, state);
-      return isOwn ? undefined : { kind: "other-entry", effect };
+      if (isOwn) return undefined;
+      return (loop === undefined ? findUnclearValue(effect, state) : undefined) ?? { kind: "other-entry", effect };
     }
   }
+}
+
+/** Finds an over-approximated value that alone keeps an effect from belonging to the current entry of a loop. */
+function findUnclearValue(effect: Effect, state: PartitionedState): ReplicationProblem | undefined {
+  const loops = effect.guard.filter(({ ofLoop }) => ofLoop === true);
+  // An early exit makes an iteration depend on the earlier entries. Its condition has the span of its loop.
+  const overEntries = loops.filter((loop) => entryLoop([loop], [], state) !== undefined);
+  const mayStop = effect.guard.some((one) => one.negated && overEntries.some(({ span }) => span === one.span));
+  if (mayStop || entryLoop(loops, [], state) === undefined) return undefined;
+  const value = termsOf(effect)
+    .flatMap((term) => termsWithin(term))
+    .filter((term) => term.kind === "opaque")
+    .find((term) => entryLoop(loops, [term], state) === undefined);
+  return value && { kind: "unclear-entry", effect, value: value.span };
 }
 
 /** Recognises `this.old = this.young`, if that leaves no alias. Each partition then moves its own entries. */

@@ -42,6 +42,7 @@
  */
 import { assignRoutes, firstKeys, isOwn, type Routes } from "../../analysis/borrowing/assignRoutes.ts";
 import { classifyState, type Classification } from "../../analysis/borrowing/classifyState.ts";
+import { writesTo } from "../../analysis/borrowing/mergedNumbers.ts";
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import { inferKeys } from "../../analysis/keys/inferKeys.ts";
@@ -53,7 +54,7 @@ import { findStartingEntries } from "../../analysis/replication/divisionBlockers
 import type { Borrowing, Partitioning, Proof } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printLoan } from "../../model/printLoan.ts";
-import type { Handler } from "../../model/protocol.ts";
+import { findStateField, type Handler } from "../../model/protocol.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, describeBorrowers, type Arrangement } from "./arrangeLoans.ts";
 import { requestedFor } from "./chooseKeys.ts";
@@ -108,7 +109,7 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
   return {
     refusals: blockers.length > 0 ? blockers : refuseOrder(step, arranged),
-    isNearMiss: blockers.length === 0 || step.borrows !== undefined,
+    isNearMiss: (blockers.length === 0 && onlyLists(step, arranged)) || step.borrows !== undefined,
     proof: prove(step, arranged, loans, rest.proof),
     outcome: {
       ...rest.outcome,
@@ -122,6 +123,17 @@ function attempt(step: PartitioningStep): Attempt | undefined {
       },
     },
   };
+}
+
+/**
+ * Tests whether `order: "any"` is the natural fix for each scan. For a sweep or a record, the other rules know an edit
+ * after which the handler runs in place.
+ */
+function onlyLists({ role }: PartitioningStep, { scans }: Arrangement): boolean {
+  return scans.every(({ handler, cell: { field } }) => {
+    const isSweep = role.handlers.some((one) => one.name === handler && writesTo(one, field).length > 0);
+    return !isSweep && findStateField(role, field)?.copying?.isMapOrSet === true;
+  });
 }
 
 /** Classifies the component by the requested keys, or else by those that keep the most handlers on one partition. */

@@ -199,6 +199,30 @@ function explainReplication(
         ],
         help: `remove \`async\` and \`await\` from \`${handler}\` and the functions that it calls, since it waits for nothing.`,
       };
+    case "unclear-entry":
+      return {
+        code: "RVN334",
+        summary: `\`${handler}\` may not treat each entry independently`,
+        label: "Riven cannot show that this depends only on the current entry",
+        ...(isSameSpan(reason.value, reason.effect.span)
+          ? {
+              scenario: [
+                everywhere,
+                "Riven cannot follow how a part of this value is built, as for a copy that is made under a condition.",
+              ],
+              help: "use only the current entry, and store its values as they are.",
+            }
+          : {
+              related: [
+                { message: "the result of this code counts as depending on other entries", span: reason.value },
+              ],
+              scenario: [
+                everywhere,
+                "the variables that one loop changes count as depending on each other, and on whether it has ended early.",
+              ],
+              help: "use only the current entry, and do not leave the loop early. Count outside an inner loop, as in `n += list.filter(…).length`.",
+            }),
+      };
     case "other-entry":
       if (reason.effect.kind === "write" && reason.effect.operation === "set" && isWhole(reason.effect.cell))
         return {

@@ -40,7 +40,9 @@ function acceptedPartitionings(protocol: Protocol, role: Role): readonly Partiti
     ...keys.map((key) => ({ kind: "everywhere" as const, key: [requestedColumn(key)], span })),
   ];
   const accepted = requests.flatMap((by) => {
-    const main = { name: "main", nameSpan: span, moves: undefined, by, into: { partitions: 2, span } };
+    // `compare` has no coordinator that could run a loan. The fuzzer of protocols covers borrowing.
+    const into = { partitions: 2, span };
+    const main: RequestedComponent = { name: "main", nameSpan: span, moves: undefined, by, into, borrows: false };
     const { rewrite } = applyPlans(protocol, [{ role: role.name, span, components: [main] }]);
     return rewrite.roles.flatMap(({ components }) => components.flatMap(({ partitioning }) => partitioning ?? []));
   });

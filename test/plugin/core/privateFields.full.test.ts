@@ -28,6 +28,7 @@ const ruleOf = ({ name }: Fixture): string | undefined => fixturePath(name).spli
 const isPlain = ({ expectation, files }: Fixture): boolean =>
   expectation.kind === "accepted" &&
   expectation.refuted === undefined &&
+  (files["protocol.ts"] ?? "").search(MEMBER) >= 0 &&
   !/constructor|extends|from "\.|Invariant|= this;|this\[|\n\n(?:export )?class/.test(files["protocol.ts"] ?? "");
 const FIRST_OF_EACH_RULE = readFixtures()
   .filter(isPlain)

@@ -103,7 +103,7 @@ function shellOf(object: object, classes: ErrorClasses): Shell {
 function create(shell: Shell, classes: ErrorClasses): object {
   if ("start" in shell) return shell.start;
   if ("exception" in shell) return new DOMException(...shell.exception);
-  const base = RUNTIME_ERRORS.get(shell.class) ?? (classes.get(shell.class) as object);
+  const base = (RUNTIME_ERRORS.get(shell.class) ?? classes.get(shell.class)) as object;
   const prototype = shell.isCoded ? (Object.create(base, { toString: { value: printCoded } }) as object) : base;
   return Object.setPrototypeOf(new Error(), prototype) as object;
 }

@@ -85,7 +85,7 @@ describe("seals", () => {
     const [send] = Object.values(partitioning?.replication?.handlers["prepare"]?.sends ?? {});
     expect(send).toEqual({
       kind: "sealed",
-      columns: [{ path: [column], order, ...(order !== undefined && { comparesNumbers: true }) }],
+      columns: [{ path: [column], order, comparesNumbers: true }],
     });
   });
 

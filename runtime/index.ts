@@ -6,6 +6,8 @@ export { certifiedId, connect, openClients } from "./network/process/connect.ts"
 export {
   checkClusterFile,
   CLUSTER_FILE,
+  deployAwayFromServers,
+  SUFFIX_MARK,
   type ClusterFile,
   type ClusterProcess,
   nodeOfInstance,
@@ -16,6 +18,7 @@ export {
   type Placement,
   placeProcesses,
 } from "./network/cluster/clusterFile.ts";
+export { siblingDigest } from "./network/cluster/siblings.ts";
 export { type Contract, contractOf, findIncompatibility } from "./network/cluster/contract.ts";
 export { resetAmbient } from "./kernel/scope/hostScope.ts";
 export { LOGGED, senderName } from "./kernel/state/runtimeState.ts";

@@ -1,7 +1,7 @@
 /** Maintains a directory with a certificate authority and one set of TLS files for each identity. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterFile, identityOf, OPERATOR } from "../../runtime/index.ts";
+import { type ClusterFile, identityOf, OPERATOR, SUFFIX_MARK } from "../../runtime/index.ts";
 import { createAuthority, writeCertificate, type Authority } from "../cluster/certificates.ts";
 
 export interface IssueOptions {
@@ -26,6 +26,8 @@ export async function issueCertificates(file: ClusterFile, options: IssueOptions
     ...Object.entries(file.clients).flatMap(([role, ids]) => (ids === "any" ? [] : ids.map((id) => ({ role, id })))),
     ...clients.map((client) => {
       const [, role = "", id = ""] = /^([^/]+)\/(?!\.\.?$)(.+)$/.exec(client) ?? [];
+      if (id.includes(SUFFIX_MARK))
+        throw new Error(`The client ${client} must not have "${SUFFIX_MARK}" in its id, because that begins a suffix.`);
       const admitted = Object.hasOwn(file.clients, role) ? file.clients[role] : undefined;
       if (admitted === "any" || admitted?.includes(id) === true) return { role, id };
       const roles = Object.keys(file.clients).join(" or ");

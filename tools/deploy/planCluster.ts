@@ -1,6 +1,5 @@
 /** Writes the first version of a cluster file, and derives the names that the deployment targets use. */
 import { randomUUID } from "node:crypto";
-import { isDeepStrictEqual } from "node:util";
 import { findPredictedPlan, type Prediction } from "../../plugin/internal.ts";
 import {
   checkClusterFile,
@@ -9,7 +8,7 @@ import {
   declaredMembership,
   type DeployedInstance,
   type Deployment,
-  deployMembership,
+  deployAwayFromServers,
   type Membership,
   nodeOfProcess,
   nodeShapeOf,
@@ -18,7 +17,6 @@ import {
   printInstance,
   printLogical,
   type Program,
-  roleOf,
   serverInstances,
   ALL_PARTS,
 } from "../../runtime/index.ts";
@@ -74,20 +72,13 @@ export function hostOf(target: "kubernetes" | "compose", cluster: string, proces
   return target === "compose" ? process : `${cluster}-${process}-0.${cluster}`;
 }
 
-/** Returns the membership of a program, in which the entries of an existing cluster file replace those of `run.ts`. */
+/**
+ * Returns the membership of a program, in which the entries of an existing cluster file replace those of `run.ts`. It
+ * copies no argument, because any may be a secret from the planner's environment.
+ */
 export function keepMembership(program: Program, before?: ClusterFile, partitions = before?.partitions): Membership {
   const declared = declaredMembership(program);
-  const roles = program.system.roles.map(({ role, ids: nodes, configuration = [], configurations }) => {
-    const areListed = configurations !== undefined && survivesJson(configurations);
-    // In the file, the role's arguments would replace those that the system gives to single nodes.
-    const isListed =
-      configuration.length > 0 && survivesJson(configuration) && (areListed || configurations === undefined);
-    const { name } = roleOf(role);
-    return [
-      name,
-      before?.roles[name] ?? { nodes, ...(isListed && { configuration }), ...(areListed && { configurations }) },
-    ] as const;
-  });
+  const roles = Object.entries(declared.roles).map(([role, nodes]) => [role, before?.roles[role] ?? nodes] as const);
   const clients = Object.entries(declared.clients).map(([role, ids]) => [role, before?.clients[role] ?? ids] as const);
   return {
     rewritten: declared.rewritten,
@@ -104,7 +95,7 @@ export function planCluster(program: Program, options: PlanOptions): ClusterFile
   const name = options.name ?? labelOf(program.system.name);
   const kept = keepMembership(program, before, options.partitions);
   const membership = { ...kept, clients: { ...kept.clients, ...idsByRole(options.clients ?? []) } };
-  const deployment = deployMembership(program, membership);
+  const deployment = deployAwayFromServers(program, membership);
   const servers = serverInstances(deployment);
   const loadOf = predictedLoads(deployment, options.prediction);
   const nodes = [...new Set(servers.map(({ node }) => node))].map((node) => {
@@ -220,14 +211,6 @@ function predictedLoads(
   );
 }
 
-function survivesJson(value: unknown): boolean {
-  try {
-    return isDeepStrictEqual(JSON.parse(JSON.stringify(value)), value);
-  } catch {
-    return false;
-  }
-}
-
 /** How the processes of one node react to the failure of one of them. */
 export interface RestartGroup {
   readonly node: string;
@@ -238,7 +221,7 @@ export interface RestartGroup {
 }
 
 export function restartGroups(program: Program, file: ClusterFile): readonly RestartGroup[] {
-  const deployment = deployMembership(program, file);
+  const deployment = deployAwayFromServers(program, file);
   const placements = placeProcesses(deployment, file);
   return [...new Set(serverInstances(deployment).map(({ node }) => node))].map((node) => ({
     node: printLogical(node),

@@ -7,7 +7,7 @@ import {
   type ClusterFile,
   type Contract,
   contractOf,
-  deployMembership,
+  deployAwayFromServers,
   initCluster,
   jsonLog,
   type Layout,
@@ -22,6 +22,7 @@ import {
   replaceProcesses,
   startNode,
   type StartNodeOptions,
+  SUFFIX_MARK,
   ALL_PARTS,
 } from "../../runtime/index.ts";
 
@@ -65,7 +66,10 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
       const id = certifiedId(role, access);
       if (id === undefined) return [];
       if (listed !== "any") return (listed.includes(id) ? [id] : listed).map((one) => ({ role, id: one }));
-      return Array.from({ length: options.clients }, (_, index) => ({ role, id: `${id}.${String(index + 1)}` }));
+      return Array.from({ length: options.clients }, (_, index) => ({
+        role,
+        id: id + SUFFIX_MARK + String(index + 1),
+      }));
     }),
   );
   const relay = new Relay(clients.deployment);
@@ -101,6 +105,8 @@ export async function status(options: AccessOptions): Promise<Result> {
       .trimEnd(),
   );
   const failed = processes.some((one) => one.state !== "running" || one.disconnected.length > 0);
+  const refusals = new Set(processes.flatMap((one) => (one.state === "unreachable" ? [] : one.refusals)));
+  if (refusals.size > 0) lines.push("", ...refusals);
   return { text: lines.join("\n"), result: { processes }, failed };
 }
 
@@ -144,7 +150,7 @@ export interface Version {
 
 /** @throws Error when the cluster file does not fit the program. */
 export function describeVersion(program: Program, file: ClusterFile, build: string): Version {
-  const deployment = deployMembership(program, file);
+  const deployment = deployAwayFromServers(program, file);
   placeProcesses(deployment, file);
   return {
     contract: contractOf(deployment, build),

@@ -20,7 +20,7 @@ import {
   type DeployedReplication,
   type SealedColumns,
 } from "./coordinationLayout.ts";
-import { printInstance, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
+import { printInstance, type DeployedInstance, type DeployedNode, type LogicalAddress } from "../wire/address.ts";
 import { errorClassesOf, type ErrorClasses } from "./errors.ts";
 import { defaultRouting } from "./defaultRouting.ts";
 import { issuesOperations, roleOf, triggersOf } from "../routing/roleHandlers.ts";
@@ -60,6 +60,8 @@ export interface DeploymentOptions {
   readonly partitions?: number | undefined;
   /** The external roles that admit nodes with any id, in addition to those that the system lists. */
   readonly open?: readonly string[] | undefined;
+  /** Selects the nodes whose arguments are validated. A process need not have the secrets of others. @defaultValue all */
+  readonly validates?: ((node: LogicalAddress) => boolean) | undefined;
 }
 
 /** A handler that replies. */
@@ -218,7 +220,9 @@ export function deploy(declared: SystemDefinition, options: DeploymentOptions = 
     schema?.errors ?? [],
   );
   for (const members of membership(complete, clients)) {
-    checkMembers(members, schema, options.rewritten);
+    const { name } = roleOf(members.roleClass);
+    const validated = [...members.configurations].filter(([id]) => options.validates?.({ role: name, id }) !== false);
+    checkMembers({ ...members, configurations: new Map(validated) }, schema, options.rewritten);
     const role = deployRole(members, table, options.rewritten, schema, errors, numbering);
     roles.set(role.name, { ...role, isOpen: options.open?.includes(role.name) === true });
   }

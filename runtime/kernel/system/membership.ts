@@ -1,6 +1,6 @@
 /** Lays a system out with the nodes that a cluster file lists, or that the system itself declares. */
 import { roleOf, triggersOf } from "../routing/roleHandlers.ts";
-import { deploy, type Deployment } from "./deployment.ts";
+import { deploy, type Deployment, type DeploymentOptions } from "./deployment.ts";
 import {
   configurationOf,
   externalClientsOf,
@@ -39,7 +39,7 @@ export interface Membership {
 
 export interface ClusterRole {
   readonly nodes: readonly string[];
-  /** The constructor's arguments. @defaultValue those of the system */
+  /** The constructor's leading arguments. The system supplies the others, such as a secret. */
   readonly configuration?: readonly unknown[];
   /** The arguments of single nodes, by id, which replace `configuration`. */
   readonly configurations?: { readonly [id: string]: readonly unknown[] };
@@ -84,8 +84,10 @@ export function deployMembership(
   program: Program,
   membership: Membership,
   local: readonly LogicalAddress[] = [],
+  validates?: DeploymentOptions["validates"],
 ): Deployment {
   const { system, rewritten = system.rewritten } = program;
+  const schema = system.schema ?? rewritten?.schema;
   const externals = externalRoles(program);
   requireSameNames(
     "roles",
@@ -116,10 +118,14 @@ export function deployMembership(
     if (ids !== "any" && !ids.includes(id)) throw new Error(`There is no ${role} ${id}. There are: ${ids.join(", ")}.`);
   }
   const roles = system.roles.map((declared) => {
-    const listed = membership.roles[roleOf(declared.role).name] ?? { nodes: [] };
-    const own = listed.nodes.map(
-      (id) => [id, configurationOf(listed, id) ?? configurationOf(declared, id) ?? []] as const,
-    );
+    const { name } = roleOf(declared.role);
+    const listed = membership.roles[name] ?? { nodes: [] };
+    const { parameters = [], rest } = schema?.roles[name] ?? {};
+    const own = listed.nodes.map((id) => {
+      const [given = [], defaults = []] = [configurationOf(listed, id), configurationOf(declared, id)];
+      const replacesRest = rest !== undefined && given.length > parameters.length;
+      return [id, replacesRest ? given : [...given, ...defaults.slice(given.length)]] as const;
+    });
     return { role: declared.role, ids: listed.nodes, configurations: Object.fromEntries(own) };
   });
   const clients = externals.map(({ driver }) => {
@@ -133,7 +139,8 @@ export function deployMembership(
     { ...system, roles, clients },
     {
       rewritten: membership.rewritten ? rewritten : undefined,
-      schema: system.schema ?? rewritten?.schema,
+      schema,
+      validates,
       partitions: membership.partitions,
       open: Object.keys(membership.clients).filter((role) => membership.clients[role] === "any"),
     },

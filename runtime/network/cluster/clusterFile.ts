@@ -4,10 +4,15 @@ import type { Schema } from "../../../decorators/schema.ts";
 import { createValidator } from "../../kernel/schema/findMismatch.ts";
 import { printMismatch } from "../../kernel/schema/printMismatch.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
-import { serverInstances, type Membership } from "../../kernel/system/membership.ts";
+import { roleOf } from "../../kernel/routing/roleHandlers.ts";
+import { deployMembership, serverInstances, type Membership, type Program } from "../../kernel/system/membership.ts";
+import { configurationOf } from "../../kernel/system/system.ts";
 import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
 
 export const CLUSTER_FILE = "riven.cluster.json";
+
+/** Separates a client's certified id from a suffix. No certified id holds it, or `ann` could act as `ann~lee`. */
+export const SUFFIX_MARK = "~";
 
 /** The content of `riven.cluster.json`. docs/reference/cluster.md describes each property. */
 export interface ClusterFile extends Membership {
@@ -101,6 +106,10 @@ function findProblem({ name, processes, roles, clients }: ClusterFile): string |
     ...Object.entries(roles).map(([role, { nodes }]) => [role, nodes] as const),
     ...Object.entries(clients).flatMap(([role, ids]) => (ids === "any" ? [] : [[role, ids] as const])),
   ];
+  const marked = Object.values(clients)
+    .flat()
+    .find((id) => id.includes(SUFFIX_MARK));
+  if (marked !== undefined) return `the client ${marked} must not have "${SUFFIX_MARK}" in its id`;
   const empty = members.find(([, ids]) => ids.length === 0);
   if (empty !== undefined) return `${empty[0]} has no nodes`;
   for (const [role, { nodes, configurations = {} }] of Object.entries(roles)) {
@@ -150,6 +159,15 @@ export function requireProcess({ name: cluster, processes }: ClusterFile, name: 
   throw new Error(
     `The cluster ${cluster} has no process ${name}. It has: ${processes.map((one) => one.name).join(", ")}.`,
   );
+}
+
+/** Lays out a cluster for a tool that lacks the servers' environment, and so cannot validate arguments of `run.ts`. */
+export function deployAwayFromServers(program: Program, membership: Membership): Deployment {
+  return deployMembership(program, membership, [], ({ role, id }) => {
+    const declared = program.system.roles.find((one) => roleOf(one.role).name === role);
+    const [listed = [], own = []] = [membership.roles[role], declared].map((one) => one && configurationOf(one, id));
+    return listed.length >= own.length;
+  });
 }
 
 /** A process, as the other processes see it. */

@@ -1,7 +1,7 @@
 /** Connects an application to a cluster. */
 import { randomBytes } from "node:crypto";
 import type { RoleClass } from "../../../decorators/binding.ts";
-import { placeProcesses } from "../cluster/clusterFile.ts";
+import { placeProcesses, SUFFIX_MARK } from "../cluster/clusterFile.ts";
 import { contractOf } from "../cluster/contract.ts";
 import { loadParts } from "../../loading/loadParts.ts";
 import { deployMembership, type Program } from "../../kernel/system/membership.ts";
@@ -18,7 +18,7 @@ import { ApplicationClient, type Client } from "../../kernel/client/client.ts";
 /** The options of {@link connect}. */
 export interface ConnectOptions extends Program, AccessOptions {
   /**
-   * The client's id: the id in its certificate, optionally followed by `.` and a suffix. Two clients cannot use one id
+   * The client's id: the id in its certificate, optionally followed by `~` and a suffix. Two clients cannot use one id
    * at the same time.
    *
    * @defaultValue The certificate's id if the cluster file lists it, and otherwise that id with a random suffix.
@@ -56,7 +56,7 @@ function defaultId(role: string, access: Access): string {
     throw new Error(
       `The certificate is not for a node of ${role}. Issue one: riven cluster certs --client ${role}/<id>.`,
     );
-  return access.file.clients[role] === "any" ? `${id}.${randomBytes(6).toString("hex")}` : id;
+  return access.file.clients[role] === "any" ? id + SUFFIX_MARK + randomBytes(6).toString("hex") : id;
 }
 
 /** The clients of one process, for an application or a relay. */
@@ -86,12 +86,15 @@ export function openClients(
   const addresses = addressesOf(access);
   if (addresses.length === 0)
     throw new Error("The certificate is not for a client. Issue one with riven cluster certs --client.");
-  const deployment = deployMembership(options, file, addresses);
+  const deployment = deployMembership(options, file, addresses, () => false);
   const placements = placeProcesses(deployment, file);
   const forbidden = addresses.find(
     (one) => security !== "insecure-loopback" && !permitsClient(security.identities, one),
   );
-  if (forbidden !== undefined) throw new Error(`The certificate does not permit the id ${printLogical(forbidden)}.`);
+  if (forbidden !== undefined)
+    throw new Error(
+      `The certificate does not permit the id ${printLogical(forbidden)}. Use its own id, or add "${SUFFIX_MARK}" and a suffix.`,
+    );
   const instances = addresses.flatMap(({ role, id }) => deployment.roles.get(role)?.instances.get(id)?.flat() ?? []);
   const name = addresses.slice(0, 1).map(printLogical).join();
   let opened: TcpRuntime | undefined;

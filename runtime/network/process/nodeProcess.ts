@@ -41,7 +41,7 @@ export interface ProcessStore {
   recordJoin?(): void;
 }
 
-export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness"> {
+export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness" | "startingValues"> {
   readonly parts: Parts;
   /** Port 0 selects a free port. */
   readonly address: Address;
@@ -227,7 +227,10 @@ export class NodeProcess {
       ...this.#options,
       incarnation: number,
       data: store.path,
-      startingValues: startingValuesOf(deployment, (instances[0] as DeployedInstance).node),
+      startingValues: [
+        ...(this.#options.startingValues ?? []),
+        ...startingValuesOf(deployment, (instances[0] as DeployedInstance).node),
+      ],
       onStorageFailure: onFailure,
       siblings: {
         report: () => reportOf(incarnation.agreement),

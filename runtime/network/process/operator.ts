@@ -27,6 +27,8 @@ export interface ProcessReport {
   readonly awaits: readonly string[];
   /** The server processes that it should be connected to, but is not. */
   readonly disconnected: readonly string[];
+  /** The reason for each refused connection that it has dialled, such as an argument in which a sibling differs. */
+  readonly refusals: readonly string[];
   /** The latest incarnation that it has seen of each other process. */
   readonly seen: { readonly [process: string]: number };
   /** True if the process has a log. */

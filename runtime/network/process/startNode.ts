@@ -1,14 +1,9 @@
 /** Hosts one process of a cluster. */
 import { awaitedSiblings, nodeIncarnation } from "../cluster/agreement.ts";
-import {
-  nodeOfProcess,
-  parseAddress,
-  requireProcess,
-  type ClusterFile,
-  placeProcesses,
-  type Placement,
-} from "../cluster/clusterFile.ts";
-import { contractOf, type Contract } from "../cluster/contract.ts";
+import { nodeOfProcess, parseAddress, requireProcess, placeProcesses, type Placement } from "../cluster/clusterFile.ts";
+import { contractOf } from "../cluster/contract.ts";
+import { placementOfNode, settingsOf } from "../cluster/siblings.ts";
+import { configurationOf } from "../../kernel/system/system.ts";
 import { loadParts } from "../../loading/loadParts.ts";
 import { deployMembership, type Program } from "../../kernel/system/membership.ts";
 import { requireCurrent } from "../../kernel/system/requireCurrent.ts";
@@ -17,10 +12,10 @@ import { digest } from "../../kernel/routing/tableVersion.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { openAccess, watchAccess, type AccessOptions } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
-import { refuse } from "../transport/handshake.ts";
+import { refuse, RefusedError } from "../transport/handshake.ts";
 import { identityOf, OPERATOR } from "../transport/security.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
-import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
+import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
 import { startMonitor, type Monitor } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";
 import type { Command, ProcessReport } from "./operator.ts";
@@ -64,14 +59,8 @@ export function jsonLog(fields: object): (line: string, level?: "info" | "error"
     );
 }
 
-/** Computes the contract of the processes of one role. Their build covers the configuration and the restart policy. */
-function contractOfCluster(deployment: Deployment, file: ClusterFile, role: string, build?: string): Contract {
-  const classes = deployment.roles.get(role)?.components.map(({ componentClass }) => componentClass.toString());
-  const { configuration = null, configurations, stopsTogether = null } = file.roles[role] ?? {};
-  return contractOf(
-    deployment,
-    digest([build ?? classes, configuration, stopsTogether, ...(configurations ? [configurations] : [])]),
-  );
+function digestOfClasses({ roles }: Deployment, role: string): string {
+  return digest(roles.get(role)?.components.map(({ componentClass }) => componentClass.toString()));
 }
 
 /** Implements `startNode` of `riven/runtime`, which documents it. */
@@ -81,26 +70,16 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   const described = requireProcess(file, options.process);
   const { name } = described;
   if (file.rewritten) requireCurrent(options.rewritten ?? options.system.rewritten);
-  const deployment = deployMembership(options, file);
+  const ownNode = nodeOfProcess(described);
+  const deployment = deployMembership(options, file, [], (one) => printLogical(one) === ownNode);
   const placements = placeProcesses(deployment, file);
   const { instances } = placements.find((one) => one.name === name) as Placement;
   const { node } = instances[0] as DeployedInstance;
   if (security !== "insecure-loopback") security.require(identityOf(node));
   const { log = jsonLog({ cluster: file.name, process: name }) } = options;
-  const siblingsIn = (some: ClusterFile): string =>
-    JSON.stringify(
-      some.processes
-        .filter((one) => nodeOfProcess(one) === nodeOfProcess(described))
-        .map((one) => [one.name, one.instances]),
-    );
-  const { timeZone, locale } = Intl.DateTimeFormat().resolvedOptions();
-  // Siblings that disagreed about the node's processes would misread each other's reports. The compiler relies on their
-  // time zone and locale.
-  const base = contractOfCluster(deployment, file, node.role, options.build);
-  const contract = {
-    ...base,
-    build: digest([base.build, siblingsIn(file), timeZone, locale]),
-  };
+  const listed = configurationOf(file.roles[node.role] ?? {}, node.id)?.length ?? 0;
+  if (listed > 0) log(`The cluster file replaces the first ${String(listed)} of the arguments in run.ts.`, "info");
+  const contract = contractOf(deployment, options.build ?? digestOfClasses(deployment, node.role));
   const parts = await loadParts(deployment, node.role);
   const address = parseAddress(described.address);
   const directory = new ProcessDirectory(options.data, deployment, file, described, instances);
@@ -145,7 +124,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
       incarnation: record?.incarnation ?? 0,
       nodeIncarnation: isRunning && current ? nodeIncarnation(current.agreement) : undefined,
       generation: record?.generation,
-      build: options.build ?? base.build,
+      build: contract.build,
       awaits:
         current === undefined
           ? [record?.refusedBy ?? []].flat()
@@ -153,6 +132,9 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
             ? []
             : awaitedSiblings(current.agreement),
       disconnected: neighbours.filter(({ link }) => !link.isConnected).map(({ placement }) => placement.name),
+      refusals: neighbours.flatMap(({ placement, problem }) =>
+        problem instanceof RefusedError ? `${name} cannot connect to ${placement.name}: ${problem.message}.` : [],
+      ),
       seen: Object.fromEntries(seen),
       isDurable: instances.some((instance) => probeHost({ deployment, parts }, instance).isDurable),
       sharesStateWith: sharersOf(deployment, placements, instances).filter((other) => other !== name),
@@ -191,6 +173,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     parts,
     ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
     cluster: file.id,
+    startingValues: settingsOf(file, node.role, ownNode),
     stopsTogether: file.roles[node.role]?.stopsTogether,
     onFailure: fail,
     onSync: (milliseconds) => monitor?.onSync(milliseconds),
@@ -216,8 +199,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     throw error;
   });
   unwatch = watchAccess(options, access, log, (changed) => {
-    if (siblingsIn(changed) !== siblingsIn(file))
-      throw new Error(`The instances of ${nodeOfProcess(described)} have moved.`);
+    if (placementOfNode(changed, ownNode) !== placementOfNode(file, ownNode))
+      throw new Error(`The instances of ${ownNode} have moved.`);
     process.place(placeProcesses(deployment, changed));
     witness.file = changed;
   });

@@ -54,7 +54,7 @@ export function watchAccess(
   const withoutProcesses = (one: ClusterFile): string => JSON.stringify({ ...one, processes: [] });
   let [current, lastProblem] = [JSON.stringify(file), ""];
   const timer = setInterval(() => {
-    if (security !== "insecure-loopback") security.reload(log);
+    if (security !== "insecure-loopback") security.review(log);
     if (typeof cluster !== "string") return;
     try {
       const changed = readClusterFile(cluster);

@@ -4,11 +4,12 @@ import { connect as connectTls, createServer as createTlsServer, Server as TlsSe
 import { isLoopback } from "../cluster/clusterFile.ts";
 import { MAX_FRAME_BYTES, MAX_SIBLING_FRAME_BYTES } from "../../kernel/wire/message.ts";
 import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
-import { identitiesOf, type Credentials } from "./security.ts";
+import { chooseDisplaced, type Contender } from "./displacement.ts";
+import { expiryOfPeer, identitiesOf, type Credentials } from "./security.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 
 /** The limits of a connection until its peer has been admitted. */
-export const HANDSHAKE_LIMITS = { bytes: 4096, milliseconds: 5000, connections: 64 } as const;
+export const HANDSHAKE_LIMITS = { bytes: 4096, milliseconds: 5000, connections: 512 } as const;
 
 /** Plain TCP authenticates nothing, so it is available only on loopback. */
 export type Security = Credentials | "insecure-loopback";
@@ -59,6 +60,12 @@ export class Connection {
 
   get isOpen(): boolean {
     return this.#reason === undefined;
+  }
+
+  /** A key that only the two ends of this connection know. Plain TCP has none. */
+  get secret(): Uint8Array {
+    const none = Buffer.alloc(0);
+    return this.identities ? (this.socket as TLSSocket).exportKeyingMaterial(32, "EXPERIMENTAL riven", none) : none;
   }
 
   /** @throws Error when the connection closes first, or the frame is not a JSON object. */
@@ -139,6 +146,7 @@ export async function dial<T>(
 ): Promise<T> {
   requireLoopback(host, security);
   const isPlain = security === "insecure-loopback";
+  const authenticate = beginAuthentication(security);
   // The caller checks the node that the certificate names, which is independent of the host's name.
   const socket = isPlain
     ? connect({ host, port })
@@ -152,7 +160,7 @@ export async function dial<T>(
       socket.once("error", (error: Error) => reject(new Error(describeError(error))));
     });
     socket.setNoDelay(true);
-    return await handshake(new Connection(socket, authenticate(socket, security)));
+    return await handshake(authenticate(socket));
   } catch (error) {
     socket.destroy();
     throw error;
@@ -162,9 +170,16 @@ export async function dial<T>(
   }
 }
 
-function authenticate(socket: Socket, security: Security): readonly string[] | undefined {
-  if (security === "insecure-loopback") return undefined;
-  return identitiesOf((socket as TLSSocket).getPeerX509Certificate(), security.cluster);
+/** Notes the authorities with which a handshake begins, and returns the function that wraps its secured socket. */
+function beginAuthentication(security: Security): (socket: Socket) => Connection {
+  if (security === "insecure-loopback") return (socket) => new Connection(socket, undefined);
+  const { authorities, cluster } = security;
+  return (socket) => {
+    const expires = expiryOfPeer(socket as TLSSocket); // first, because `getPeerX509Certificate` consumes the chain
+    const connection = new Connection(socket, identitiesOf((socket as TLSSocket).getPeerX509Certificate(), cluster));
+    void connection.closed.then(security.supervise({ expires, authorities, close: (why) => connection.close(why) }));
+    return connection;
+  };
 }
 
 function requireLoopback(host: string, security: Security): void {
@@ -189,11 +204,23 @@ export interface ListenOptions {
   readonly onConnection: (connection: Connection) => Promise<void>;
 }
 
+interface PendingHandshake {
+  readonly socket: Socket;
+  readonly timer: NodeJS.Timeout;
+  readonly authenticate: (socket: Socket) => Connection;
+  isCertified?: boolean;
+}
+
+function contenderOf([name, { socket, isCertified }]: [string, PendingHandshake]): Contender & { name: string } {
+  const stage = isCertified === true ? "certified" : socket.bytesWritten > 0 ? "answered" : "silent";
+  return { name, host: socket.remoteAddress, stage };
+}
+
 /** @throws Error when the port is in use or privileged. */
 export async function listen({ address, security, log, onConnection }: ListenOptions): Promise<Listener> {
   requireLoopback(address.host, security);
   /** The connections whose handshake is incomplete, oldest first, by remote address. */
-  const pending = new Map<string, { readonly socket: Socket; readonly timer: NodeJS.Timeout }>();
+  const pending = new Map<string, PendingHandshake>();
   const nameOf = (socket: Socket): string => `${socket.remoteAddress ?? "unknown"}:${String(socket.remotePort)}`;
   const limited = rateLimited(log);
   const release = (name: string): Socket | undefined => {
@@ -209,7 +236,10 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
   };
   const admit = (socket: Socket): void => {
     const name = nameOf(socket);
-    const connection = new Connection(socket, authenticate(socket, security));
+    const handshake = pending.get(name);
+    if (handshake === undefined) return void socket.destroy();
+    const connection = handshake.authenticate(socket);
+    handshake.isCertified = true;
     if (connection.identities?.length === 0) refuse(name, "its certificate belongs to another cluster");
     else {
       onConnection(connection).then(
@@ -232,15 +262,16 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
     if (server instanceof TlsServer && security !== "insecure-loopback" && options !== security.options)
       server.setSecureContext((options = security.options));
     // Refusing the newest instead would let idle connections lock every peer out.
-    const [oldest] = pending.keys();
-    if (oldest !== undefined && pending.size >= HANDSHAKE_LIMITS.connections) refuse(oldest, "too many handshakes");
+    const isFull = pending.size >= HANDSHAKE_LIMITS.connections;
+    const displaced = isFull ? chooseDisplaced([...pending].map(contenderOf)) : undefined;
+    if (displaced !== undefined) refuse(displaced.name, "too many handshakes");
     const name = nameOf(socket);
     release(name)?.destroy();
     const timer = setTimeout(
       () => refuse(name, "it did not complete the handshake in time"),
       HANDSHAKE_LIMITS.milliseconds,
     );
-    pending.set(name, { socket, timer });
+    pending.set(name, { socket, timer, authenticate: beginAuthentication(security) });
     socket.once("close", () => pending.get(name)?.socket === socket && release(name));
   });
   server.on(server instanceof TlsServer ? "secureConnection" : "connection", admit);

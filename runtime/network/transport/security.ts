@@ -1,10 +1,11 @@
 /**
  * Authenticates processes by mutual TLS. A certificate's URI names a logical node: `spiffe://<cluster>/<Role>/<id>`.
  */
-import { createPrivateKey, X509Certificate } from "node:crypto";
+import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createSecureContext, type SecureContext, type SecureContextOptions } from "node:tls";
+import { createSecureContext, type SecureContext, type SecureContextOptions, type TLSSocket } from "node:tls";
+import { SUFFIX_MARK } from "../cluster/clusterFile.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 
@@ -30,11 +31,30 @@ export function identitiesOf(certificate: X509Certificate | undefined, cluster: 
   return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
 }
 
-/** Tests whether identities permit a client's id, which is a certificate's id with an optional `.suffix`. */
-export function permitsClient(identities: readonly string[], client: LogicalAddress): boolean {
-  const claimed = identityOf(client);
-  return identities.some((identity) => claimed === identity || claimed.startsWith(`${identity}.`));
+/** Tests whether identities permit a client's id, which is a certificate's id with an optional `~suffix`. */
+export function permitsClient(identities: readonly string[], { role, id }: LogicalAddress): boolean {
+  const [certified = ""] = id.split(SUFFIX_MARK, 1);
+  return identities.includes(identityOf({ role, id: certified }));
 }
+
+/** Returns the time at which the first certificate of a peer's chain expires. */
+export function expiryOfPeer(socket: TLSSocket): number {
+  const chain = new Set([socket.getPeerCertificate(true)]);
+  for (const certificate of chain) if ("issuerCertificate" in certificate) chain.add(certificate.issuerCertificate);
+  const [own = 0, ...issuers] = [...chain].map(({ valid_to: end }) => Date.parse(end));
+  // The handshake has not relied on an issuer that has expired already, such as an old cross-signature.
+  return Math.min(own, ...issuers.filter((end) => end > Date.now()));
+}
+
+/** The grounds on which a connection was accepted. */
+interface Trust {
+  readonly expires: number;
+  /** The value of {@link Credentials.authorities} when the handshake began. */
+  readonly authorities: readonly string[];
+  readonly close: (reason: string) => void;
+}
+
+const DAY = 86_400_000;
 
 /** The TLS files of one process, which are read again when they change. */
 export class Credentials {
@@ -42,6 +62,8 @@ export class Credentials {
   readonly #directory: string;
   #loaded: Loaded;
   #lastProblem = "";
+  #lastWarning = "";
+  readonly #trusted = new Set<Trust>();
 
   /** @throws Error when a file is missing, or the certificate is expired, foreign or without its key. */
   constructor(directory: string, cluster: string) {
@@ -75,10 +97,46 @@ export class Credentials {
     );
   }
 
+  /** The fingerprints of the trusted authorities. */
+  get authorities(): readonly string[] {
+    return this.#loaded.authorities;
+  }
+
+  /** Includes a connection in every {@link review}, until the returned function is called. */
+  supervise(trust: Trust): () => void {
+    this.#trusted.add(trust);
+    return () => void this.#trusted.delete(trust);
+  }
+
   /**
-   * Adopts changed files for new connections. Unusable files, as in the middle of a rotation, are logged and ignored.
+   * Adopts changed files, and closes the connections whose grounds have lapsed. The removal of an authority closes all
+   * of them: TLS then judges each peer anew, and its link resumes without loss.
    */
-  reload(log: Log): void {
+  review(log: Log): void {
+    this.#reload(log);
+    this.#warnOfExpiry(log);
+    for (const { expires, authorities, close } of this.#trusted) {
+      if (expires < Date.now()) close("its certificate has expired");
+      else if (!authorities.every((one) => this.authorities.includes(one)))
+        close(`an authority was removed from ${TLS_FILES.ca}`);
+    }
+  }
+
+  /** Warns once a day. Issuers of short-lived certificates renew them before the last fifth of their validity. */
+  #warnOfExpiry(log: Log): void {
+    const { begins, expires } = this.#loaded;
+    const left = expires - Date.now();
+    const warning = [expires, Math.floor(left / DAY)].join();
+    if (left > Math.min(30 * DAY, (expires - begins) / 5) || warning === this.#lastWarning) return;
+    this.#lastWarning = warning;
+    log(
+      `The certificate in ${this.#directory} ${left < 0 ? "expired" : "expires"} at ${new Date(expires).toISOString()}, ` +
+        "which ends its connections. Renew it: riven cluster certs --renew.",
+    );
+  }
+
+  /** Unusable files, as in the middle of a rotation, are logged and ignored. */
+  #reload(log: Log): void {
     try {
       const files = readFiles(this.#directory);
       const { ca, cert, key } = this.#loaded.options;
@@ -102,6 +160,8 @@ interface Loaded {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
   readonly identities: readonly string[];
+  readonly authorities: readonly string[];
+  readonly begins: number;
   readonly expires: number;
 }
 
@@ -137,17 +197,19 @@ function load(files: Files, directory: string, cluster: string): Loaded {
   };
   const chain = parse(files.cert);
   const own = chain[0] ?? fail("is not in PEM format");
-  const expires = Date.parse(own.validTo);
+  const [begins, expires] = [Date.parse(own.validFrom), Date.parse(own.validTo)];
   if (expires < Date.now()) fail(`expired on ${own.validTo}; issue a new one`);
-  if (Date.parse(own.validFrom) > Date.now()) fail(`is not valid before ${own.validFrom}; check the clock`);
+  if (begins > Date.now()) fail(`is not valid before ${own.validFrom}; check the clock`);
   if (!parse(files.ca).some(({ publicKey }) => chain.some((certificate) => certificate.verify(publicKey))))
     fail(`was not issued by the authority in ${TLS_FILES.ca}`);
   const identities = identitiesOf(own, cluster);
   if (identities.length === 0)
     fail(`does not belong to the cluster ${cluster}: it names ${own.subjectAltName ?? "nothing"}`);
   if (!hasKey(own, files.key)) fail(`does not match ${TLS_FILES.key}`);
-  const options = { ...files, minVersion: "TLSv1.3" } as const;
-  return { options, context: createSecureContext(options), identities, expires };
+  const authorities = parse(files.ca).map(({ fingerprint256 }) => fingerprint256);
+  // A resumed session would skip the check of the peer's certificate.
+  const options = { ...files, minVersion: "TLSv1.3", secureOptions: constants.SSL_OP_NO_TICKET } as const;
+  return { options, context: createSecureContext(options), identities, authorities, begins, expires };
 }
 
 function hasKey(certificate: X509Certificate, key: string): boolean {

@@ -3,7 +3,8 @@ import { randomUUID } from "node:crypto";
 import { setMaxListeners } from "node:events";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Placement } from "../cluster/clusterFile.ts";
-import { findDifference, type StartingValue } from "../../kernel/constants/digests.ts";
+import { findSiblingDifference, keyedValues } from "../cluster/siblings.ts";
+import type { StartingValue } from "../../kernel/constants/digests.ts";
 import type { Report } from "../cluster/agreement.ts";
 import type { Contract } from "../cluster/contract.ts";
 import type { Testimony } from "../cluster/history.ts";
@@ -236,7 +237,7 @@ export class TcpTransport implements Transport {
     const link = hello.clients.length > 0 ? this.#admitClient(connection, hello) : this.#admitServer(connection, hello);
     // The new token reaches the peer in this handshake, so both ends begin empty streams.
     if (this.#bind(link, hello)) link.token = randomUUID();
-    connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor(link));
+    connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor(link, connection));
     this.#attach(link, connection);
   }
 
@@ -386,7 +387,7 @@ export class TcpTransport implements Transport {
       try {
         const { closed } = await dial(placement.address, security, signal, async (connection) => {
           requireNodes(connection, placement);
-          connection.writeJson(greetingOf(cluster), this.#helloFor(link));
+          connection.writeJson(greetingOf(cluster), this.#helloFor(link, connection));
           await readGreeting(connection, cluster);
           const hello = await readHello(connection, contract);
           if (hello.name !== placement.name) throw new RefusedError(`the process at its address is ${hello.name}`);
@@ -411,8 +412,8 @@ export class TcpTransport implements Transport {
     }
   }
 
-  #helloFor({ token, peer }: Link): Hello {
-    const { name, incarnation, witness, instances, contract } = this.#options;
+  #helloFor({ token, peer }: Link, connection: Connection): Hello {
+    const { name, incarnation, witness, instances, contract, startingValues = [] } = this.#options;
     const [servers, clients] = this.#owner.isClient ? [[], instances] : [instances, []];
     const addresses = clients.map(({ role, id }) => ({ role, id }));
     return {
@@ -423,7 +424,7 @@ export class TcpTransport implements Transport {
       instances: numbersOf({ instances: servers }),
       clients: addresses,
       contract,
-      startingValues: peer.kind === "sibling" ? this.#options.startingValues : undefined,
+      startingValues: peer.kind === "sibling" ? keyedValues(startingValues, connection.secret) : undefined,
     };
   }
 
@@ -438,7 +439,7 @@ export class TcpTransport implements Transport {
     const problem = testimony && this.#options.witness?.hear(name, testimony);
     if (problem !== undefined) {
       // A peer that has dialled draws the same conclusion from this process's testimony.
-      if (!this.#dials(name)) connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor(link));
+      if (!this.#dials(name)) connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor(link, connection));
       throw new RefusedError(problem);
     }
     // A client may outlive a restore of the whole cluster.
@@ -454,11 +455,11 @@ export class TcpTransport implements Transport {
   #requireSameNode(connection: Connection, hello: Hello): void {
     const { name, contract, startingValues = [] } = this.#options;
     const both = `${hello.name} and ${name} belong to one node`;
-    if (hello.contract.build !== contract.build)
-      refuse(connection, `${both}, but have different builds or configurations, or different time zones or locales`);
-    const different = findDifference(startingValues, hello.startingValues ?? []);
+    if (hello.contract.build !== contract.build) refuse(connection, `${both}, but have different builds`);
+    const different = findSiblingDifference(keyedValues(startingValues, connection.secret), hello.startingValues ?? []);
     if (different === undefined) return;
-    const help = "each process computes it for itself, so it must not depend on chance, the clock or the machine";
+    const help =
+      "restart all of them after a change. Each computes it for itself, so it must not depend on chance, the clock or the machine";
     refuse(connection, `${both}, but differ in ${different}; ${help}`);
   }
 

@@ -62,9 +62,9 @@ it("serves HTTP and a relay from a bundle and from riven start, and stops with e
 
   const relayPort = await freePort();
   const relay = node(["deploy/bundle.mjs", "relay", "--tls", "certs/Client/web", "--port", String(relayPort)]);
-  expect(String(await once(relay.stderr ?? relay, "data"))).toContain("for the ids web.1 to web.16");
+  expect(String(await once(relay.stderr ?? relay, "data"))).toContain("for the ids web~1 to web~16");
   const foreign = await ForeignClient.connect(relayPort);
-  await foreign.hello("web.2");
+  await foreign.hello("web~2");
   foreign.write({
     to: { role: "Counters", id: "counters" },
     handler: "increment",

@@ -154,8 +154,8 @@ describe("a partitioned, durable node", () => {
     await expect(cluster.connect(counter.Client, { id: "webmaster" })).rejects.toThrow(
       "does not permit the id Client/webmaster",
     );
-    await cluster.connect(counter.Client, { id: "web.1" });
-    await expect(cluster.connect(counter.Client, { id: "web.1" })).rejects.toThrow(
+    await cluster.connect(counter.Client, { id: "web~1" });
+    await expect(cluster.connect(counter.Client, { id: "web~1" })).rejects.toThrow(
       "is already connected with the same id",
     );
     expect(() => queryCluster({ ...cluster.operator, tls: join(root, "certs/Client/web") })).toThrow(
@@ -198,7 +198,9 @@ describe("a partitioned, durable node", () => {
       .spyOn(Intl.DateTimeFormat.prototype, "resolvedOptions")
       .mockReturnValue({ ...here, [setting]: `not ${here[setting]}` });
     await cluster.start(SECOND).finally(() => elsewhere.mockRestore());
-    await until(() => cluster.log.some((line) => line.includes("different time zones")));
+    await until(() =>
+      cluster.log.some((line) => line.includes(`differ in the ${setting === "locale" ? setting : "time zone"}`)),
+    );
   });
 
   it("adopts a new certificate authority without a restart", async () => {

@@ -210,10 +210,10 @@ describe("a handshake", () => {
       expect(log[0]).toMatch(/the routing, the handlers or the membership differ/);
   });
 
-  it("is limited to 64 connections at a time, without locking out a peer", async () => {
+  it("is limited to 512 connections at a time, without locking out a peer", async () => {
     const bank = await network.start(deployment, "Bank");
     const idle = [];
-    for (let n = 0; n < 100; n++) idle.push((await network.intruder(bank)).on("error", () => undefined));
+    for (let n = 0; n < 548; n++) idle.push((await network.intruder(bank)).on("error", () => undefined));
     await Promise.all(idle.slice(0, 36).map(closed));
     await network.start(deployment, "Customer");
     await network.join();

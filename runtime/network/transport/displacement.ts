@@ -1,0 +1,24 @@
+/** Chooses the incomplete handshake that makes room for a new one. */
+
+export interface Contender {
+  readonly host: string | undefined;
+  /** A peer is `answered` once it has sent a valid opening of TLS, which needs no certificate. */
+  readonly stage: "silent" | "answered" | "certified";
+}
+
+/**
+ * Returns the oldest handshake of the busiest host in the most crowded stage, so that a flood displaces only itself.
+ * Always choosing a silent one would let replayed openings displace every peer before its first byte.
+ *
+ * @param contenders Oldest first.
+ */
+export function chooseDisplaced<T extends Contender>(contenders: readonly T[]): T | undefined {
+  return largestGroup(largestGroup(contenders, "stage"), "host")[0];
+}
+
+function largestGroup<T extends Contender>(contenders: readonly T[], by: keyof Contender): readonly T[] {
+  const sizes = new Map<unknown, number>();
+  for (const one of contenders) sizes.set(one[by], (sizes.get(one[by]) ?? 0) + 1);
+  const most = Math.max(...sizes.values());
+  return contenders.filter((one) => sizes.get(one[by]) === most);
+}

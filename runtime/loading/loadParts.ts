@@ -4,6 +4,7 @@ import { sealedReplies } from "../kernel/system/coordinationLayout.ts";
 import type { DeployedRole, Deployment } from "../kernel/system/deployment.ts";
 import { mayCapture, walkReferences } from "../kernel/state/walkReferences.ts";
 import { kindOf } from "../kernel/wire/codec/plainData.ts";
+import { FENCE } from "../kernel/wire/reservedHandlers.ts";
 import { OnDemand } from "./onDemand.ts";
 
 export const PART_MODULES = {
@@ -23,7 +24,8 @@ export async function loadParts(deployment: Deployment, only?: string): Promise<
   const { uses = ["promises", "journals"] } = deployment;
   const continues = servers.some((role) => uses.includes("promises") || mayContinue(role));
   const stores = servers.some((role) => uses.includes("journals") || hasLog(role));
-  const coordinates = roles.some(holdsMessages) || sealedReplies(deployment.table) !== undefined;
+  const hasFences = deployment.handlers.includes(FENCE);
+  const coordinates = hasFences || roles.some(holdsMessages) || sealedReplies(deployment.table) !== undefined;
   return {
     ...(continues && { async: (await PART_MODULES.async.load()).asyncPart }),
     ...(stores && { durable: (await PART_MODULES.durable.load()).durablePart }),

@@ -7,6 +7,7 @@
  * rounds and vote in order, so inputs are decided in round order although many may be in flight.
  */
 import type { Description } from "../../kernel/wire/description.ts";
+import { Queue } from "./queue.ts";
 
 export interface Decided<Input> {
   readonly round: number;
@@ -22,7 +23,7 @@ interface Ballot<Input> {
 export class Coordinator<Input> {
   readonly #partitions: number;
   /** The undecided rounds, in order. */
-  readonly #open: Ballot<Input>[] = [];
+  readonly #open = new Queue<Ballot<Input>>();
   #last: number;
 
   /** @param decided The number of rounds that earlier incarnations decided. */
@@ -33,18 +34,20 @@ export class Coordinator<Input> {
 
   /** The number of inputs that wait for votes. */
   get inFlight(): number {
-    return this.#open.length;
+    return this.#open.size;
   }
 
   /** The number of inputs decided by all incarnations. */
   get decided(): number {
-    return this.#last - this.#open.length;
+    return this.#last - this.#open.size;
   }
 
   describe(describeInput: (input: Input) => Description): Description {
     return [
       this.#last,
-      this.#open.map(({ round, input, missing }) => [round, describeInput(input), [...missing].sort((a, b) => a - b)]),
+      this.#open
+        .toArray()
+        .map(({ round, input, missing }) => [round, describeInput(input), [...missing].sort((a, b) => a - b)]),
     ];
   }
 
@@ -67,15 +70,15 @@ export class Coordinator<Input> {
    */
   vote(round: number, partition: number): Decided<Input> | undefined {
     if (round <= this.decided) return undefined;
-    const [first] = this.#open;
-    const ballot = this.#open[round - (first?.round ?? round)];
+    const first = this.#open.at(0);
+    const ballot = this.#open.at(round - (first?.round ?? round));
     if (ballot === undefined)
       throw new Error(`Received a vote for round ${String(round)}, but there is no such round.`);
     ballot.missing.delete(partition);
     if (ballot.missing.size > 0) return undefined;
     if (ballot !== first)
       throw new Error(`Round ${String(round)} would be decided before round ${String(first?.round)}.`);
-    this.#open.shift();
+    this.#open.delete(ballot);
     return { round, input: ballot.input };
   }
 }

@@ -78,6 +78,10 @@ export class CoordinatorParticipant implements Participant {
     return this.#coordinator.decided;
   }
 
+  get begun(): number {
+    return this.decided + this.#coordinator.inFlight;
+  }
+
   get repeats(): readonly number[] {
     return this.#repeats;
   }

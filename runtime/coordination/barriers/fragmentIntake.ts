@@ -12,16 +12,14 @@ export interface FragmentIntakeOptions extends Pick<
   "instance" | "role" | "replies" | "onDrop" | "keep"
 > {
   readonly counters: Pick<ChannelCounters, "fragments" | "fragmentsDropped">;
-  readonly limit?: number;
 }
 
 export class FragmentIntake {
   readonly #options: FragmentIntakeOptions;
-  readonly #fragments: Fragments<Incoming>;
+  readonly #fragments = new Fragments<Incoming>();
 
   constructor(options: FragmentIntakeOptions) {
     this.#options = options;
-    this.#fragments = new Fragments(options.limit);
   }
 
   /** The fragments of incomplete messages. */
@@ -45,8 +43,12 @@ export class FragmentIntake {
       return undefined;
     }
     const { whole, dropped } = this.#fragments.add(keep?.(message) ?? message, fragment);
-    if (dropped !== undefined) this.#drop(dropped, "too many messages are incomplete");
+    if (dropped !== undefined) this.#drop(dropped, "they came too late");
     return whole === undefined ? undefined : this.#merge(message, whole, columns);
+  }
+
+  tick(): void {
+    for (const evicted of this.#fragments.tick()) this.#drop(evicted, "the others have not arrived");
   }
 
   describe(): Description {

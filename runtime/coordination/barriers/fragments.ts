@@ -2,8 +2,9 @@
 import type { Description } from "../../kernel/wire/description.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import type { Fragment } from "../../kernel/wire/fragment.ts";
+import { PATIENCE_SECONDS } from "./partitionGate.ts";
 
-/** The maximum number of incomplete messages per instance. Beyond it the oldest is dropped: an omission failure. */
+/** Beyond this many incomplete messages, those whose partition has failed are dropped: an omission failure. */
 const INCOMPLETE_LIMIT = 4_096;
 
 /** The fields that identify the message to which a fragment belongs. */
@@ -16,14 +17,15 @@ export interface FragmentHeader {
 export interface Collected<M> {
   /** All fragments of a message in partition order, if the added one completed it. */
   readonly whole?: readonly M[];
-  /** The fragments of an evicted message, or a late fragment of such a message. */
+  /** A late fragment of an evicted message. */
   readonly dropped?: readonly M[];
 }
 
 export class Fragments<M extends FragmentHeader> {
   readonly #limit: number;
   /** Fragments by message, oldest first, and then by partition. */
-  readonly #incomplete = new Map<string, Map<number, M>>();
+  readonly #incomplete = new Map<string, { readonly received: Map<number, M>; readonly since: number }>();
+  #seconds = 0;
   /** The most recently completed or evicted messages. A further fragment of one is a duplicate or is late. */
   readonly #done = new Map<string, "complete" | "evicted">();
 
@@ -33,7 +35,7 @@ export class Fragments<M extends FragmentHeader> {
 
   /** The fragments of incomplete messages, oldest message first. */
   get waiting(): readonly M[] {
-    return [...this.#incomplete.values()].flatMap((received) => [...received.values()]);
+    return [...this.#incomplete.values()].flatMap(({ received }) => [...received.values()]);
   }
 
   /** The number of incomplete messages. */
@@ -45,30 +47,37 @@ export class Fragments<M extends FragmentHeader> {
     const name = nameOf(message, fragment);
     const end = this.#done.get(name);
     if (end !== undefined) return end === "complete" ? {} : { dropped: [message] };
-    const received = this.#incomplete.get(name) ?? new Map<number, M>();
-    this.#incomplete.set(name, received);
+    const { received = new Map<number, M>(), since = this.#seconds } = this.#incomplete.get(name) ?? {};
+    this.#incomplete.set(name, { received, since });
     if (!received.has(fragment.partition)) received.set(fragment.partition, message);
     if (received.size === fragment.partitions) {
       this.#finish(name, "complete");
       return { whole: [...received].sort(([a], [b]) => a - b).map(([, one]) => one) };
     }
-    return this.#incomplete.size > this.#limit ? this.#dropOldest() : {};
+    return {};
   }
 
   /** Sorts the finished messages, because their order matters only when the oldest is forgotten. */
   describe(describeMessage: (message: M) => string): Description {
     return [
-      [...this.#incomplete.values()].map((received) => [...received.values()].map(describeMessage)),
+      [...this.#incomplete.values()].map(({ received }) => [...received.values()].map(describeMessage)),
       [...this.#done].map(([name, end]) => `${name} ${end}`).sort(),
     ];
   }
 
-  #dropOldest(): Collected<M> {
-    for (const [name, received] of this.#incomplete) {
+  /**
+   * Counts one second, and returns the fragments of each evicted message. A count alone would not do, because a healthy
+   * partition may answer 10,000 rounds before the next one answers the first.
+   */
+  tick(): readonly (readonly M[])[] {
+    const evicted: M[][] = [];
+    this.#seconds++;
+    for (const [name, { received, since }] of this.#incomplete) {
+      if (this.#incomplete.size <= this.#limit || this.#seconds - since < PATIENCE_SECONDS) break;
       this.#finish(name, "evicted");
-      return { dropped: [...received.values()] };
+      evicted.push([...received.values()]);
     }
-    return {};
+    return evicted;
   }
 
   #finish(name: string, end: "complete" | "evicted"): void {

@@ -17,7 +17,11 @@ import { PartitionGate, type Arrival } from "./partitionGate.ts";
 const nothing: Method = () => undefined;
 
 export class Inbox implements Participant {
-  readonly gate = new PartitionGate<Incoming>({ kindOf: (message) => this.#classify(message), stopped: true });
+  readonly gate = new PartitionGate<Incoming>({
+    kindOf: (message) => this.#classify(message),
+    stopped: true,
+    bytesOf: ({ payload }) => payload.length,
+  });
   readonly methods: ReadonlyMap<string, Method>;
   readonly own: readonly RuntimeState[];
   readonly startHandlers: readonly string[] = [];
@@ -88,8 +92,7 @@ export class Inbox implements Participant {
 
   /** The gate sees each forward in its sender's order, and before the forwards ahead of it have been handled. */
   #classify({ handler, stamp }: Incoming): Arrival {
-    if (stamp === undefined) return "message";
-    if (!this.#repeating.has(stamp.sender)) return "forward";
+    if (stamp === undefined || !this.#repeating.has(stamp.sender)) return "message";
     if (coordinationKind(handler) === "release") this.#repeating.delete(stamp.sender);
     return "order";
   }

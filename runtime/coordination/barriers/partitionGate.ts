@@ -8,12 +8,15 @@
  * A loan overlaps no other round, because it would lend entries that an earlier commit has yet to change. A partition
  * that has escalated a message admits only rounds until that of the message is over. Many messages with a new ballot
  * thus need one loan.
+ *
+ * The queue drops nothing. Its weight exerts back-pressure on clients, and never on the messages of a round.
  */
 
 import type { Description } from "../../kernel/wire/description.ts";
+import { Queue } from "./queue.ts";
 
-/** The maximum queue length. Beyond it the oldest ordinary message is dropped: an omission failure. */
-const STOPPED_LIMIT = 65_536;
+/** A process for which others have waited this long, without any progress, has failed. Only then do queues drop. */
+export const PATIENCE_SECONDS = 30;
 
 export type Arrival =
   /** A request to vote. */
@@ -22,8 +25,6 @@ export type Arrival =
   | "loan"
   /** A commit from the coordinator, or its release after a start. */
   | "order"
-  /** A forward, which is delivered at least once and must not be dropped here. */
-  | "forward"
   /** Any other message. */
   | "message";
 
@@ -33,17 +34,23 @@ export interface PartitionGateOptions<M> {
   readonly stopped: boolean;
   /** True if a message may escalate. Queued messages then leave one at a time. */
   readonly escalates?: boolean;
-  readonly limit?: number;
+  readonly bytesOf?: (message: M) => number;
+}
+
+interface Queued<M> {
+  readonly message: M;
+  readonly arrival: number;
 }
 
 export class PartitionGate<M> {
   readonly #kindOf: (message: M) => Arrival;
-  readonly #limit: number;
-  #queue: M[] = [];
+  /** The queued messages other than prepares. */
+  readonly #messages: Queue<Queued<M>>;
+  #arrivals = 0;
   /** The number of admitted prepares whose commits have not been applied. */
   #open = 0;
-  /** The prepares in the queue. An escalating partition looks for one after every message. */
-  readonly #rounds: M[] = [];
+  /** The queued prepares, which overtake the other messages while the partition escalates. */
+  readonly #rounds = new Queue<Queued<M>>();
   #released: boolean;
   /** True while the open round is a loan. */
   #isLending = false;
@@ -51,9 +58,9 @@ export class PartitionGate<M> {
   /** True from an escalation until the commit of its loan. */
   isEscalating = false;
 
-  constructor({ kindOf, stopped, escalates = false, limit = STOPPED_LIMIT }: PartitionGateOptions<M>) {
+  constructor({ kindOf, stopped, escalates = false, bytesOf }: PartitionGateOptions<M>) {
     this.#kindOf = kindOf;
-    this.#limit = limit;
+    this.#messages = new Queue(({ message }) => bytesOf?.(message) ?? 0);
     this.#escalates = escalates;
     this.#released = !stopped;
   }
@@ -70,29 +77,29 @@ export class PartitionGate<M> {
 
   /** The queued messages, in arrival order. */
   get queued(): readonly M[] {
-    return this.#queue;
+    const all = [...this.#messages.toArray(), ...this.#rounds.toArray()];
+    return all.sort((a, b) => a.arrival - b.arrival).map(({ message }) => message);
+  }
+
+  /** See {@link Queue.weight}. */
+  get weight(): number {
+    return this.#messages.weight + this.#rounds.size;
   }
 
   /**
-   * Admits a message for handling now, or queues it. `dropped` is the message that was evicted to make room, which is
-   * never a forward.
+   * Admits a message for handling now, or queues it.
    *
    * @param keep Copies a message so that it can be queued.
    */
-  admit(
-    message: M,
-    keep: (message: M) => M = (same) => same,
-  ): { readonly now: boolean; readonly dropped?: M | undefined } {
+  admit(message: M, keep: (message: M) => M = (same) => same): { readonly now: boolean } {
     const kind = this.#kindOf(message);
     if (kind === "order") return { now: true };
-    if (isRound(kind) ? this.#mayVote(kind) : this.#queue.length === 0 && !this.isStopped) {
+    if (isRound(kind) ? this.#mayVote(kind) : this.weight === 0 && !this.isStopped) {
       this.#enter(kind);
       return { now: true };
     }
-    const kept = keep(message);
-    this.#queue.push(kept);
-    if (isRound(kind)) this.#rounds.push(kept);
-    return { now: false, dropped: this.#queue.length > this.#limit ? this.#dropOldest() : undefined };
+    (isRound(kind) ? this.#rounds : this.#messages).push({ message: keep(message), arrival: this.#arrivals++ });
+    return { now: false };
   }
 
   /** Records that the commit of a round was handled. */
@@ -113,36 +120,40 @@ export class PartitionGate<M> {
 
   /** Dequeues the messages that may now be handled, up to and including the next prepare. */
   takeReady(): readonly M[] {
-    if (this.#open > 0 || !this.#released || this.#queue.length === 0) return [];
-    const ready = this.#dequeue();
-    if (ready.length > 0 && ready.at(-1) === this.#rounds[0]) this.#enter(this.#kindOf(this.#rounds.shift() as M));
+    const ready: M[] = [];
+    while (this.#open === 0 && this.#released && !(this.#escalates && ready.length > 0)) {
+      const next = this.#dequeue();
+      if (next === undefined) break;
+      ready.push(next.message);
+    }
     return ready;
   }
 
   describe(describeMessage: (message: M) => string): Description {
-    return [this.#queue.map(describeMessage), this.#open, this.#released, this.#isLending, this.isEscalating];
+    return [this.queued.map(describeMessage), this.#open, this.#released, this.#isLending, this.isEscalating];
   }
 
-  #dequeue(): readonly M[] {
-    if (this.#escalates && !this.isEscalating) return [this.#queue.shift() as M];
-    const next = this.#rounds.length === 0 ? -1 : this.#queue.indexOf(this.#rounds[0] as M);
-    if (this.isEscalating) return next < 0 ? [] : this.#queue.splice(next, 1);
-    return this.#queue.splice(0, next < 0 ? this.#queue.length : next + 1);
+  #dequeue(): Queued<M> | undefined {
+    const round = this.#rounds.at(0);
+    const other = this.isEscalating ? undefined : this.#messages.at(0);
+    if (other !== undefined && other.arrival < (round?.arrival ?? Infinity)) {
+      this.#messages.delete(other);
+      return other;
+    }
+    if (round === undefined) return undefined;
+    this.#rounds.delete(round);
+    this.#enter(this.#kindOf(round.message));
+    return round;
   }
 
   #mayVote(kind: Arrival): boolean {
     if (!this.#released || this.#isLending || (kind === "loan" && this.#open > 0)) return false;
-    return this.isEscalating ? this.#open === 0 && this.#rounds.length === 0 : this.#queue.length === 0;
+    return this.isEscalating ? this.#open === 0 && this.#rounds.size === 0 : this.weight === 0;
   }
 
   #enter(kind: Arrival): void {
     if (isRound(kind)) this.#open++;
     if (kind === "loan") this.#isLending = true;
-  }
-
-  #dropOldest(): M | undefined {
-    const oldest = this.#queue.findIndex((message) => this.#kindOf(message) === "message");
-    return oldest < 0 ? undefined : this.#queue.splice(oldest, 1)[0];
   }
 }
 

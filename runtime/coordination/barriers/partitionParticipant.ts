@@ -55,7 +55,12 @@ export class PartitionParticipant implements Participant {
     this.#partitions = partitions;
     this.#coordinator = destination;
     const isDurable = durable.length > 0;
-    this.gate = new PartitionGate({ kindOf: arrivalOf, stopped: isDurable, escalates: loans.size > 0 });
+    this.gate = new PartitionGate({
+      kindOf: arrivalOf,
+      stopped: isDurable,
+      escalates: loans.size > 0,
+      bytesOf: ({ payload }) => payload.length,
+    });
     this.own = isDurable ? [this.#ownRound] : [];
     this.methods = new Map<string, Method>([
       [coordinationHandler("prepare", name), (payload) => this.#vote((payload as { round: number }).round)],
@@ -234,10 +239,9 @@ function empty(instance: object, field: string): void {
   else for (const name of Object.keys(collection)) Reflect.deleteProperty(collection, name);
 }
 
-function arrivalOf({ handler, round, stamp }: Incoming): Arrival {
+function arrivalOf({ handler, round }: Incoming): Arrival {
   const kind = coordinationKind(handler);
   if (kind === "prepare") return "prepare";
   if (kind === "lend") return "loan";
-  if (kind !== undefined || round !== undefined) return "order";
-  return stamp === undefined ? "message" : "forward";
+  return kind !== undefined || round !== undefined ? "order" : "message";
 }

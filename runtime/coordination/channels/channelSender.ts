@@ -12,12 +12,6 @@ import { copyBound } from "./bound.ts";
 import { SendingStream, type Unacknowledged } from "./sendingStream.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 
-/**
- * Maximum unacknowledged forwards per instance. At the limit the instance sheds incoming messages, which is equivalent
- * to network loss. It cannot drop forwards, because each is a state change that the downstream component must make.
- */
-export const WINDOW_LIMIT = 65_536;
-
 /** The routing properties of a forward's handler. */
 export interface ForwardRoute {
   readonly channel: InternalChannel;
@@ -63,11 +57,6 @@ export class ChannelSender {
 
   get unacknowledged(): number {
     return this.#unacknowledged;
-  }
-
-  /** True if the window is full, so that the instance must accept no input that could cause more forwards. */
-  get isFull(): boolean {
-    return this.#unacknowledged >= WINDOW_LIMIT;
   }
 
   /**

@@ -2,13 +2,20 @@ import type { ChannelsOptions, CoordinationPart } from "../../kernel/parts/coord
 import type { CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
 import { CoordinatorParticipant } from "../barriers/coordinatorParticipant.ts";
 import { PartitionParticipant } from "../barriers/partitionParticipant.ts";
+import { createFences } from "../barriers/fences.ts";
 import { Inbox } from "../barriers/inbox.ts";
 import { Outbox } from "../barriers/outbox.ts";
 import { BroadcastReceiver } from "./broadcastReceiver.ts";
 import { HostChannels } from "./hostChannels.ts";
 import { createFront, createPrecomputed } from "../ahead/computeAhead.ts";
 
-export const coordinationPart: CoordinationPart = { createParticipant, openChannels, createFront, createPrecomputed };
+export const coordinationPart: CoordinationPart = {
+  createParticipant,
+  openChannels,
+  createFences,
+  createFront,
+  createPrecomputed,
+};
 
 function openChannels(options: ChannelsOptions, participant: Participant | undefined): HostChannels {
   return new HostChannels({

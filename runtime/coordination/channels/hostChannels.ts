@@ -2,7 +2,7 @@
 import type { ChannelsOptions, Channels, Overdue } from "../../kernel/parts/coordinationPart.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { FragmentIntake } from "../barriers/fragmentIntake.ts";
-import type { PartitionGate } from "../barriers/partitionGate.ts";
+import { PATIENCE_SECONDS, type PartitionGate } from "../barriers/partitionGate.ts";
 import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
 import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
@@ -14,6 +14,12 @@ import { ChannelSender } from "./channelSender.ts";
 import { Parking } from "./parking.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { Outbox } from "../barriers/outbox.ts";
+
+/**
+ * The backlog at which an instance that waits for a failed sibling sheds its input, which is equivalent to network
+ * loss. It cannot drop forwards, because each is a state change that the downstream component must make.
+ */
+export const BACKLOG_LIMIT = 65_536;
 
 interface HostChannelsOptions extends ChannelsOptions {
   /** Queues messages during a barrier. Present on partitions that have a coordinator. */
@@ -31,6 +37,9 @@ export class HostChannels implements Channels {
   readonly #parking = new Parking<Incoming>();
   readonly #intake: FragmentIntake;
   #woken: Incoming[] = [];
+  /** The time for which the gate, and the slowest stream, have made no progress. */
+  #frozenSeconds = 0;
+  #overdueSeconds = 0;
 
   constructor(options: HostChannelsOptions) {
     const { instance, emit, onAcknowledged, onDrop, keep } = options;
@@ -55,8 +64,12 @@ export class HostChannels implements Channels {
     return this.#sender.unacknowledged;
   }
 
+  get backlog(): number {
+    return this.#sender.unacknowledged + (this.#options.gate?.weight ?? 0);
+  }
+
   get isFull(): boolean {
-    return this.#sender.isFull;
+    return Math.max(this.#frozenSeconds, this.#overdueSeconds) >= PATIENCE_SECONDS && this.backlog >= BACKLOG_LIMIT;
   }
 
   get stashed(): number {
@@ -76,7 +89,7 @@ export class HostChannels implements Channels {
   }
 
   accept(message: Incoming): readonly Incoming[] {
-    if (this.#sender.isFull && !isCoordination(message)) return this.#shed(message);
+    if (this.isFull && !isCoordination(message)) return this.#shed(message);
     if (isStamped(message)) return this.#receiver.accept(message).filter((forward) => this.#passesGate(forward));
     const whole = this.#intake.accept(message);
     return whole !== undefined && this.#passesGate(whole) && this.#hasEntryOrPark(whole) ? [whole] : [];
@@ -84,16 +97,10 @@ export class HostChannels implements Channels {
 
   /** Tests whether a message may pass the barrier gate now, and queues it otherwise. */
   #passesGate(message: Incoming): boolean {
-    const { instance, gate, counters, keep, onDrop } = this.#options;
+    const { gate, counters, keep } = this.#options;
     if (gate === undefined) return true;
-    const { now, dropped } = gate.admit(message, keep);
+    const { now } = gate.admit(message, keep);
     if (!now) counters.stopped++;
-    if (dropped !== undefined) {
-      counters.stoppedDropped++;
-      onDrop(
-        `${printInstance(instance)}: dropped message ${dropped.handler}, because too many messages are queued at a barrier.`,
-      );
-    }
     return now;
   }
 
@@ -123,7 +130,7 @@ export class HostChannels implements Channels {
     const { instance, counters, onDrop } = this.#options;
     counters.shed++;
     onDrop(
-      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.#sender.unacknowledged)} forwards are unacknowledged.`,
+      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.backlog)} messages wait for a sibling that makes no progress.`,
     );
     return [];
   }
@@ -131,8 +138,9 @@ export class HostChannels implements Channels {
   takeWoken(): readonly Incoming[] {
     const { gate } = this.#options;
     const woken = this.#woken;
+    this.#frozenSeconds = 0;
     if (woken.length > 0) this.#woken = [];
-    if (gate === undefined || (woken.length === 0 && gate.queued.length === 0)) return woken;
+    if (gate === undefined || (woken.length === 0 && gate.weight === 0)) return woken;
     const passing = woken.filter((message) => this.#passesGate(message));
     if (passing.length > 0) return passing;
     for (let ready = gate.takeReady(); ready.length > 0; ready = gate.takeReady()) {
@@ -155,7 +163,11 @@ export class HostChannels implements Channels {
   }
 
   takeOverdue(): readonly Overdue[] {
-    return this.#sender.takeOverdue();
+    const overdue = this.#sender.takeOverdue();
+    this.#overdueSeconds = Math.max(0, ...overdue.map(({ times }) => times));
+    if (this.#options.gate?.isStopped === true) this.#frozenSeconds++;
+    this.#intake.tick();
+    return overdue;
   }
 
   stamp(

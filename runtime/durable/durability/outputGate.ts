@@ -27,7 +27,7 @@ export class OutputGate {
    */
   #held: Held[] = [];
   #released = 0;
-  /** The number of held messages, by destination instance. */
+  /** The number of held messages, by {@link pathOf}. */
   readonly #destinations: (number | undefined)[] = [];
   #durable = 0;
   #callbacks: Callback[] = [];
@@ -113,12 +113,21 @@ export class OutputGate {
   }
 
   #followsHeld(messages: readonly Outgoing[]): boolean {
-    return this.depth > 0 && messages.some(({ destination }) => (this.#destinations[destination.number] ?? 0) > 0);
+    return this.depth > 0 && messages.some((one) => (this.#destinations[pathOf(one)] ?? 0) > 0);
   }
 
   #count(messages: readonly Outgoing[], by: 1 | -1): void {
-    for (const { destination } of messages) {
-      this.#destinations[destination.number] = (this.#destinations[destination.number] ?? 0) + by;
+    for (const message of messages) {
+      const path = pathOf(message);
+      this.#destinations[path] = (this.#destinations[path] ?? 0) + by;
     }
   }
+}
+
+/**
+ * Numbers the destinations whose messages keep one order: odd for a node, and even for an instance. A `put` to a
+ * partition must not overtake a held `clear` to its coordinator.
+ */
+function pathOf({ destination: { isFenced, node, number }, stamp }: Outgoing): number {
+  return isFenced === true && stamp === undefined ? 2 * node.number + 1 : 2 * number;
 }

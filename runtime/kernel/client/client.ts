@@ -375,9 +375,7 @@ export class ApplicationClient<C> implements Client<C> {
   }
 
   #send(message: Outgoing): void {
-    const { runtime } = this.#carrier;
-    runtime.transport.send([message]);
-    runtime.wake();
+    this.#carrier.runtime.send(this.#self, [message]);
   }
 
   #admit(call: PendingCall): void {
@@ -399,7 +397,7 @@ export class ApplicationClient<C> implements Client<C> {
   #settle(call: PendingCall, outcome: Outcome): void {
     if (!this.#pending.delete(call.id)) return;
     this.#deadlines.clear(DEADLINE, call.id);
-    if (call.awaitsCredit) this.#carrier.withdraw(call);
+    if (call.awaitsCredit && !this.#carrier.withdraw(call)) this.#carrier.runtime.fences?.withdraw(call);
     call.settle(outcome);
   }
 

@@ -135,7 +135,6 @@ export function createCounters(): HostCounters {
     parkedDropped: 0,
     shed: 0,
     stopped: 0,
-    stoppedDropped: 0,
     fragments: 0,
     fragmentsDropped: 0,
   };

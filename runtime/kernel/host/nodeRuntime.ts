@@ -1,11 +1,12 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
 import type { PortCalls } from "../parts/asyncPart.ts";
+import type { Fences } from "../parts/coordinationPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
 import { describeError } from "../system/errors.ts";
 import type { InputSource } from "../scope/inputs.ts";
 import { LANGUAGE_ERRORS } from "./thrownErrors.ts";
-import { describeHandler } from "../wire/reservedHandlers.ts";
+import { describeHandler, FENCE } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -17,7 +18,7 @@ import { findArrivalProblem } from "./validateArrival.ts";
 import { createCounters } from "./hostOptions.ts";
 import { FragmentSpans } from "./fragmentSpans.ts";
 import { Mailbox } from "./mailbox.ts";
-import type { Incoming } from "../wire/message.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
 
 export interface NodeRuntimeOptions {
@@ -49,6 +50,7 @@ export interface NodeRuntimeOptions {
 export class NodeRuntime implements Backlog {
   readonly transport: Transport;
   readonly hosts: readonly ComponentHost[];
+  readonly fences: Fences | undefined;
   readonly #byNumber: (ComponentHost | undefined)[] = [];
   readonly #mailbox: Mailbox;
   readonly #channels: ProcessChannels;
@@ -93,6 +95,7 @@ export class NodeRuntime implements Backlog {
       () => {
         this.#retryDeferred();
         this.#channels.acknowledge();
+        this.fences?.flush();
         this.transport.flush(this);
       },
     );
@@ -104,6 +107,8 @@ export class NodeRuntime implements Backlog {
     // A recording contains the replies of ports.
     this.#ports = options.replayed === undefined ? this.#openPorts() : undefined;
     this.transport = options.transport((delivery) => this.#mailbox.push(delivery), this.#channels);
+    // The peers of a replay only repeat their recorded messages, and would return no fence.
+    this.fences = options.replayed === undefined ? this.#createFences() : undefined;
     this.hosts = options.instances.map((instance) => this.#createHost(instance));
     for (const host of this.hosts) {
       this.#byNumber[host.instance.number] = host;
@@ -153,6 +158,8 @@ export class NodeRuntime implements Backlog {
    * run stops. Rounds still incomplete after {@link SETTLE_MILLISECONDS} are completed at the next start.
    */
   async settle(): Promise<void> {
+    const end = performance.now() + SETTLE_MILLISECONDS;
+    while ((this.fences?.held ?? 0) > 0 && performance.now() < end) await elapse(1);
     const settled = this.hosts.flatMap(({ coordination }) =>
       coordination === undefined ? [] : new Promise<void>((resolve) => coordination.settle(resolve)),
     );
@@ -167,8 +174,16 @@ export class NodeRuntime implements Backlog {
     for (const timer of this.#timers) clearInterval(timer);
     for (const clock of this.#clocks.values()) clock.stop();
     this.#channels.stop();
+    this.fences?.stop();
     this.#mailbox.close();
     await Promise.all([this.transport.close(), this.#ports?.close(), ...this.#logs.map((log) => log.close())]);
+  }
+
+  /** Sends the messages of a local instance, in their order. */
+  send(sender: DeployedInstance, messages: readonly Outgoing[]): void {
+    const { fences } = this;
+    this.transport.send(fences === undefined ? messages : messages.filter((one) => fences.pass(sender, one)));
+    this.#mailbox.wake();
   }
 
   /** Schedules a turn, which ends by flushing the transport. */
@@ -202,8 +217,8 @@ export class NodeRuntime implements Backlog {
 
   /** See {@link Backlog.held}. */
   get held(): number {
-    let held = 0;
-    for (const host of this.hosts) held += host.held + (host.channels?.unacknowledged ?? 0);
+    let held = this.fences?.held ?? 0;
+    for (const host of this.hosts) held += host.held + (host.channels?.backlog ?? 0);
     return held;
   }
 
@@ -236,8 +251,7 @@ export class NodeRuntime implements Backlog {
       },
       emit: (messages, activation) => {
         const tagged = this.#spans.tag(host, activation, messages);
-        this.transport.send(this.#ports?.take(instance, tagged) ?? tagged);
-        this.#mailbox.wake();
+        this.send(instance, this.#ports?.take(instance, tagged) ?? tagged);
       },
       onFailure: (failure) => {
         this.#countsOf(failure.handler).failures++;
@@ -259,6 +273,21 @@ export class NodeRuntime implements Backlog {
     });
     this.#clocks.set(host, clock);
     return host;
+  }
+
+  #createFences(): Fences | undefined {
+    const { parts, deployment, log } = this.#options;
+    const onDrop = (sender: DeployedInstance, reason: string): void => {
+      (this.#byNumber[sender.number] as ComponentHost).counters.shed++;
+      this.#logProblem(`${printInstance(sender)}: ${reason}`);
+    };
+    return parts.coordination?.createFences({
+      deployment,
+      transport: this.transport,
+      wake: () => this.wake(),
+      log,
+      onDrop,
+    });
   }
 
   #openPorts(): PortCalls | undefined {
@@ -285,14 +314,18 @@ export class NodeRuntime implements Backlog {
   #handle(delivery: Delivery): void {
     const host = this.#byNumber[delivery.to];
     if (host === undefined) throw new Error(`Instance ${String(delivery.to)} is not hosted by this process.`);
+    if (this.fences?.receive(delivery) === true) return;
     const { from, stamp } = delivery;
     if (delivery.ask !== undefined && this.onAsk !== undefined)
       return (host.channels?.accept(delivery) ?? [delivery]).forEach(this.onAsk);
     const isUntrusted = stamp === undefined && this.#externalRoles.has(from.role) && !this.#localNodes.has(from);
     if (isUntrusted && this.#rejects(host, delivery)) return;
     if (host.channels === undefined) this.#deliverTo(host, delivery);
-    else if (stamp !== undefined || !this.#defers(host, delivery))
-      for (const message of host.channels.accept(delivery)) this.#deliver(host, message);
+    else if (stamp !== undefined || !this.#defers(host, delivery)) this.#accept(host, delivery);
+  }
+
+  #accept(host: ComponentHost, delivery: Delivery): void {
+    for (const message of host.channels?.accept(delivery) ?? []) this.#deliver(host, message);
   }
 
   /** A round that begins while a partition is down would freeze all the others until that partition returns. */
@@ -301,9 +334,9 @@ export class NodeRuntime implements Backlog {
   }
 
   #defers(host: ComponentHost, delivery: Delivery): boolean {
-    if (!this.#lacksVoter(host)) return false;
+    if (!this.#lacksVoter(host) && !this.#deferred.has(host)) return false;
+    if (delivery.handler === FENCE) return this.#deferred.has(host); // its sender repeats it
     const waiting = this.#deferred.get(host) ?? [];
-    if (waiting.length >= MAX_DEFERRED) return false;
     waiting.push(detach(delivery));
     this.#deferred.set(host, waiting);
     return true;
@@ -311,9 +344,9 @@ export class NodeRuntime implements Backlog {
 
   #retryDeferred(): void {
     for (const [host, waiting] of this.#deferred) {
-      if (this.#lacksVoter(host)) continue;
+      if (this.#lacksVoter(host) && waiting.length <= MAX_DEFERRED) continue;
       this.#deferred.delete(host);
-      for (const delivery of waiting) this.#mailbox.push(delivery);
+      for (const delivery of waiting) this.#accept(host, delivery);
     }
   }
 
@@ -328,6 +361,7 @@ export class NodeRuntime implements Backlog {
   }
 
   #deliverTo(host: ComponentHost, message: Incoming): void {
+    if (message.handler === FENCE) return this.fences?.answer(host.instance, host.coordination, message);
     this.#countsOf(message.handler).activations++;
     const result =
       message.trace === undefined ? host.deliver(message) : this.#spans.deliver(host, message, message.trace);
@@ -343,7 +377,7 @@ export class NodeRuntime implements Backlog {
       this.#noteFreeze(host);
       if (host.coordination?.isStopped === false) this.#resume(host);
       const woken = host.channels?.takeWoken();
-      if (woken !== undefined && woken.length > 0) (waiting ??= []).push(...woken.toReversed());
+      if (woken !== undefined && woken.length > 0) for (const one of woken.toReversed()) (waiting ??= []).push(one);
     }
   }
 
@@ -378,11 +412,11 @@ export class NodeRuntime implements Backlog {
 }
 
 const MAX_LOGGED_PROBLEMS = 20;
-/** A further message begins its round, so that back-pressure reaches its sender. */
+/** More messages than this begin their rounds, so that back-pressure reaches their senders. */
 const MAX_DEFERRED = 4096;
 /** The longest that shutdown waits for barrier rounds. */
 const SETTLE_MILLISECONDS = 1_000;
-/** The delay of a timer that expires while the send window is full. The model allows timers to be late. */
+/** The delay of a timer that expires while its instance sheds messages. The model allows timers to be late. */
 const TIMER_RETRY_MILLISECONDS = 1_000;
 
 /** Throws `error` as an uncaught exception. */

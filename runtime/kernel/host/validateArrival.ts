@@ -6,7 +6,7 @@ import { roleSchemaOf } from "../schema/inputRules.ts";
 import type { Incoming } from "../wire/message.ts";
 import { discriminantOf } from "../routing/variants.ts";
 import { offerDecoded } from "../wire/codec/payloadDecoder.ts";
-import { resumptionOf } from "../wire/reservedHandlers.ts";
+import { FENCE, resumptionOf } from "../wire/reservedHandlers.ts";
 
 /**
  * Repeats the sender's checks on a message from an external role in another process. The routing is checked too: a key
@@ -22,6 +22,7 @@ export function findArrivalProblem(
   const role = roles.get(instance.role);
   const handler = role?.handlers.get(name);
   if (resumptionOf(name)?.kind === "reply") return undefined; // the request that waits for it validates it
+  if (name === FENCE) return undefined;
   // A timer may have the name of another role's message.
   if (handler === undefined) return roleSchemaOf(schema, instance.role) && "the role has no such message handler";
   // The transport admits forwards, which carry the original sender, only from the node's own components.

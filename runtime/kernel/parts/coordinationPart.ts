@@ -1,12 +1,13 @@
 /** The interface to the optional part that implements stateful channels, parking, sealing, barriers and fronts. */
 import type { InternalChannel } from "../routing/routingTable.ts";
 import type { SealedColumns } from "../system/coordinationLayout.ts";
-import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
+import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
 import type { Description, Rank } from "../wire/description.ts";
 import type { Incoming, Outgoing, Emit } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
-import type { CoordinationContext, Participant } from "./participant.ts";
+import type { Delivery, Log, Transport } from "../wire/transport.ts";
+import type { CoordinationContext, HostCoordination, Participant } from "./participant.ts";
 import type { CallPure } from "../../../decorators/ambient.ts";
 
 export interface CoordinationPart {
@@ -17,8 +18,36 @@ export interface CoordinationPart {
    */
   createParticipant(context: CoordinationContext, component: number): Participant | undefined;
   openChannels(options: ChannelsOptions, participant: Participant | undefined): Channels;
+  /** Returns undefined if the system has no coordinator. */
+  createFences(options: FencesOptions): Fences | undefined;
   createFront(role: DeployedRole): Front;
   createPrecomputed(role: DeployedRole, counters: AheadCounters): Precomputed;
+}
+
+/** Keeps the order of the messages that the instances of one process send to a node with a coordinator. */
+export interface Fences {
+  /** The number of messages that wait for a receiver which makes progress. Large ones count as several. */
+  readonly held: number;
+  /** Returns true if a message may leave now. Otherwise a later {@link flush} sends it. */
+  pass(sender: DeployedInstance, message: Outgoing): boolean;
+  /** Removes a message that still waits. Returns false if it does not. */
+  withdraw(message: Outgoing): boolean;
+  /** Must see every arrival. Returns true for a returning fence, which no host handles. */
+  receive(delivery: Delivery): boolean;
+  /** Takes a fence in place of its delivery to a host. */
+  answer(receiver: DeployedInstance, coordination: HostCoordination | undefined, fence: Incoming): void;
+  /** Must be called at the end of every turn, before the transport flushes. */
+  flush(): void;
+  stop(): void;
+}
+
+export interface FencesOptions {
+  readonly deployment: Deployment;
+  readonly transport: Pick<Transport, "send" | "isDisconnected">;
+  /** Schedules a turn. */
+  readonly wake: () => void;
+  readonly log: Log;
+  readonly onDrop: (sender: DeployedInstance, reason: string) => void;
 }
 
 /** Records the pure calls of the component that computes ahead. */
@@ -46,7 +75,9 @@ export interface Channels {
   /** The number of messages held until forwards are applied. */
   readonly held: number;
   readonly unacknowledged: number;
-  /** True if the send window is full. The instance then sheds messages, and its timers should not fire. */
+  /** The unacknowledged forwards, and the messages queued at a barrier, of which large ones count as several. */
+  readonly backlog: number;
+  /** True if a large backlog waits for a failed sibling. The instance then sheds messages, and fires no timers. */
   readonly isFull: boolean;
   /** The number of forwards that wait for an earlier one. */
   readonly stashed: number;
@@ -78,7 +109,7 @@ export interface Channels {
   acknowledge(acknowledgement: Acknowledgement): void;
   /** Returns the sent but unacknowledged forwards. */
   inFlight(): readonly Outgoing[];
-  /** Returns the streams that made no progress since the last call. */
+  /** Returns the streams that made no progress since the last call. Call it once per second. */
   takeOverdue(): readonly Overdue[];
   /** Stamps a message of the running activation if it uses a channel. Returns undefined if it is suppressed. */
   stamp(
@@ -116,12 +147,10 @@ export interface ChannelCounters {
   parked: number;
   /** Parked messages dropped on overflow. */
   parkedDropped: number;
-  /** Messages dropped on arrival because too many forwards were unacknowledged. */
+  /** Messages dropped because too many others waited for a failed process. */
   shed: number;
   /** Messages queued while their partition was stopped at a barrier. */
   stopped: number;
-  /** Messages dropped from that queue on overflow. */
-  stoppedDropped: number;
 }
 
 export interface ChannelsOptions {

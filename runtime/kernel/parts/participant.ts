@@ -104,6 +104,8 @@ export interface HostCoordination {
    * decided the round of that number, and has logged the decision if the component is durable.
    */
   readonly decided: number;
+  /** The number of rounds that a coordinator has begun, including the decided ones. */
+  readonly begun?: number;
 }
 
 export interface Participant extends HostCoordination {

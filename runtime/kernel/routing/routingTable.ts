@@ -212,6 +212,8 @@ export interface ComponentRoute {
   readonly ordered?: readonly string[];
   /** Weakens the specification: between activations, the original may permute the partitioned Maps and Sets. */
   readonly order?: "any";
+  /** The protocol tolerates reordering, so senders place no fences around the messages that may escalate. */
+  readonly network?: "unordered";
   /** The fields whose `state` is `whole`, but which only loans use. The first partition stores them. */
   readonly lent?: readonly string[];
   /**

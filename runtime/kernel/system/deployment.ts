@@ -47,7 +47,7 @@ import {
 } from "./system.ts";
 import { findMismatch } from "../schema/findMismatch.ts";
 import { printMismatch } from "../schema/printMismatch.ts";
-import { replyHandler } from "../wire/reservedHandlers.ts";
+import { FENCE, FENCE_PASSED, replyHandler } from "../wire/reservedHandlers.ts";
 
 export interface DeploymentOptions {
   /** Without it, the system runs as written. */
@@ -256,8 +256,9 @@ export function receives({ handlers }: DeployedRole, message: string): boolean {
   return [...handlers.values()].some((handler) => handler.message === message);
 }
 
-function namesOnTheWire({ handlers }: DeployedRole): readonly string[] {
-  return [...handlers.values()].flatMap(({ name, ask, wait }) => [name, (ask ?? wait)?.reply ?? name]);
+function namesOnTheWire({ handlers, components }: DeployedRole): readonly string[] {
+  const names = [...handlers.values()].flatMap(({ name, ask, wait }) => [name, (ask ?? wait)?.reply ?? name]);
+  return components.some(({ coordinator }) => coordinator !== undefined) ? [...names, FENCE, FENCE_PASSED] : names;
 }
 
 /** Lists the external instances that issue operations. */
@@ -611,7 +612,7 @@ function deployInstances(
   components: readonly DeployedComponent[],
   numbering: Numbering,
 ): readonly (readonly DeployedInstance[])[] {
-  return components.map(({ name, partitions }) =>
+  return components.map(({ name, partitions, coordinator, coordinates }) =>
     Array.from({ length: partitions }, (_, partition) =>
       register(numbering.instances, (number) => ({
         role: node.role,
@@ -620,6 +621,7 @@ function deployInstances(
         partition,
         number,
         node,
+        ...((coordinator ?? coordinates) !== undefined && { isFenced: true }),
       })),
     ),
   );

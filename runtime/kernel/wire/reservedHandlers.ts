@@ -19,6 +19,10 @@ import { ALL_INITIAL_TIMERS } from "../../../decorators/schema.ts";
  */
 export type CoordinationKind = "prepare" | "vote" | "clock" | "release" | "lend" | "widen" | "commit" | "escalate";
 
+/** A sender's question whether its earlier messages were handled, and the answer. Both queue like ordinary messages. */
+export const FENCE = "(fence)";
+export const FENCE_PASSED = "(fence passed)";
+
 const PREFIX = "#";
 
 /** @param component The partitioned component, not its coordinator. */

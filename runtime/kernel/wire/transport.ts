@@ -43,7 +43,7 @@ export interface ChannelEvents {
 export interface Backlog {
   /** The number of queued messages. */
   readonly depth: number;
-  /** The number of activations whose output waits for a sync, and of forwards that wait for an acknowledgement. */
+  /** The number of activations that wait for a sync, and of messages that wait for a sibling or at a fence. */
   readonly held: number;
 }
 

@@ -103,6 +103,8 @@ const REDIAL_MILLISECONDS = { least: 20, most: 1000 } as const;
 const CLIENT_TICKS = 120;
 /** The interval at which an overloaded process that has become idle checks whether the overload has ended. */
 const RECHECK_MILLISECONDS = 5;
+/** Fewer messages at fences are routine, and a relay that paused for them would add latency. */
+const MAX_FENCED = 4096;
 
 export class TcpTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
@@ -167,9 +169,9 @@ export class TcpTransport implements Transport {
     return this.#links;
   }
 
-  /** True while messages of local clients wait for credit from a process that makes progress. */
+  /** True while messages of local clients wait for credit from a process that makes progress, or many at fences. */
   get awaitsCredit(): boolean {
-    return [...this.#links].some((link) => link.awaitsCredit && link.makesProgress);
+    return this.#held > MAX_FENCED || [...this.#links].some((link) => link.awaitsCredit && link.makesProgress);
   }
 
   isDisconnected(instance: DeployedInstance): boolean {

@@ -7,6 +7,7 @@ import { Fragments, type FragmentHeader } from "../../../../runtime/coordination
 import { mergePayloads } from "../../../../runtime/coordination/barriers/mergePayloads.ts";
 import type { Incoming } from "../../../../runtime/kernel/wire/message.ts";
 import type { SealedColumn } from "../../../../runtime/kernel/routing/routingTable.ts";
+import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 import { Cluster } from "./cluster.ts";
 
 const by = "open";
@@ -75,10 +76,12 @@ describe("fragments", () => {
     expect(fragments.waiting).toEqual([first, second]);
   });
 
-  it("are dropped, oldest message first, when too many messages are incomplete", () => {
+  it("are dropped, oldest message first, when too many messages stay incomplete for long", () => {
     const fragments = new Fragments<FragmentHeader>(2);
     const pieces = [1, 2, 3].map((round) => fragmentOf(round, 0, 2));
-    expect(pieces.map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}, { dropped: [pieces[0]] }]);
+    expect(pieces.map((one) => fragments.add(one, one.fragment))).toEqual([{}, {}, {}]);
+    for (let second = 1; second < PATIENCE_SECONDS; second++) expect(fragments.tick()).toEqual([]);
+    expect(fragments.tick()).toEqual([[pieces[0]]]);
     const late = fragmentOf(1, 1, 2);
     expect(fragments.add(late, late.fragment)).toEqual({ dropped: [late] }); // reported so that it is counted
     expect(fragments.waiting).toEqual([pieces[1], pieces[2]]);

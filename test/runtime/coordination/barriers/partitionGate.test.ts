@@ -5,13 +5,13 @@ interface Message {
   readonly n: number;
 }
 
-const [prepare, order, message, forward] = (["prepare", "order", "message", "forward"] as const).map(
-  (kind) =>
-    (n: number): Message => ({ kind, n }),
-) as [(n: number) => Message, (n: number) => Message, (n: number) => Message, (n: number) => Message];
+const [prepare, order, message] = (["prepare", "order", "message"] as const).map((kind) => (n: number): Message => ({
+  kind,
+  n,
+})) as [(n: number) => Message, (n: number) => Message, (n: number) => Message];
 
-function gate(stopped = false, limit?: number): PartitionGate<Message> {
-  return new PartitionGate<Message>({ kindOf: ({ kind }) => kind, stopped, ...(limit !== undefined && { limit }) });
+function gate(stopped = false): PartitionGate<Message> {
+  return new PartitionGate<Message>({ kindOf: ({ kind }) => kind, stopped, bytesOf: ({ n }) => n });
 }
 
 describe("a partition", () => {
@@ -20,11 +20,11 @@ describe("a partition", () => {
     expect(one.admit(message(1))).toEqual({ now: true });
     expect(one.admit(prepare(1))).toEqual({ now: true });
     expect(one.isStopped).toBe(true);
-    expect([message(2), forward(3)].map((arrived) => one.admit(arrived).now)).toEqual([false, false]);
+    expect([message(2), message(3)].map((arrived) => one.admit(arrived).now)).toEqual([false, false]);
     expect(one.takeReady()).toEqual([]);
     expect(one.admit(order(1))).toEqual({ now: true });
     one.applied();
-    expect(one.takeReady()).toEqual([message(2), forward(3)]);
+    expect(one.takeReady()).toEqual([message(2), message(3)]);
     expect(one.isStopped).toBe(false);
   });
 
@@ -53,11 +53,11 @@ describe("a partition", () => {
     expect(one.isStopped).toBe(true);
   });
 
-  it("drops the oldest message when too many wait, and never a forward", () => {
-    const one = gate(true, 2);
-    expect(
-      [forward(1), message(2), message(3), forward(4), forward(5)].map((arrived) => one.admit(arrived).dropped?.n),
-    ).toEqual([undefined, undefined, 2, 3, undefined]);
-    expect(one.queued).toEqual([forward(1), forward(4), forward(5)]);
+  it("counts a large message as several for back-pressure", () => {
+    const one = gate(true);
+    for (const bytes of [1, 10 * 4096]) one.admit(message(bytes));
+    expect(one.weight).toBe(12);
+    one.release();
+    expect([one.takeReady().length, one.weight]).toEqual([2, 0]);
   });
 });

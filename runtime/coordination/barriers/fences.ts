@@ -1,0 +1,202 @@
+/**
+ * Keeps each sender's order across the barrier. A replicated message takes a longer path than a keyed one, so
+ * `clear(); put()` would lose the entry. The sender therefore holds a message back (lane.ts), and sends a *fence* after
+ * the earlier ones. A link's acknowledgement would not do, because it also covers messages that a partition has queued.
+ *
+ * - A partition returns a fence when it has passed the gate, so the earlier messages have run, with their loans.
+ * - A coordinator returns it when the earlier rounds are decided. Every partition is then frozen, or has applied them.
+ *
+ * A fence is repeated until it returns, so after an omission or a restart it confirms whatever has survived. Only rounds
+ * delay a fence, and their messages wait for none, so there is no deadlock. Waiting is network delay to every proof.
+ */
+import { randomUUID } from "node:crypto";
+import type { Fences, FencesOptions } from "../../kernel/parts/coordinationPart.ts";
+import type { HostCoordination } from "../../kernel/parts/participant.ts";
+import type { Deployment } from "../../kernel/system/deployment.ts";
+import { targetOf } from "../../kernel/system/references.ts";
+import { printInstance, printLogical, type DeployedInstance } from "../../kernel/wire/address.ts";
+import type { Incoming, Outgoing } from "../../kernel/wire/message.ts";
+import { FENCE, FENCE_PASSED, resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
+import type { Delivery } from "../../kernel/wire/transport.ts";
+import { Lane, type Group } from "./lane.ts";
+import { PATIENCE_SECONDS } from "./partitionGate.ts";
+
+const REPEAT_SECONDS = 0.5;
+/** As on a link, a receiver without progress exerts no back-pressure: a stopped acceptor must not stop Paxos. */
+const STALLED_SECONDS = 1;
+const LOGGED_SECONDS = 5;
+/** Beyond this much, further messages to a node that has failed are omitted. */
+const MAX_WAITING_BYTES = 64 * 1024 * 1024;
+const MAX_ID_BYTES = 64;
+
+export function createFences(options: FencesOptions): Fences | undefined {
+  const groups = groupsOf(options.deployment);
+  return groups.length === 0 ? undefined : new ProcessFences(options, groups);
+}
+
+class ProcessFences implements Fences {
+  readonly #options: FencesOptions;
+  /** By the instance number of each member. */
+  readonly #groups: (Group | undefined)[] = [];
+  /** By the instance number of the sender. */
+  readonly #lanes = new Map<number, Map<Group, Lane>>();
+  readonly #blocked = new Set<Lane>();
+  #returning: { readonly isDue: () => boolean; readonly message: Outgoing }[] = [];
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: FencesOptions, groups: readonly Group[]) {
+    this.#options = options;
+    for (const group of groups) for (const { number } of group.members) this.#groups[number] = group;
+  }
+
+  get held(): number {
+    let held = this.#returning.length;
+    for (const { waiting, stalledSeconds } of this.#blocked)
+      if (stalledSeconds <= STALLED_SECONDS) held += waiting.weight;
+    return held;
+  }
+
+  pass(sender: DeployedInstance, message: Outgoing): boolean {
+    const group = this.#groups[message.destination.number];
+    if (group === undefined || message.stamp !== undefined) return true;
+    const lane = this.#laneOf(sender, group);
+    if (lane.waiting.size === 0 && this.#tryToLeave(lane, message)) return true;
+    if (lane.waiting.bytes >= MAX_WAITING_BYTES && this.#hasFailed(lane))
+      this.#options.onDrop(sender, `dropped message ${message.handler}, because ${describeStall(lane)}.`);
+    else lane.waiting.push(message);
+    this.#blocked.add(lane);
+    this.#timer ??= setInterval(() => this.#tick(), REPEAT_SECONDS * 1000).unref();
+    return false;
+  }
+
+  withdraw(message: Outgoing): boolean {
+    this.#options.wake();
+    return [...this.#blocked].some(({ waiting }) => waiting.delete(message));
+  }
+
+  receive({ to, from, handler, ask, payload }: Delivery): boolean {
+    const isFence = handler === FENCE_PASSED;
+    const id = isFence ? idOf(payload) : ask && resumptionOf(handler) && ask.id;
+    if (id === undefined) return false;
+    for (const [{ coordinator }, lane] of this.#lanes.get(to) ?? [])
+      if (coordinator.id === from.id && coordinator.role === from.role) lane.confirm(id);
+    return isFence;
+  }
+
+  answer({ node }: DeployedInstance, coordination: HostCoordination | undefined, { from, payload }: Incoming): void {
+    const id = idOf(payload);
+    const role = this.#options.deployment.roles.get(from.role);
+    const destination = role && targetOf(role, from.id).instances.flat()[Number.parseInt(id)];
+    if (destination === undefined || coordination === undefined) return;
+    const { begun = 0 } = coordination;
+    const message = { destination, handler: FENCE_PASSED, from: node, payload: Buffer.from(id), internal: false };
+    this.#returning.push({ isDue: () => coordination.decided >= begun, message });
+  }
+
+  flush(): void {
+    if (this.#returning.length > 0) {
+      const due = this.#returning.filter(({ isDue }) => isDue());
+      this.#returning = this.#returning.filter(({ isDue }) => !isDue());
+      this.#options.transport.send(due.map(({ message }) => message));
+    }
+    for (const lane of this.#blocked) this.#advance(lane, false);
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #laneOf(sender: DeployedInstance, group: Group): Lane {
+    let lanes = this.#lanes.get(sender.number);
+    if (lanes === undefined) this.#lanes.set(sender.number, (lanes = new Map<Group, Lane>()));
+    let lane = lanes.get(group);
+    if (lane === undefined) lanes.set(group, (lane = new Lane(sender, group)));
+    return lane;
+  }
+
+  #tryToLeave(lane: Lane, message: Outgoing): boolean {
+    if (lane.obstaclesOf(message).length > 0 || this.#wouldStrand(lane, message)) return false;
+    lane.record(message);
+    return true;
+  }
+
+  /**
+   * Tests for a wide message that needs a missing process. While it stays here, a client can withdraw it at its
+   * deadline, and reach the other partitions again.
+   */
+  #wouldStrand(lane: Lane, message: Outgoing): boolean {
+    if (!lane.isWide(message) || this.#options.deployment.roles.get(lane.sender.role)?.external !== true) return false;
+    const { escalating, members } = lane.group;
+    return (escalating.has(message.handler) ? [message.destination] : members).some(this.#isDisconnected);
+  }
+
+  readonly #isDisconnected = (member: DeployedInstance): boolean =>
+    this.#options.transport.isDisconnected?.(member) === true;
+
+  #hasFailed({ stalledSeconds, group }: Lane): boolean {
+    return stalledSeconds > (group.members.some(this.#isDisconnected) ? STALLED_SECONDS : PATIENCE_SECONDS);
+  }
+
+  /** Sends the messages that may leave, and the fences that the next one needs. */
+  #advance(lane: Lane, repeats: boolean): void {
+    const { transport } = this.#options;
+    const { waiting, sender } = lane;
+    let next = waiting.at(0);
+    for (; next !== undefined && this.#tryToLeave(lane, next); next = waiting.at(0)) {
+      waiting.delete(next);
+      transport.send([next]);
+    }
+    if (next === undefined) return void this.#blocked.delete(lane);
+    for (const obstacle of lane.obstaclesOf(next)) {
+      const { member: destination, fence } = obstacle;
+      if ((fence !== undefined && !repeats) || this.#isDisconnected(destination)) continue;
+      const payload = Buffer.from((obstacle.fence ??= this.#createId(sender)));
+      transport.send([{ destination, handler: FENCE, from: sender.node, payload, internal: false }]);
+    }
+  }
+
+  /** An id begins with the sender's position in its node. The rest differs from the ids of earlier incarnations. */
+  #createId({ role, id, number }: DeployedInstance): string {
+    const siblings = this.#options.deployment.roles.get(role)?.instances.get(id)?.flat() ?? [];
+    return `${String(siblings.findIndex((one) => one.number === number))} ${randomUUID()}`;
+  }
+
+  #tick(): void {
+    if (this.#blocked.size === 0) return this.stop();
+    for (const lane of this.#blocked) {
+      this.#advance(lane, lane.stalledSeconds > 0);
+      lane.stalledSeconds += REPEAT_SECONDS;
+      if (lane.stalledSeconds === LOGGED_SECONDS)
+        this.#options.log(
+          `${printInstance(lane.sender)}: ${describeStall(lane)}. Check that all of its processes run.`,
+        );
+    }
+    this.#options.wake();
+  }
+}
+
+function describeStall({ waiting, group, stalledSeconds }: Lane): string {
+  const subject = `${String(waiting.size)} messages to ${printLogical(group.coordinator)}`;
+  return `${subject} have waited at a fence for ${String(stalledSeconds)} seconds`;
+}
+
+function idOf(payload: Uint8Array): string {
+  return Buffer.from(payload.subarray(0, MAX_ID_BYTES)).toString();
+}
+
+function groupsOf({ roles }: Deployment): readonly Group[] {
+  return [...roles.values()].flatMap(({ components, handlers, instances }) =>
+    components.flatMap(({ coordinator: index, loans, route }, component) => {
+      if (index === undefined) return [];
+      const keyedLoans = [...handlers.values()].filter(
+        (handler) => handler.component === component && loans.has(handler.carries ?? handler.name),
+      );
+      const escalating = new Set(route.network === "unordered" ? [] : keyedLoans.map(({ name }) => name));
+      return [...instances.values()].map((node) => {
+        const coordinator = node[index]?.[0] as DeployedInstance;
+        return { coordinator, members: [coordinator, ...(node[component] ?? [])], escalating };
+      });
+    }),
+  );
+}

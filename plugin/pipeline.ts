@@ -5,6 +5,7 @@
 import type { ProtocolSchema } from "../decorators/schema.ts";
 import { basename, join } from "node:path";
 import { inferRewrites, type RoleRewrites } from "./planner/inferRewrites.ts";
+import { hintAtClockSkew } from "./planner/hintAtClockSkew.ts";
 import { hintAtLoggedState } from "./planner/hintAtLoggedState.ts";
 import { dropSinks } from "./analysis/footprints/dropSinks.ts";
 import { withLineEndings } from "./diagnostics/applyEdits.ts";
@@ -247,6 +248,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...warnOfLostTimers(protocol),
         ...warnOfUnreachableRecovery(protocol),
         ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, requested.plans),
+        ...hintAtClockSkew(protocol, applied.rewrite),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,
         ...reviewPlans(protocol, requested.plans, applied).filter(

@@ -893,6 +893,13 @@ const entries = {
     label: "the run-time check does not cover this",
     help: "keep all state in the fields of the role.",
   },
+  RVN390: {
+    name: "clock-readings-meet",
+    severity: "hint",
+    group: "partitioning",
+    label: "this involves the times of several machines",
+    help: "order close events by a value from their messages, or watch `riven_clock_skew_seconds`.",
+  },
   RVN400: {
     name: "cannot-open-project",
     severity: "error",

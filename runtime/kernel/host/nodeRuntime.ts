@@ -4,7 +4,7 @@ import type { Fences } from "../parts/coordinationPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
 import { describeError } from "../system/errors.ts";
-import type { InputSource } from "../scope/inputs.ts";
+import { machineInputs, type Clocks, type InputSource } from "../scope/inputs.ts";
 import { LANGUAGE_ERRORS } from "./thrownErrors.ts";
 import { describeHandler, FENCE } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
@@ -31,6 +31,8 @@ export interface NodeRuntimeOptions {
   readonly log: Log;
   /** Receives a handler's return value. A driver returns the id of the operation that the message completes. */
   readonly onResult?: (host: ComponentHost, result: unknown) => void;
+  /** The clock that the process shares with its siblings. @defaultValue that of the machine */
+  readonly nodeClock?: Clocks | undefined;
   /** The directory for durable state. Required if an instance has any. */
   readonly data?: string | undefined;
   /**
@@ -264,7 +266,7 @@ export class NodeRuntime implements Backlog {
       onRejected: (rejection) => this.#logProblem(rejection),
       storage: () => this.#openLog(instance),
       clock,
-      inputs: replayed?.inputs,
+      inputs: replayed?.inputs ?? machineInputs(this.#options.nodeClock),
       channels: {
         onDue: () => this.#mailbox.wake(),
         onDrop: (line) => this.#logProblem(line),

@@ -47,14 +47,25 @@ function outsideHost(read: () => number): number {
   }
 }
 
+/** The sources of `Date.now()` and `performance.now()`. */
+export interface Clocks {
+  now(): number;
+  elapsed(): number;
+}
+
+export const MACHINE_CLOCKS: Clocks = {
+  now: () => outsideHost(() => Date.now()),
+  elapsed: () => outsideHost(() => performance.now()),
+};
+
 /** Creates the source of one host in a real process. */
-export function machineInputs(): InputSource {
+export function machineInputs(clocks = MACHINE_CLOCKS): InputSource {
   // A client has no incarnation number, and must still not take a reply to its predecessor for its own.
   let prefix: string | undefined;
   let names = 0;
   const sources: { readonly [Kind in InputKind]: (size: number) => InputValues[Kind] } = {
-    clock: () => outsideHost(() => Date.now()),
-    elapsed: () => outsideHost(() => performance.now()),
+    clock: () => clocks.now(),
+    elapsed: () => clocks.elapsed(),
     random: () => outsideHost(() => Math.random()),
     uuid: () => randomUUID(),
     bytes: (size) => randomBytes(size),
@@ -121,7 +132,7 @@ export class Inputs {
    */
   #countReading(): void {
     if (++this.#readings < MANY_READINGS) return;
-    const time = outsideHost(() => performance.now());
+    const time = MACHINE_CLOCKS.elapsed();
     if (this.#readings === MANY_READINGS) this.#busySince = time;
     if (time - this.#busySince < BUSY_MILLISECONDS) return;
     throw new Error(

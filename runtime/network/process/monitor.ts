@@ -82,6 +82,11 @@ const METRICS: { readonly [name: string]: Metric } = {
   riven_admission_closed: single("1 while clients receive no credit.", ({ transport }) =>
     Number(transport.admission.isClosed),
   ),
+  riven_clock_skew_seconds: {
+    help: "How far the clock of a sibling's machine is ahead of this one.",
+    label: "peer",
+    read: ({ nodeClock }) => nodeClock?.skews.map(([peer, milliseconds]) => [milliseconds / 1000, peer]) ?? [],
+  },
   riven_peer_connections: perPeer("Open connections.", (link) => Number(link.isConnected)),
   riven_peer_queued_bytes: perPeer("Bytes that the peer has not acknowledged.", (link) => link.queuedBytes),
   riven_peer_retransmitted_bytes_total: perPeer(

@@ -14,6 +14,7 @@ import {
   type NodeShape,
 } from "../cluster/agreement.ts";
 import type { Placement } from "../cluster/clusterFile.ts";
+import { NodeClock } from "../cluster/nodeClock.ts";
 import { startingValuesOf } from "../cluster/startingValues.ts";
 import { ComponentHost } from "../../kernel/host/componentHost.ts";
 import type { Parts } from "../../kernel/parts/parts.ts";
@@ -63,6 +64,8 @@ export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, 
 /** One incarnation of a process. */
 export interface Incarnation extends TcpRuntime {
   readonly number: number;
+  /** Undefined if the node has no other process. */
+  readonly nodeClock: NodeClock | undefined;
   agreement: Agreement;
   /** True once the hosts handle messages. */
   isStarted: boolean;
@@ -223,8 +226,10 @@ export class NodeProcess {
     if (store === undefined || this.#stopping !== undefined) return;
     const { name, deployment, instances, onFailure, log } = this.#options;
     const number = await store.beginIncarnation();
+    const nodeClock = this.shape.processes.length > 1 ? new NodeClock(this.shape) : undefined;
     const created = createTcpRuntime({
       ...this.#options,
+      nodeClock,
       incarnation: number,
       data: store.path,
       startingValues: [
@@ -240,7 +245,7 @@ export class NodeProcess {
     });
     const hasPast = store.isNew !== true && created.runtime.hosts.some(({ recovered }) => recovered);
     const agreement = beginAgreement(this.shape, name, number, hasPast);
-    const incarnation: Incarnation = { ...created, number, agreement, isStarted: false, unsettledTicks: 0 };
+    const incarnation: Incarnation = { ...created, nodeClock, number, agreement, isStarted: false, unsettledTicks: 0 };
     try {
       await store.recordLogs();
       // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
@@ -293,6 +298,7 @@ export class NodeProcess {
       if (incarnation !== this.#current || this.#stopping !== undefined) return;
       const node = nodeIncarnation(incarnation.agreement);
       incarnation.isStarted = true;
+      incarnation.nodeClock?.start(node);
       incarnation.runtime.start(node, incarnation.agreement.recovers);
       incarnation.transport.serve();
       log(`Incarnation ${String(incarnation.number)} is running, in node incarnation ${String(node)}.`, "info");

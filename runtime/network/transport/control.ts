@@ -1,11 +1,12 @@
 /** The frames that the transport itself interprets. */
 import type { Report } from "../cluster/agreement.ts";
 import { objectOf } from "../cluster/clusterFile.ts";
+import type { ClockReading } from "../cluster/nodeClock.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import { FrameError } from "./frame.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 
-/** The state of one end of a link. It is also the heartbeat, and is the only frame that is not part of the stream. */
+/** The state of one end of a link. It is also the heartbeat, and is not part of the stream. */
 export interface Status {
   readonly kind: "status";
   /** The offset up to which the stream has arrived. A new connection resumes there. */
@@ -24,6 +25,8 @@ export interface Status {
 
 export type Control =
   | Status
+  /** Precedes a write to a sibling. Like a status, it is not part of the stream. */
+  | ClockReading
   /** Assigns a number on this link to an external node. Clients come and go, so they have no global numbers. */
   | { readonly kind: "name"; readonly slot: number; readonly role: string; readonly id: string }
   /** The trace context of the next message. */
@@ -38,6 +41,15 @@ const kind = (value: Control["kind"]) => ({ kind: "literal", value }) as const;
 const CONTROL = {
   kind: "union",
   members: [
+    objectOf({
+      kind: kind("clock"),
+      time: NUMBER,
+      lead: NUMBER,
+      era: NUMBER,
+      incarnation: NUMBER,
+      elapsed: NUMBER,
+      isUsed: { kind: "boolean" },
+    }),
     objectOf({
       kind: kind("status"),
       received: NUMBER,

@@ -6,6 +6,7 @@ import { randomUUID } from "node:crypto";
 import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
+import type { NodeClock } from "../cluster/nodeClock.ts";
 import type { Connection } from "./connection.ts";
 import { readControl, type Control, type Status } from "./control.ts";
 import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
@@ -44,6 +45,7 @@ export interface LinkOwner {
   readonly maxQueueBytes: number;
   /** Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. @defaultValue 1 */
   readonly slowdown?: number | undefined;
+  readonly nodeClock?: NodeClock | undefined;
   /** Tests whether the restart agreement permits messages on a link between siblings. */
   runsWith(sibling: string): boolean;
   receive(delivery: Delivery, peer: Peer): void;
@@ -269,9 +271,13 @@ export class Link {
     const { queue } = streams;
     const hasData = queue.written < queue.end && this.#mayTransmit();
     if (socket === undefined || (!hasData && status === undefined)) return;
+    const clock = this.peer.kind === "sibling" ? this.#owner.nodeClock : undefined;
+    const tellsTime = status !== undefined || (clock?.isUsed === true && socket.writableLength < MAX_UNSENT_BYTES);
+    const reading = tellsTime && socket.writableLength < MAX_QUEUE_BYTES ? clock?.read() : undefined;
     // Corking has a cost, and most turns write only one piece.
-    const isCorked = hasData && (status !== undefined || !queue.isInOnePiece);
+    const isCorked = reading !== undefined || (hasData && (status !== undefined || !queue.isInOnePiece));
     if (isCorked) socket.cork();
+    if (reading !== undefined) socket.write(frameOf(reading));
     // A peer that does not read must not make statuses accumulate.
     if (status !== undefined && socket.writableLength < MAX_QUEUE_BYTES) {
       socket.write(frameOf(status));
@@ -322,6 +328,10 @@ export class Link {
     if (control?.kind === "status") {
       this.#readStatus(control);
       return;
+    }
+    if (control?.kind === "clock") {
+      if (this.peer.kind !== "sibling") throw new FrameError("a clock reading, which only siblings exchange");
+      return this.#owner.nodeClock?.hear(this.peer.name, control);
     }
     if (control?.kind === "goodbye") {
       this.#saidGoodbye = true;

@@ -57,7 +57,7 @@ export interface Witness {
   hear(peer: string, testimony: Testimony): string | undefined;
 }
 
-export interface TcpTransportOptions extends Endpoint {
+export interface TcpTransportOptions extends Endpoint, Pick<LinkOwner, "nodeClock"> {
   readonly witness?: Witness | undefined;
   readonly incarnation: number;
   /** `peer` is undefined for a message from this process. */
@@ -139,6 +139,7 @@ export class TcpTransport implements Transport {
       isClient: instances.some(({ role }) => deployment.roles.get(role)?.external === true),
       maxQueueBytes: options.maxQueueBytes ?? MAX_QUEUE_BYTES,
       slowdown: options.slowdown,
+      nodeClock: options.nodeClock,
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
       receive: (delivery, peer) => this.#deliver(delivery, peer),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),

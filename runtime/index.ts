@@ -2,7 +2,7 @@
 export { ALL_PARTS } from "./loading/allParts.ts";
 export type { TimerClock } from "./kernel/parts/asyncPart.ts";
 export type { HostCoordination } from "./kernel/parts/participant.ts";
-export { certifiedId, connect, openClients } from "./network/process/connect.ts";
+export { certifiedId, Clients, connect } from "./network/process/connect.ts";
 export {
   checkClusterFile,
   CLUSTER_FILE,
@@ -19,7 +19,8 @@ export {
   placeProcesses,
 } from "./network/cluster/clusterFile.ts";
 export { siblingDigest } from "./network/cluster/siblings.ts";
-export { type Contract, contractOf, findIncompatibility } from "./network/cluster/contract.ts";
+export { type Contract, contractOf } from "./network/cluster/contract.ts";
+export { findConflicts, findLayoutDifference } from "./network/cluster/compatibility.ts";
 export { resetAmbient } from "./kernel/scope/hostScope.ts";
 export { LOGGED, senderName } from "./kernel/state/runtimeState.ts";
 export {

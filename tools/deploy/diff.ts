@@ -3,51 +3,99 @@ import {
   type ClusterFile,
   compareComponents,
   compareKeyCode,
-  findIncompatibility,
+  findConflicts,
+  findLayoutDifference,
   isWidening,
 } from "../../runtime/index.ts";
 import type { Version } from "./processCommands.ts";
 
 export interface Upgrade {
-  readonly verdict: "no change" | "node by node" | "stop everything";
+  readonly verdict: "no change" | "node by node" | "clients first" | "stop everything";
   readonly reasons: readonly string[];
 }
 
 type Release = Version & { readonly file: ClusterFile };
 
 export function compareVersions(before: Release, after: Release): Upgrade {
-  const incompatibility = findIncompatibility(before.contract, after.contract);
+  const incompatibility = findLayoutDifference(before.contract, after.contract);
+  const precedences = findPrecedences(before, after);
+  const cycles = findCycles(precedences);
+  const ofOldClients = precedences.filter(({ first }) => first in before.file.clients);
   const partitions = before.file.partitions !== after.file.partitions || before.file.rewritten !== after.file.rewritten;
   const blockers = [
     ...(before.file.id === after.file.id && before.file.name === after.file.name
       ? []
       : ["the cluster files describe different clusters"]),
     ...(incompatibility === undefined ? [] : [incompatibility]),
+    ...before.logged.flatMap(([name, type]) =>
+      new Map(after.logged).get(name) === type ? [] : `the logged forward ${name} has changed, so none may be pending`,
+    ),
     ...(partitions ? ["the partitioning differs, so durable state needs riven repartition"] : []),
     ...(partitions ? [] : changedComponents(before, after)),
     ...changedFields(before, after).map((field) => `the durable field ${field} has changed, and needs riven migrate`),
   ];
-  if (blockers.length > 0) return { verdict: "stop everything", reasons: blockers };
+  const misfits = [...new Set([...cycles, ...ofOldClients])].map(
+    ({ first, second, reason }) => `a new ${second} does not fit an old ${first}: ${reason}`,
+  );
+  if (blockers.length + cycles.length > 0) return { verdict: "stop everything", reasons: [...blockers, ...misfits] };
   const differ = (select: (release: Release) => unknown): boolean =>
     JSON.stringify(select(before)) !== JSON.stringify(select(after));
   const reasons = [
     ...(differ(({ contract }) => contract.build)
       ? ["the code differs, so the processes of each node must be upgraded together"]
       : []),
-    ...(differ(({ contract }) => [contract.messages, contract.definitions])
-      ? [
-          "payloads differ only by optional properties; clients must not send one that a running server does not declare",
-        ]
-      : []),
+    ...precedences.map(
+      ({ first, second, reason, isBinding }) =>
+        `upgrade ${first} before ${second}${isBinding ? "" : " uses the addition"}: ${reason}`,
+    ),
     ...changedFields(after, before).map(
       (field) => `the durable field ${field} is new or has a wider type, so going back will need riven migrate`,
     ),
-    ...(differ(({ file }) => file.roles) ? ["the configuration differs"] : []),
+    ...(differ(({ file }) => file.roles)
+      ? ["the configuration differs, so the processes of each node must restart together"]
+      : []),
     ...(differ(({ file }) => file.processes)
       ? ["the placement differs; riven cluster move transfers an instance's data"]
       : []),
   ];
+  if (ofOldClients.length > 0) return { verdict: "clients first", reasons };
   return { verdict: reasons.length === 0 ? "no change" : "node by node", reasons };
+}
+
+/** All nodes of the role `first` must be upgraded before any of `second`. */
+interface Precedence {
+  readonly first: string;
+  readonly second: string;
+  readonly reason: string;
+  /** False if only a client's calls of an added handler have to wait. */
+  readonly isBinding: boolean;
+}
+
+function findPrecedences({ contract: before, file }: Release, { contract: after }: Release): readonly Precedence[] {
+  const roles = Object.keys(before.roles).filter((role) => role in after.roles);
+  return roles.flatMap((first) => {
+    const hasPeers = (file.roles[first]?.nodes.length ?? 0) > 1;
+    const meets = (second: string): boolean =>
+      second === first ? hasPeers : first in file.roles || second in file.roles;
+    return roles.filter(meets).flatMap((second) => {
+      const old = { contract: before, roles: [first] };
+      const next = { contract: after, roles: [second] };
+      const conflicts = [...findConflicts(old, next), ...findConflicts(next, old)];
+      return conflicts.flatMap(({ from, reason, isMissing, breaks }) => {
+        const isAddition = isMissing && breaks === "call" && from === second;
+        return breaks === "nothing" ? [] : { first, second, reason, isBinding: !isAddition };
+      });
+    });
+  });
+}
+
+/** Returns the precedences that no order of the roles satisfies. */
+function findCycles(all: readonly Precedence[]): readonly Precedence[] {
+  const linked = all.filter(
+    ({ first, second, isBinding }) =>
+      isBinding && all.some((one) => one.second === first) && all.some((one) => one.first === second),
+  );
+  return linked.length === all.length ? all : findCycles(linked);
 }
 
 /** Describes the changes for which a process would refuse its directory, apart from those of types. */

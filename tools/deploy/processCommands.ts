@@ -13,7 +13,7 @@ import {
   type Layout,
   layoutOf,
   type Log,
-  openClients,
+  Clients,
   placeProcesses,
   type ProcessStatus,
   type Program,
@@ -61,7 +61,7 @@ export interface RelayOptions extends Program, AccessOptions {
  * @throws Error when the cluster is unreachable or the port is unavailable.
  */
 export async function serveRelay(options: RelayOptions, interrupted: Promise<unknown>): Promise<Result> {
-  const clients = openClients(options, (access) =>
+  const clients = new Clients(options, (access) =>
     Object.entries(access.file.clients).flatMap(([role, listed]) => {
       const id = certifiedId(role, access);
       if (id === undefined) return [];
@@ -73,16 +73,15 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     }),
   );
   const relay = new Relay(clients.deployment);
-  const backPressure = new BackPressure((): boolean => transport.awaitsCredit);
-  const { runtime, transport } = clients.open({
-    parts: ALL_PARTS,
-    deployment: relay.deployment,
-    onChange: () => backPressure.relieve(),
-  });
+  const backPressure = new BackPressure((): boolean => opened.transport.awaitsCredit);
+  const hooks = { parts: ALL_PARTS, onRefused: relay.onRefused, onChange: () => backPressure.relieve() };
+  const open = (): ReturnType<Clients["open"]> => clients.open({ ...hooks, deployment: relay.deployment }, reopen);
+  const reopen = (): void => relay.move(clients.deployment, () => (opened = open()).runtime.hosts);
+  let opened = open();
   await clients.connected();
   try {
-    const port = await relay.listen(runtime.hosts, backPressure, options.port);
-    const ids = clients.addresses.map(({ id }) => id);
+    const port = await relay.listen(opened.runtime.hosts, backPressure, options.port);
+    const ids = clients.instances.map(({ id }) => id);
     const range = ids.length === 1 ? `the id ${ids.join()}` : `the ids ${String(ids[0])} to ${String(ids.at(-1))}`;
     options.log(`The relay is listening on 127.0.0.1:${String(port)}, for ${range}.`);
     await interrupted;
@@ -144,6 +143,8 @@ export async function replace(
 export interface Version {
   readonly contract: Contract;
   readonly schema: ProtocolSchema | undefined;
+  /** The name of each logged forward, with a digest of its type. */
+  readonly logged: readonly (readonly [string, string])[];
   /** The components that store state. */
   readonly stored: Layout["components"];
 }
@@ -155,6 +156,11 @@ export function describeVersion(program: Program, file: ClusterFile, build: stri
   return {
     contract: contractOf(deployment, build),
     schema: deployment.schema,
+    logged: [...deployment.roles].flatMap(([role, { handlers }]) =>
+      [...handlers].flatMap(([name, { logged }]) =>
+        logged === undefined ? [] : [[`${role}.${name}`, logged] as const],
+      ),
+    ),
     stored: layoutOf(deployment).components,
   };
 }

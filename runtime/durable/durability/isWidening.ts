@@ -13,11 +13,15 @@ type Widens = (before: Schema, after: Schema) => boolean;
 /**
  * Tests whether every value of `before` is a value of `after` and has no property that `after` no longer declares.
  * Removing a property is therefore not a widening: it may be an optional property that was renamed.
+ *
+ * @param ignoresUndeclared Permits such properties, as the reader of a server's message does.
  */
-export function isWidening(before: ClosedSchema, after: ClosedSchema): boolean {
+export function isWidening(before: ClosedSchema, after: ClosedSchema, ignoresUndeclared = false): boolean {
   /** The comparisons in progress. Meeting one again closes a cycle of recursive types. */
   const assumed: (readonly [Schema, Schema])[] = [];
   const widens: Widens = (a, b) => {
+    if (ignoresUndeclared && a.kind === "object" && b.kind === "object")
+      return widensResolved(declaredIn(b, a), b, widens);
     if (a.kind !== "reference" && b.kind !== "reference") return widensResolved(a, b, widens);
     const left = a.kind === "reference" ? before.definitions[a.name] : a;
     const right = b.kind === "reference" ? after.definitions[b.name] : b;
@@ -29,6 +33,11 @@ export function isWidening(before: ClosedSchema, after: ClosedSchema): boolean {
     return holds;
   };
   return widens(before.schema, after.schema);
+}
+
+function declaredIn({ properties, index }: ObjectSchema, written: ObjectSchema): ObjectSchema {
+  const isRead = ({ name }: NamedSchema): boolean => index !== undefined || properties.some((one) => one.name === name);
+  return { ...written, properties: written.properties.filter(isRead) };
 }
 
 function widensResolved(a: Exclude<Schema, { kind: "reference" }>, b: Schema, widens: Widens): boolean {

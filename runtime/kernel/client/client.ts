@@ -171,13 +171,19 @@ export interface Carrier {
   readonly runtime: NodeRuntime;
   /** Removes a message that has not received credit. Returns false if it has. */
   withdraw(message: Outgoing): boolean;
+  /** Returns the reason why there is no connection to an instance. */
+  explain?(instance: DeployedInstance): string | undefined;
   close(): Promise<void>;
 }
+
+export type CreateCarrier = (hooks: CarrierHooks) => Carrier;
 
 /** The means by which a carrier's transport cooperates with its client. */
 export interface CarrierHooks {
   /** The deployment with which the runtime must be created. */
   readonly deployment: Deployment;
+  /** Must be called when a message will never be sent. */
+  readonly onRefused: (message: Outgoing, reason: string) => void;
   /** Must be called when a message can no longer be withdrawn. */
   readonly onAdmitted: (message: Outgoing) => void;
 }
@@ -205,10 +211,10 @@ const TRACED_CALLS = 1000;
 
 export class ApplicationClient<C> implements Client<C> {
   readonly id: string;
-  readonly #self: DeployedInstance;
-  readonly #deployment: Deployment;
-  readonly #carrier: Carrier;
-  readonly #outbox: ClientOutbox;
+  #self!: DeployedInstance;
+  #deployment!: Deployment;
+  #carrier!: Carrier;
+  #outbox!: ClientOutbox;
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #repliers = new Map<string, Listener>();
   /** Begins the id of each call. A reply may still be on its way to an earlier client with this client's id. */
@@ -226,8 +232,13 @@ export class ApplicationClient<C> implements Client<C> {
   #closing: Promise<void> | undefined;
 
   /** @param self The only instance of the client's node. */
-  constructor(deployment: Deployment, self: DeployedInstance, createCarrier: (hooks: CarrierHooks) => Carrier) {
+  constructor(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier) {
     this.id = self.id;
+    this.move(deployment, self, createCarrier);
+  }
+
+  /** Continues on a new carrier. The messages that have not left follow the new deployment's routes, in their order. */
+  move(deployment: Deployment, self: DeployedInstance, createCarrier: CreateCarrier): void {
     this.#self = self;
     this.#deployment = deployment;
     this.#outbox = new ClientOutbox(deployment, self);
@@ -238,6 +249,9 @@ export class ApplicationClient<C> implements Client<C> {
         onMessage: (_, kind, payload, from) =>
           void Promise.resolve().then(() => this.#receive({ kind, payload, from })),
       }),
+      onRefused: (message, reason) => {
+        if (message instanceof PendingCall) this.#refuse(message, reason);
+      },
       onAdmitted: (message) => {
         if (message instanceof PendingCall) this.#admit(message);
       },
@@ -246,6 +260,12 @@ export class ApplicationClient<C> implements Client<C> {
       if (resumptionOf(message.handler) === undefined) void this.#reply(message);
       else this.#receiveReply(message);
     };
+    for (const call of this.#pending.values()) {
+      const payload = decodePayload(call.payload, call.route.shapes.reading);
+      const routed = this.#outbox.route(call.destination, call.route.message, payload);
+      if (typeof routed === "string") this.#refuse(call, routed);
+      else if (call.reroute(self.node, routed).awaitsCredit) this.#send(call);
+    }
   }
 
   nodes(role: RoleClass): readonly string[] {
@@ -401,12 +421,18 @@ export class ApplicationClient<C> implements Client<C> {
     call.settle(outcome);
   }
 
+  #refuse(call: PendingCall, reason: string): void {
+    if (call.hasLeft) this.#fail(call, `the node changed (${reason})`);
+    else this.#settle(call, { error: notSent(call.route.message, call.destination, reason) });
+  }
+
   #fail(call: PendingCall, reason: string, cause?: unknown): void {
     const { hasLeft, route, destination } = call;
     const subject = `${route.message} to ${printLogical(destination)}`;
+    const obstacle = this.#carrier.explain?.(destination) ?? "the node was unreachable or busy";
     const error = hasLeft
       ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
-      : notSent(route.message, destination, `${reason} while the node was unreachable or busy`, cause);
+      : notSent(route.message, destination, `${reason} while ${obstacle}`, cause);
     this.#settle(call, { error });
   }
 
@@ -430,7 +456,8 @@ export class ApplicationClient<C> implements Client<C> {
     } catch (error) {
       reply = replyTo(request, self, { error });
     }
-    if (reply !== undefined && this.#closing === undefined) this.#send(reply);
+    // After a move, the asker has stopped, and its number may be that of another instance.
+    if (reply !== undefined && this.#closing === undefined && self === this.#self.node) this.#send(reply);
   }
 
   /** Finds the entries under which a call waits for each of its answers, or returns the reason why it cannot wait. */

@@ -14,14 +14,14 @@ export type Completion = "credit" | "reply" | "answer";
  * table to find the call when the message receives credit.
  */
 export class PendingCall implements Outgoing {
-  readonly destination: DeployedInstance;
-  readonly handler: string;
+  destination: DeployedInstance;
+  handler: string;
   readonly payload: Uint8Array;
   readonly internal = false;
   readonly ask: ReplyAddress | undefined;
   readonly trace: string | undefined;
 
-  readonly route: DeployedHandler;
+  route: DeployedHandler;
   /** True while the transport holds the message back. */
   awaitsCredit = false;
   /** True once any copy of the message has received credit. */
@@ -35,7 +35,7 @@ export class PendingCall implements Outgoing {
   /** @param deadline In milliseconds. */
   constructor(
     readonly id: string,
-    readonly from: DeployedNode,
+    public from: DeployedNode,
     { destination, handler, payload }: Routed,
     readonly completion: Completion,
     readonly deadline: number,
@@ -49,6 +49,11 @@ export class PendingCall implements Outgoing {
     this.ask = completion === "reply" ? { component: 0, partition: 0, id } : undefined;
     this.#span = trace.getTracer("riven").startSpan(`${destination.role}.${handler.message}`, CLIENT_SPAN);
     this.trace = traceOf(this.#span);
+  }
+
+  reroute(from: DeployedNode, { destination, handler }: Routed): this {
+    [this.from, this.destination, this.handler, this.route] = [from, destination, handler.name, handler];
+    return this;
   }
 
   onSettled(release: () => void): void {

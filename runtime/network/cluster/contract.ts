@@ -1,102 +1,120 @@
-/** Decides whether two versions of a system can run in one cluster. */
+/** Describes what a process assumes about the processes that it exchanges messages with. */
 import type { Definitions, Schema } from "../../../decorators/schema.ts";
+import { ROUTING_HASH } from "../../kernel/routing/partitionOf.ts";
+import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
 import { digest, tableVersion } from "../../kernel/routing/tableVersion.ts";
-import type { Deployment } from "../../kernel/system/deployment.ts";
+import { sealedReplies } from "../../kernel/system/coordinationLayout.ts";
+import type { DeployedHandler, DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
 import { sampleOwners } from "../../kernel/system/placement.ts";
-import { printInstance, printLogical } from "../../kernel/wire/address.ts";
-import { serverInstances } from "../../kernel/system/membership.ts";
-import { replyHandler, resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
 
 /** Incremented when the format of frames or payloads changes. */
-export const WIRE_VERSION = 9;
+export const WIRE_VERSION = 10;
 
-/** What a process assumes about the processes that it exchanges messages with. It includes no placement. */
+/** It includes no placement, and nothing about arguments, because clients receive it. */
 export interface Contract {
   readonly wire: number;
-  /** A digest of the routing table, the permitted senders and the membership, without the nodes of open roles. */
-  readonly routing: string;
-  /** A digest of the code and the configuration, on which only siblings must agree. */
+  /** Digests of the code and of the whole routing table, on which only siblings must agree. */
   readonly build: string;
-  /** The payload type of each `Role.handler`. Empty without a schema. */
-  readonly messages: { readonly [handler: string]: Schema };
+  readonly table: string;
+  /** The facts that number the instances and assign keys to them, by a description such as `the nodes of Store`. */
+  readonly layout: { readonly [fact: string]: string };
+  /** The names behind the numbers in this process's frames. */
+  readonly handlers: readonly string[];
+  readonly roles: { readonly [role: string]: RoleContract };
   readonly definitions: Definitions;
 }
 
-/** @param code Identifies the program's code. */
-export function contractOf(deployment: Deployment, code: string): Contract {
-  const { table, roles, schema } = deployment;
-  const handlers = Object.entries(schema?.roles ?? {}).flatMap(([role, described]) =>
-    Object.entries(described.handlers).map(([name, handler]) => ({ name: `${role}.${name}`, ...handler })),
-  );
-  const listedClients = [...roles.values()].filter(({ external, isOpen }) => external && !isOpen);
-  const owners = Object.values(table.roles)
-    .flatMap(({ components }) => Object.values(components))
-    .flatMap((route) => (route.partitions > 1 ? Object.values(sampleOwners(route)) : []));
-  const routing = digest([
-    tableVersion({ roles: table.roles }),
-    [...new Set(owners)].sort(),
-    serverInstances(deployment).map(printInstance),
-    listedClients.flatMap(({ nodes }) => nodes.map(printLogical)),
-    handlers.map(({ name, senders }) => [name, ...senders.toSorted()].join()).sort(),
-    ...deployment.handlers.filter((name) => resumptionOf(name) !== undefined),
-  ]);
+interface RoleContract {
+  readonly external: boolean;
+  readonly handlers: { readonly [handler: string]: HandlerContract };
+}
+
+/** A handler that other nodes can reach. Its types are `unknown` without a schema. */
+export interface HandlerContract {
+  readonly senders: readonly string[];
+  /** Describes how a sender chooses the instance. */
+  readonly route: string;
+  readonly message: Message;
+  readonly reply?: Message | undefined;
+}
+
+export interface Message {
+  readonly schema: Schema;
+  /** For each handler that sends it in fragments, a digest of the way in which its receiver merges them. */
+  readonly merges: readonly string[];
+}
+
+/** @param build Identifies the program's code. */
+export function contractOf(deployment: Deployment, build: string): Contract {
+  const { table, schema, handlers } = deployment;
+  const roles = [...deployment.roles.values()].filter(({ name }) => schema?.roles[name]?.isPort !== true);
+  const describeRole = (role: DeployedRole): RoleContract => {
+    const reachable = [...role.handlers.values()].filter(({ internal }) => !internal);
+    const described = reachable.map((handler) => [handler.name, describeHandler(deployment, role, handler)] as const);
+    return { external: role.external, handlers: Object.fromEntries(described) };
+  };
   return {
     wire: WIRE_VERSION,
-    routing,
-    build: code,
-    messages: Object.fromEntries<Schema>([
-      ...handlers.map(({ name, payload = { kind: "undefined" } }) => [name, payload] as const),
-      ...handlers.flatMap(({ name, reply }) => (reply === undefined ? [] : [[replyHandler(name), reply] as const])),
-    ]),
+    build,
+    table: tableVersion(table),
+    layout: {
+      "the hash functions": ROUTING_HASH,
+      "the roles": roles.flatMap(({ name, external }) => (external ? [] : name)).join(", "),
+      ...Object.fromEntries(roles.flatMap(describeLayout)),
+    },
+    handlers,
+    roles: Object.fromEntries(roles.map((role) => [role.name, describeRole(role)])),
     definitions: schema?.definitions ?? {},
   };
 }
 
-/** Returns the reason why processes of different nodes cannot exchange messages, if there is one. */
-export function findIncompatibility(one: Contract, other: Contract): string | undefined {
-  if (one.wire !== other.wire) return `the wire format has versions ${String(one.wire)} and ${String(other.wire)}`;
-  if (one.routing !== other.routing)
-    return `the routing, the handlers or the membership differ, or a key function does (digests ${one.routing} and ${other.routing})`;
-  const changed = Object.keys(one.messages).find(
-    (name) => !differByOptionalProperties(one.messages[name], other.messages[name], one, other, new Set()),
-  );
-  return changed && `the payload types of ${changed} differ by more than optional properties`;
+function describeLayout({ name: role, nodes, isOpen, components }: DeployedRole): (readonly [string, string])[] {
+  const keys = components.flatMap(({ name, route, partitions }) => {
+    const digests = partitions > 1 ? Object.entries({ "its messages": route.keyCode, ...sampleOwners(route) }) : [];
+    return digests.map(([part, code = "none"]) => [`the key functions of ${role}.${name} for ${part}`, code] as const);
+  });
+  return [
+    [`the nodes of ${role}`, isOpen ? "any" : JSON.stringify(nodes.map(({ id }) => id))],
+    [
+      `the partitions of ${role}`,
+      components.map(({ name, partitions }) => `${String(partitions)} of ${name}`).join(", "),
+    ],
+    ...keys,
+  ];
 }
 
-/** Compares two schemas, or corresponding values inside them. `assumed` closes the cycles of recursive types. */
-function differByOptionalProperties(
-  a: unknown,
-  b: unknown,
-  one: Contract,
-  other: Contract,
-  assumed: Set<string>,
-): boolean {
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
-  const matches = (left: unknown, right: unknown): boolean =>
-    differByOptionalProperties(left, right, one, other, assumed);
-  const [left, right] = [a as Schema, b as Schema];
-  if (left.kind === "reference" && right.kind === "reference") {
-    const pair = JSON.stringify([left.name, right.name]);
-    if (assumed.has(pair)) return true;
-    assumed = new Set([...assumed, pair]);
-    return matches(one.definitions[left.name], other.definitions[right.name]);
-  }
-  if (left.kind === "object" && right.kind === "object") {
-    const names = new Set([...left.properties, ...right.properties].map(({ name }) => name));
-    return (
-      matches(left.index, right.index) &&
-      [...names].every((name) => {
-        const [here, there] = [left, right].map(({ properties }) => properties.find((named) => named.name === name));
-        return here === undefined || there === undefined ? (here ?? there)?.optional === true : matches(here, there);
-      })
-    );
-  }
-  if (left.kind === "union" && right.kind === "union") {
-    // TypeScript orders the members of a union by first use in the program, so unrelated edits can reorder them.
-    return (
-      left.members.every((member) => right.members.some((candidate) => matches(member, candidate))) &&
-      right.members.every((member) => left.members.some((candidate) => matches(candidate, member)))
-    );
-  }
-  return Object.keys({ ...a, ...b }).every((key) => matches(Reflect.get(a, key), Reflect.get(b, key)));
+function describeHandler(
+  { table, schema, roles }: Deployment,
+  role: DeployedRole,
+  handler: DeployedHandler,
+): HandlerContract {
+  const { name, message, variant, ask, input, sealedBy = [] } = handler;
+  const routes = table.roles[role.name]?.handlers ?? {};
+  const entry = role.components[handler.component];
+  const { by } = entry?.route.ahead?.[name] ?? routes[name] ?? {};
+  const unknown: Schema = { kind: "unknown" };
+  const types = schema?.roles[role.name]?.handlers[message] ?? { payload: unknown, reply: unknown };
+  const repliers = Object.entries(routes).flatMap(([other, { replies, yields }]) =>
+    other === name || replies === message || yields === true ? `${role.name}.${other}` : [],
+  );
+  const replies = [...(sealedReplies(table) ?? [])].filter(([sender]) => repliers.includes(sender));
+  return {
+    senders: [...roles.keys()].filter((sender) => input?.findSenderProblem(sender) === undefined),
+    route: [
+      entry?.name,
+      by && `by ${by}`,
+      handler.rotates && "in turn",
+      handler.replicated && "for all partitions",
+      routes[name]?.escalates && "with loans",
+      variant && `where ${variant.path.join(".")} is ${JSON.stringify(variant.value)}`,
+    ]
+      .filter(Boolean)
+      .join(" "),
+    message: { schema: types.payload ?? { kind: "undefined" }, merges: [...sealedBy].map(digestOfMerge) },
+    reply: ask && { schema: types.reply ?? unknown, merges: replies.map(digestOfMerge) },
+  };
+}
+
+function digestOfMerge([sender, columns]: readonly [string, readonly SealedColumn[]]): string {
+  return digest([sender, columns.map(({ path, order }) => [path, order !== undefined])]);
 }

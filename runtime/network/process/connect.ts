@@ -1,19 +1,20 @@
 /** Connects an application to a cluster. */
 import { randomBytes } from "node:crypto";
 import type { RoleClass } from "../../../decorators/binding.ts";
-import { placeProcesses, SUFFIX_MARK } from "../cluster/clusterFile.ts";
-import { contractOf } from "../cluster/contract.ts";
+import { SUFFIX_MARK } from "../cluster/clusterFile.ts";
+import { createView, viewOfFile, viewOfServer, type ClientView } from "./clientView.ts";
 import { loadParts } from "../../loading/loadParts.ts";
-import { deployMembership, type Program } from "../../kernel/system/membership.ts";
+import { declaredMembership, deployMembership, type Program } from "../../kernel/system/membership.ts";
 import { createTcpRuntime, type TcpRuntime, type TcpRuntimeOptions } from "./tcpRuntime.ts";
 import { roleOf } from "../../kernel/routing/roleHandlers.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { openAccess, watchAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
-import { RefusedError } from "../transport/handshake.ts";
+import { RefusedError, type Hello } from "../transport/handshake.ts";
 import { permitsClient } from "../transport/security.ts";
+import type { Neighbour } from "../transport/tcpTransport.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 import { printLogical, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
-import { ApplicationClient, type Client } from "../../kernel/client/client.ts";
+import { ApplicationClient, type Client, type CreateCarrier } from "../../kernel/client/client.ts";
 
 /** The options of {@link connect}. */
 export interface ConnectOptions extends Program, AccessOptions {
@@ -31,15 +32,33 @@ export interface ConnectOptions extends Program, AccessOptions {
 /** Implements `connect` of `riven/runtime`, which documents it. */
 export async function connect<C extends object>(role: RoleClass<C>, options: ConnectOptions): Promise<Client<C>> {
   const { name } = roleOf(role);
-  const clients = openClients(options, (access) => [{ role: name, id: options.id ?? defaultId(name, access) }]);
-  const self = clients.instances[0] as DeployedInstance;
-  const parts = await loadParts(clients.deployment, name);
-  const client = new ApplicationClient<C>(clients.deployment, self, ({ deployment, onAdmitted }) => {
-    const { runtime, transport } = clients.open({ deployment, parts, onAdmitted });
-    return { runtime, withdraw: (message) => transport.withdraw(message), close: clients.close };
-  });
+  const clients = new Clients(options, (access) => [{ role: name, id: options.id ?? defaultId(name, access) }]);
+  // A cluster that runs the original now may run the rewrite later.
+  const parts = await loadParts(
+    deployMembership(options, declaredMembership(options), [], () => false),
+    name,
+  );
+  const createCarrier: CreateCarrier = (hooks) => {
+    const { runtime, transport } = clients.open({ ...hooks, parts }, () =>
+      client.move(clients.deployment, self(), createCarrier),
+    );
+    return {
+      runtime,
+      withdraw: (message) => transport.withdraw(message),
+      explain: (instance) => explainWait(transport.neighbours, instance),
+      close: () => clients.close(),
+    };
+  };
+  const self = (): DeployedInstance => clients.instances[0] as DeployedInstance;
+  const client: ApplicationClient<C> = new ApplicationClient(clients.deployment, self(), createCarrier);
   await clients.connected();
   return client;
+}
+
+function explainWait(neighbours: readonly Neighbour[], instance: DeployedInstance): string | undefined {
+  const { placement, problem } = neighbours.find((one) => one.placement.instances.includes(instance)) ?? {};
+  const state = problem instanceof RefusedError ? "refused this client" : "was unreachable";
+  return placement && problem && `the node ${state} (${placement.name}: ${problem.message})`;
 }
 
 /** Returns the id that the certificate has in a role, if any, or a stand-in on plain TCP. */
@@ -59,107 +78,151 @@ function defaultId(role: string, access: Access): string {
   return access.file.clients[role] === "any" ? id + SUFFIX_MARK + randomBytes(6).toString("hex") : id;
 }
 
-/** The clients of one process, for an application or a relay. */
-export interface Clients {
-  readonly addresses: readonly LogicalAddress[];
-  readonly instances: readonly DeployedInstance[];
-  readonly deployment: Deployment;
-  /** Creates the hosts, with the drivers of the given deployment, and begins to connect. */
-  readonly open: (options: Pick<TcpRuntimeOptions, "deployment" | "parts" | "onAdmitted" | "onChange">) => TcpRuntime;
-  /** Resolves when every process has been tried once. If none was reached, it closes the clients and rejects. */
-  readonly connected: () => Promise<void>;
-  /** Waits briefly for the acknowledgement of messages that were sent, and disconnects. */
-  readonly close: () => Promise<void>;
-}
-
 /** The longest that closing waits for acknowledgements, and that connecting waits for processes that do not answer. */
 const PATIENCE_MILLISECONDS = 1000;
 
-/** @throws Error when the files are unusable, or do not permit the clients. */
-export function openClients(
-  options: Omit<ConnectOptions, "id">,
-  addressesOf: (access: Access) => readonly LogicalAddress[],
-): Clients {
-  const access = openAccess(options);
-  const { file, security } = access;
-  const { log = () => undefined } = options;
-  const addresses = addressesOf(access);
-  if (addresses.length === 0)
-    throw new Error("The certificate is not for a client. Issue one with riven cluster certs --client.");
-  const deployment = deployMembership(options, file, addresses, () => false);
-  const placements = placeProcesses(deployment, file);
-  const forbidden = addresses.find(
-    (one) => security !== "insecure-loopback" && !permitsClient(security.identities, one),
-  );
-  if (forbidden !== undefined)
-    throw new Error(
-      `The certificate does not permit the id ${printLogical(forbidden)}. Use its own id, or add "${SUFFIX_MARK}" and a suffix.`,
+type Hooks = Pick<TcpRuntimeOptions, "deployment" | "parts" | "onAdmitted" | "onRefused" | "onChange">;
+
+/** The clients of one process, for an application or a relay. */
+export class Clients {
+  readonly #options: Omit<ConnectOptions, "id">;
+  readonly #access: Access;
+  readonly #log: Log;
+  readonly #name: string;
+  #view: ClientView;
+  /** The time at which each process last changed the view. Two that disagree must not keep the client spinning. */
+  readonly #followed = new Map<string, number>();
+  #opened: (TcpRuntime & { readonly reopen: () => void }) | undefined;
+  #unwatch: (() => void) | undefined;
+  #onChange = (): void => undefined;
+
+  /** @throws Error when the files are unusable, or do not permit the clients. */
+  constructor(options: Omit<ConnectOptions, "id">, addressesOf: (access: Access) => readonly LogicalAddress[]) {
+    this.#options = options;
+    this.#access = openAccess(options);
+    this.#log = options.log ?? (() => undefined);
+    const { file, security } = this.#access;
+    const addresses = addressesOf(this.#access);
+    if (addresses.length === 0)
+      throw new Error("The certificate is not for a client. Issue one with riven cluster certs --client.");
+    this.#view = createView({ program: options, addresses }, file);
+    this.#name = addresses.slice(0, 1).map(printLogical).join();
+    const forbidden = addresses.find(
+      (one) => security !== "insecure-loopback" && !permitsClient(security.identities, one),
     );
-  const instances = addresses.flatMap(({ role, id }) => deployment.roles.get(role)?.instances.get(id)?.flat() ?? []);
-  const name = addresses.slice(0, 1).map(printLogical).join();
-  let opened: TcpRuntime | undefined;
-  let unwatch = (): void => undefined;
-  let onChange = (): void => undefined;
-  const until = async (holds: (opened: TcpRuntime) => boolean): Promise<void> => {
-    while (opened !== undefined && !holds(opened)) await new Promise<void>((resolve) => (onChange = resolve));
-  };
-  const close = async (): Promise<void> => {
-    unwatch();
+    if (forbidden === undefined) return;
+    const fix = `Use its own id, or add "${SUFFIX_MARK}" and a suffix.`;
+    throw new Error(`The certificate does not permit the id ${printLogical(forbidden)}. ${fix}`);
+  }
+
+  get deployment(): Deployment {
+    return this.#view.deployment;
+  }
+
+  get instances(): readonly DeployedInstance[] {
+    const { addresses, deployment } = this.#view;
+    return addresses.flatMap(({ role, id }) => deployment.roles.get(role)?.instances.get(id)?.flat() ?? []);
+  }
+
+  /**
+   * Creates the hosts, with the drivers of the given deployment, and begins to connect.
+   *
+   * @param reopen Is called when {@link deployment} has changed, as after resharding. It must call this method again.
+   */
+  open(hooks: Hooks, reopen: () => void): TcpRuntime {
+    const { file, contract, placements } = this.#view;
+    const created = createTcpRuntime({
+      ...hooks,
+      name: this.#name,
+      instances: this.instances,
+      security: this.#access.security,
+      log: this.#log,
+      cluster: file.id,
+      contract,
+      incarnation: 0,
+      onHello: (dialled, hello) => this.#follow(dialled, hello),
+      onChange: () => {
+        this.#onChange();
+        hooks.onChange?.();
+      },
+    });
+    created.runtime.start();
+    created.transport.serve();
+    created.transport.place(placements);
+    this.#unwatch ??= watchAccess(this.#options, this.#access, this.#log, (changed) => {
+      if (!this.#adopt(viewOfFile(this.#view, changed)))
+        throw new Error("The running servers have other instances than the new cluster file.");
+    });
+    this.#opened = { ...created, reopen };
+    return created;
+  }
+
+  /** Resolves when every process has been tried once. If none was reached, it closes the clients and rejects. */
+  async connected(): Promise<void> {
+    // An answer is lost if its sender is not connected yet, so a short wait for stragglers is worthwhile.
+    let end = Infinity;
+    await this.#until(({ transport: { neighbours } }) => {
+      if (neighbours.some(({ link }) => link.status !== undefined))
+        end = Math.min(end, performance.now() + PATIENCE_MILLISECONDS);
+      return performance.now() > end || neighbours.every(({ link, problem }) => link.status ?? problem);
+    });
+    const neighbours = this.#opened?.transport.neighbours ?? [];
+    if (neighbours.some(({ link }) => link.isConnected)) return;
+    await this.close();
+    throw new Error(
+      `${this.#name} cannot connect to any process of ${this.#view.file.name}. ${explainFailure(neighbours)}`,
+    );
+  }
+
+  /** Waits briefly for the acknowledgement of messages that were sent, and disconnects. */
+  async close(): Promise<void> {
+    this.#unwatch?.();
     const end = performance.now() + PATIENCE_MILLISECONDS;
-    opened?.transport.flush(opened.runtime);
-    await until(
+    this.#opened?.transport.flush(this.#opened.runtime);
+    await this.#until(
       ({ transport }) =>
         performance.now() > end || [...transport.links].every((link) => !link.isConnected || link.hasDelivered),
     );
-    await opened?.runtime.stop();
-  };
-  return {
-    addresses,
-    instances,
-    deployment,
-    close,
-    open: (hooks) => {
-      const endpoint = { name, instances, security, log, cluster: file.id, contract: contractOf(deployment, "") };
-      const created = createTcpRuntime({
-        ...endpoint,
-        ...hooks,
-        incarnation: 0,
-        onChange: () => {
-          onChange();
-          hooks.onChange?.();
-        },
-      });
-      created.runtime.start();
-      created.transport.serve();
-      created.transport.place(placements);
-      unwatch = watchAccess(options, access, log, (changed) =>
-        created.transport.place(placeProcesses(deployment, changed)),
-      );
-      return (opened = created);
-    },
-    connected: async () => {
-      // An answer is lost if its sender is not connected yet, so a short wait for stragglers is worthwhile.
-      let end = Infinity;
-      await until(({ transport: { neighbours } }) => {
-        if (neighbours.some(({ link }) => link.status !== undefined))
-          end = Math.min(end, performance.now() + PATIENCE_MILLISECONDS);
-        return performance.now() > end || neighbours.every(({ link, problem }) => link.status ?? problem);
-      });
-      const neighbours = opened?.transport.neighbours ?? [];
-      if (neighbours.some(({ link }) => link.isConnected)) return;
-      const failed = neighbours.find(({ problem }) => problem instanceof RefusedError) ?? neighbours[0];
-      await close();
-      const reason =
-        failed === undefined
-          ? "no role exchanges messages with it"
-          : `${failed.placement.name}: ${failed.problem?.message ?? "no answer"}`;
-      const isDown = failed !== undefined && !(failed.problem instanceof RefusedError);
-      const hint = reason.includes("certificate")
-        ? " The client and the processes need valid certificates from one authority."
-        : isDown
-          ? " riven cluster status shows whether the processes are running and initialised."
-          : "";
-      throw new Error(`${name} cannot connect to any process of ${file.name}. ${reason}.${hint}`);
-    },
-  };
+    await this.#opened?.runtime.stop();
+  }
+
+  async #until(holds: (opened: TcpRuntime) => boolean): Promise<void> {
+    while (this.#opened !== undefined && !holds(this.#opened))
+      await new Promise<void>((resolve) => (this.#onChange = resolve));
+  }
+
+  #follow(dialled: string, hello: Hello): void {
+    if (performance.now() - (this.#followed.get(dialled) ?? -Infinity) < PATIENCE_MILLISECONDS) return;
+    const next = viewOfServer(this.#view, dialled, hello);
+    if (next === undefined || !this.#adopt(next)) return;
+    this.#followed.set(dialled, performance.now());
+    this.#log(`Adopted the partitions and the placement that ${dialled} reports.`, "info");
+  }
+
+  /**
+   * Returns false for another deployment while any process still serves the present one. Resharding stops them all, so
+   * such a view comes from a stray process, or from a file that was distributed early.
+   */
+  #adopt(next: ClientView): boolean {
+    if (this.#opened === undefined) return false;
+    const { runtime, transport, reopen } = this.#opened;
+    const keepsHosts = next.deployment === this.deployment;
+    if (!keepsHosts && transport.neighbours.some(({ link }) => link.isConnected)) return false;
+    this.#view = next;
+    transport.place(keepsHosts ? next.placements : []);
+    if (keepsHosts) return true;
+    void runtime.stop();
+    reopen();
+    return true;
+  }
+}
+
+function explainFailure(neighbours: readonly Neighbour[]): string {
+  const failed = neighbours.find(({ problem }) => problem instanceof RefusedError) ?? neighbours[0];
+  if (failed === undefined) return "No role exchanges messages with it.";
+  const reason = `${failed.placement.name}: ${failed.problem?.message ?? "no answer"}.`;
+  if (reason.includes("certificate"))
+    return `${reason} The client and the processes need valid certificates from one authority.`;
+  if (failed.problem instanceof RefusedError) return reason;
+  return `${reason} riven cluster status shows whether the processes are running and initialised.`;
 }

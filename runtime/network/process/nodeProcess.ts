@@ -42,7 +42,8 @@ export interface ProcessStore {
   recordJoin?(): void;
 }
 
-export interface NodeProcessOptions extends Endpoint, Pick<TcpTransportOptions, "witness" | "startingValues"> {
+export interface NodeProcessOptions
+  extends Endpoint, Pick<TcpTransportOptions, "witness" | "startingValues" | "topology"> {
   readonly parts: Parts;
   /** Port 0 selects a free port. */
   readonly address: Address;

@@ -2,7 +2,8 @@
 import { awaitedSiblings, nodeIncarnation } from "../cluster/agreement.ts";
 import { nodeOfProcess, parseAddress, requireProcess, placeProcesses, type Placement } from "../cluster/clusterFile.ts";
 import { contractOf } from "../cluster/contract.ts";
-import { placementOfNode, settingsOf } from "../cluster/siblings.ts";
+import { settingsOf, siblingDigest } from "../cluster/siblings.ts";
+import { topologyOf } from "../cluster/topology.ts";
 import { configurationOf } from "../../kernel/system/system.ts";
 import { loadParts } from "../../loading/loadParts.ts";
 import { deployMembership, type Program } from "../../kernel/system/membership.ts";
@@ -173,6 +174,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     parts,
     ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
     cluster: file.id,
+    topology: () => topologyOf(deployment, witness.file),
     startingValues: settingsOf(file, node.role, ownNode),
     stopsTogether: file.roles[node.role]?.stopsTogether,
     onFailure: fail,
@@ -199,8 +201,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     throw error;
   });
   unwatch = watchAccess(options, access, log, (changed) => {
-    if (placementOfNode(changed, ownNode) !== placementOfNode(file, ownNode))
-      throw new Error(`The instances of ${ownNode} have moved.`);
+    if (siblingDigest(changed, described) !== siblingDigest(file, described))
+      throw new Error(`The cluster file has a change that needs a restart of all processes of ${ownNode}.`);
     process.place(placeProcesses(deployment, changed));
     witness.file = changed;
   });

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from "node:n
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { ComponentHost } from "../../kernel/host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../../kernel/wire/address.ts";
-import { MAX_FRAME_BYTES } from "../../kernel/wire/message.ts";
+import { MAX_FRAME_BYTES, type Outgoing } from "../../kernel/wire/message.ts";
 import type { BackPressure } from "./backPressure.ts";
 import { InvalidLineError } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
@@ -26,7 +26,7 @@ const HOST = "127.0.0.1";
 
 export class Relay {
   /** The deployment with which this process must host its external nodes. */
-  readonly deployment: Deployment;
+  deployment: Deployment;
   readonly #limits: RelayLimits;
   readonly #hosts = new Map<string, ComponentHost>();
   /** Keyed by the client's role and id. */
@@ -39,7 +39,21 @@ export class Relay {
   /** @throws Error when the system has no external role. */
   constructor(deployment: Deployment, limits: Partial<RelayLimits> = {}) {
     this.#limits = { ...RELAY_LIMITS, ...limits };
-    this.deployment = deployProxies({
+    this.deployment = this.#withProxies(deployment);
+  }
+
+  /** Continues in another deployment, with the hosts that `open` creates for it. The clients stay connected. */
+  move(deployment: Deployment, open: () => readonly ComponentHost[]): void {
+    this.deployment = this.#withProxies(deployment);
+    for (const host of open()) this.#hosts.set(printLogical(host.instance), host);
+  }
+
+  /** Tells a client that the version of a node cannot take its message. */
+  readonly onRefused = ({ from, handler }: Outgoing, reason: string): void =>
+    this.#connections.get(printLogical(from))?.send({ error: `${handler} was not sent: ${reason}` });
+
+  #withProxies(deployment: Deployment): Deployment {
+    return deployProxies({
       deployment,
       relay: {
         next: () => {

@@ -43,15 +43,14 @@ export function openAccess({ cluster, tls, insecureLoopback = false }: AccessOpt
  * Follows changes to the files, and returns a function that stops doing so. Polling also works for the symbolic links
  * of a Kubernetes volume.
  *
- * @param onPlacement Receives a cluster file in which only the processes have changed. It may throw to refuse it.
+ * @param adopt Receives a changed cluster file. If it throws, it is offered the file again later.
  */
 export function watchAccess(
   { cluster }: AccessOptions,
   { file, security }: Access,
   log: Log,
-  onPlacement: (file: ClusterFile) => void,
+  adopt: (file: ClusterFile) => void,
 ): () => void {
-  const withoutProcesses = (one: ClusterFile): string => JSON.stringify({ ...one, processes: [] });
   let [current, lastProblem] = [JSON.stringify(file), ""];
   const timer = setInterval(() => {
     if (security !== "insecure-loopback") security.review(log);
@@ -59,14 +58,12 @@ export function watchAccess(
     try {
       const changed = readClusterFile(cluster);
       if (JSON.stringify(changed) === current) return;
-      if (withoutProcesses(changed) !== withoutProcesses(file))
-        throw new Error(`More than the placement has changed in ${cluster}.`);
-      onPlacement(changed);
+      adopt(changed);
       current = JSON.stringify(changed);
-      log(`Adopted the new placement in ${cluster}.`, "info");
+      log(`Adopted the changes in ${cluster}.`, "info");
     } catch (error) {
       const { message } = error as Error;
-      if (message !== lastProblem) log(`${message} The previous cluster file remains in use until a restart.`);
+      if (message !== lastProblem) log(`${message} The previous cluster file remains in use.`);
       lastProblem = message;
     }
   }, RELOAD_MILLISECONDS);

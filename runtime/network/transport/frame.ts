@@ -1,8 +1,8 @@
 /**
  * Reads and writes length-prefixed frames. A body consists of LEB128 varints, followed by its payload if it has one.
  *
- * The first varint of a body is either a handler number or one of the larger marker values below. Handlers, nodes and
- * instances are numbered by the deployment, on which the handshake ensures agreement.
+ * The first varint of a body is either a handler number or one of the larger marker values below. The handshake
+ * lists the sender's numbers of handlers, and ensures that both ends number nodes and instances alike.
  */
 import type { Acknowledgement, Stamp } from "../../kernel/wire/stamp.ts";
 import type { Fragment } from "../../kernel/wire/fragment.ts";

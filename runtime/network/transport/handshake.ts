@@ -3,8 +3,9 @@
  * must not exchange any message, or one system would be routed by two tables.
  */
 import { objectOf } from "../cluster/clusterFile.ts";
-import { findIncompatibility, WIRE_VERSION, type Contract } from "../cluster/contract.ts";
+import { WIRE_VERSION, type Contract } from "../cluster/contract.ts";
 import { TESTIMONY, type Testimony } from "../cluster/history.ts";
+import type { Topology } from "../cluster/topology.ts";
 import type { StartingValue } from "../../kernel/constants/digests.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
@@ -33,6 +34,8 @@ export interface Hello {
   /** The nodes of a client process. */
   readonly clients: readonly LogicalAddress[];
   readonly contract: Contract;
+  /** Present from a server of a cluster to a client. */
+  readonly topology?: Topology | undefined;
   /** Present between siblings. */
   readonly startingValues?: readonly StartingValue[] | undefined;
 }
@@ -48,9 +51,11 @@ const HELLO = objectOf({
   clients: { kind: "array", element: objectOf({ role: STRING, id: STRING }) },
   contract: objectOf({
     wire: NUMBER,
-    routing: STRING,
     build: STRING,
-    messages: objectOf({}),
+    table: STRING,
+    layout: objectOf({}),
+    handlers: { kind: "array", element: STRING },
+    roles: objectOf({}),
     definitions: objectOf({}),
   }),
 });
@@ -60,9 +65,12 @@ export class RefusedError extends Error {
   override readonly name = "RefusedError";
 }
 
+/** A refusal must fit the limit of a first frame. */
+const LONGEST_REASON = 1000;
+
 /** Tells an authenticated peer why it is refused. */
 export function refuse(connection: Connection, reason: string): never {
-  connection.writeJson({ refused: reason });
+  connection.writeJson({ refused: reason.slice(0, LONGEST_REASON) });
   throw new RefusedError(reason);
 }
 
@@ -81,11 +89,9 @@ export async function readGreeting(connection: Connection, cluster: string): Pro
   return greeting as Greeting;
 }
 
-/** @throws Error when the peer's contract is incompatible. */
-export async function readHello(connection: Connection, contract: Contract): Promise<Hello> {
+/** @throws Error when the frame is malformed. */
+export async function readHello(connection: Connection): Promise<Hello> {
   const json = await connection.readJson();
   if (findMismatch(HELLO, json) !== undefined) throw new Error("it sent a frame that is not a Riven handshake");
-  const hello = json as Hello;
-  const problem = findIncompatibility(contract, hello.contract);
-  return problem === undefined ? hello : refuse(connection, `${problem}; riven cluster diff compares two versions`);
+  return json as Hello;
 }

@@ -7,6 +7,7 @@ import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { NodeClock } from "../cluster/nodeClock.ts";
+import type { Conflict } from "../cluster/compatibility.ts";
 import type { Connection } from "./connection.ts";
 import { readControl, type Control, type Status } from "./control.ts";
 import { appendControl, LinkDecoder, LinkEncoder, type Numbering, type Peer } from "./linkCodec.ts";
@@ -87,6 +88,8 @@ export class Link {
   /** See `Hello.token`. */
   token: string = randomUUID();
   peerToken: string | undefined;
+  /** The messages that the peer's version cannot take. */
+  conflicts: readonly Conflict[] = [];
   /** The latest known incarnation of the peer. */
   incarnation = 0;
   /** The latest status on the current connection. */

@@ -113,13 +113,21 @@ export class LinkDecoder {
   readonly #peerNodes: ReadonlySet<LogicalAddress>;
   readonly #peerClients: ReadonlyMap<string, DeployedInstance>;
   readonly #named = new Map<number, DeployedInstance>();
+  #handlers: readonly (string | undefined)[];
   #trace: string | undefined;
 
   constructor(numbering: Numbering, peer: Peer) {
     this.#numbering = numbering;
+    this.#handlers = numbering.deployment.handlers;
     this.#peer = peer;
     this.#peerNodes = new Set(peer.instances.map(({ node }) => node));
     this.#peerClients = new Map(peer.instances.map((instance) => [printLogical(instance), instance]));
+  }
+
+  /** Adopts the numbers that the peer's version gives to the handlers. */
+  numberHandlers(names: readonly string[]): void {
+    const { deployment, handlers } = this.#numbering;
+    this.#handlers = names.map((name) => deployment.handlers[handlers.get(name) ?? -1]);
   }
 
   name(slot: number, address: LogicalAddress): void {
@@ -137,7 +145,7 @@ export class LinkDecoder {
   message(frame: MessageFrame): Delivery {
     const { deployment, nodes, instances, local } = this.#numbering;
     const { payload, stamp, round, ask } = frame;
-    const handler = deployment.handlers[frame.handler];
+    const handler = this.#handlers[frame.handler];
     const from = frame.from < nodes ? deployment.nodes[frame.from] : this.#named.get(frame.from - nodes)?.node;
     const to = frame.to < instances ? deployment.instances[frame.to] : this.#named.get(frame.to - instances);
     if (handler === undefined) throw new FrameError(`the number ${String(frame.handler)}, which names no handler`);
@@ -175,7 +183,7 @@ export class LinkDecoder {
   }
 
   #fragment({ by, ...fragment }: FrameFragment): Fragment {
-    const name = this.#numbering.deployment.handlers[by];
+    const name = this.#handlers[by];
     if (this.#peer.kind === "client") throw new FrameError("a message fragment, which only servers send");
     if (name === undefined) throw new FrameError(`the number ${String(by)}, which names no handler`);
     return { ...fragment, by: name };

@@ -6,6 +6,14 @@ import type { Placement } from "../cluster/clusterFile.ts";
 import { findSiblingDifference, keyedValues } from "../cluster/siblings.ts";
 import type { StartingValue } from "../../kernel/constants/digests.ts";
 import type { Report } from "../cluster/agreement.ts";
+import {
+  conflictOf,
+  findConflicts,
+  findIncompatibility,
+  findLayoutDifference,
+  partyOf,
+} from "../cluster/compatibility.ts";
+import type { Topology } from "../cluster/topology.ts";
 import type { Contract } from "../cluster/contract.ts";
 import type { Testimony } from "../cluster/history.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
@@ -70,6 +78,12 @@ export interface TcpTransportOptions extends Endpoint, Pick<LinkOwner, "nodeCloc
   readonly siblings?: Siblings | undefined;
   /** A sibling with other values is refused. */
   readonly startingValues?: readonly StartingValue[] | undefined;
+  /** Returns the topology that a server tells its clients. */
+  readonly topology?: (() => Topology) | undefined;
+  /** Receives the answer of a dialled process, before it is judged. */
+  readonly onHello?: ((dialled: string, hello: Hello) => void) | undefined;
+  /** Called when a message is not sent, because its receiver's version cannot take it. */
+  readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;
   /** Called when a message of a local client has received credit. */
   readonly onAdmitted?: ((message: Outgoing) => void) | undefined;
   /** Called when a link's connection, credit or progress may have changed. */
@@ -98,6 +112,7 @@ interface Arrival {
   readonly time: number;
 }
 
+const SEE_DIFF = "; riven cluster diff compares two versions";
 const REDIAL_MILLISECONDS = { least: 20, most: 1000 } as const;
 /** The link of a client that does not reconnect is discarded after thirty seconds. */
 const CLIENT_TICKS = 120;
@@ -157,6 +172,7 @@ export class TcpTransport implements Transport {
       onDisconnected: (link, reason) => {
         if (this.#phase === "closed") return;
         const { name, kind } = link.peer;
+        if (kind === "server") link.conflicts = []; // it may return in another version
         if (reason !== undefined) this.#log(`The connection to ${name} is closed: ${reason}.`);
         if (kind === "sibling") siblings?.onReport(name, null);
         if (kind === "client" && link.hasLeft) this.#remove(link, "has left");
@@ -209,7 +225,7 @@ export class TcpTransport implements Transport {
       [neighbour.placement, neighbour.dialling] = [placement, new AbortController()];
       if (this.#dials(placement.name)) void this.#keepDialling(neighbour);
     }
-    for (const message of unsent.flat()) this.#linkTo(message.destination)?.send(message);
+    this.send(unsent.flat().filter(({ destination }) => this.#linkTo(destination) !== undefined));
   }
 
   /** Begins to accept messages. */
@@ -234,7 +250,7 @@ export class TcpTransport implements Transport {
    * @throws Error when the peer is refused.
    */
   async accept(connection: Connection): Promise<void> {
-    const hello = await readHello(connection, this.#options.contract);
+    const hello = await readHello(connection);
     if (this.#phase === "closed") connection.close("this incarnation has ended");
     if (!connection.isOpen) return;
     const link = hello.clients.length > 0 ? this.#admitClient(connection, hello) : this.#admitServer(connection, hello);
@@ -248,7 +264,7 @@ export class TcpTransport implements Transport {
     for (const message of messages) {
       const { destination } = message;
       const link = this.#linkTo(destination);
-      if (link !== undefined) link.send(message);
+      if (link !== undefined) this.#sendOn(link, message);
       else if (this.#owner.numbering.local.has(destination.number)) this.#deliver(deliveryOf(message));
       else {
         this.counters.dropped++;
@@ -304,6 +320,12 @@ export class TcpTransport implements Transport {
     clearInterval(this.#ticker);
     clearTimeout(this.#recheck);
     for (const { dialling } of this.#neighbours.values()) dialling.abort();
+  }
+
+  #sendOn(link: Link, message: Outgoing): void {
+    const conflict = link.conflicts.length === 0 ? undefined : conflictOf(link.conflicts, message);
+    if (conflict === undefined) link.send(message);
+    else this.#options.onRefused?.(message, conflict.reason + SEE_DIFF);
   }
 
   #linkTo({ number, role, id }: DeployedInstance): Link | undefined {
@@ -381,7 +403,7 @@ export class TcpTransport implements Transport {
 
   async #keepDialling(neighbour: Neighbour): Promise<void> {
     const { link, placement, dialling } = neighbour;
-    const { cluster, contract, security } = this.#options;
+    const { cluster, security, onHello } = this.#options;
     const { signal } = dialling;
     const isStopped = (): boolean => signal.aborted || this.#phase === "closed";
     setMaxListeners(0, signal);
@@ -392,7 +414,10 @@ export class TcpTransport implements Transport {
           requireNodes(connection, placement);
           connection.writeJson(greetingOf(cluster), this.#helloFor(link, connection));
           await readGreeting(connection, cluster);
-          const hello = await readHello(connection, contract);
+          const hello = await readHello(connection);
+          if (!isStopped()) onHello?.(placement.name, hello);
+          const difference = findLayoutDifference(this.#options.contract, hello.contract);
+          if (difference !== undefined) throw new RefusedError(difference + SEE_DIFF);
           if (hello.name !== placement.name) throw new RefusedError(`the process at its address is ${hello.name}`);
           if (isStopped()) throw new Error("this incarnation has ended");
           this.#bind(this.#admitServer(connection, hello), hello);
@@ -415,7 +440,7 @@ export class TcpTransport implements Transport {
     }
   }
 
-  #helloFor({ token, peer }: Link, connection: Connection): Hello {
+  #helloFor({ token, peer }: Pick<Link, "token" | "peer">, connection: Connection): Hello {
     const { name, incarnation, witness, instances, contract, startingValues = [] } = this.#options;
     const [servers, clients] = this.#owner.isClient ? [[], instances] : [instances, []];
     const addresses = clients.map(({ role, id }) => ({ role, id }));
@@ -427,6 +452,7 @@ export class TcpTransport implements Transport {
       instances: numbersOf({ instances: servers }),
       clients: addresses,
       contract,
+      topology: peer.kind === "client" ? this.#options.topology?.() : undefined,
       startingValues: peer.kind === "sibling" ? keyedValues(startingValues, connection.secret) : undefined,
     };
   }
@@ -437,6 +463,8 @@ export class TcpTransport implements Transport {
     if (neighbour === undefined) return refuse(connection, `the two cluster files differ about ${name}`);
     const { link, placement } = neighbour;
     requireNodes(connection, placement);
+    const incompatibility = this.#findIncompatibility(link.peer, hello);
+    if (incompatibility !== undefined) refuse(connection, incompatibility);
     if (!hasInstances(placement, instances)) refuse(connection, `the two cluster files differ about ${name}`);
     if (link.peer.kind === "sibling") this.#requireSameNode(connection, hello);
     const problem = testimony && this.#options.witness?.hear(name, testimony);
@@ -455,10 +483,17 @@ export class TcpTransport implements Transport {
     return link;
   }
 
+  #findIncompatibility(peer: Peer, { contract }: Hello): string | undefined {
+    const own = partyOf(this.#options.contract, this.#options.instances);
+    const problem = findIncompatibility(own, partyOf(contract, peer.kind === "sibling" ? [] : peer.instances));
+    return problem && problem + SEE_DIFF;
+  }
+
   #requireSameNode(connection: Connection, hello: Hello): void {
     const { name, contract, startingValues = [] } = this.#options;
     const both = `${hello.name} and ${name} belong to one node`;
-    if (hello.contract.build !== contract.build) refuse(connection, `${both}, but have different builds`);
+    if (hello.contract.build !== contract.build || hello.contract.table !== contract.table)
+      refuse(connection, `${both}, but have different builds`);
     const different = findSiblingDifference(keyedValues(startingValues, connection.secret), hello.startingValues ?? []);
     if (different === undefined) return;
     const help =
@@ -466,13 +501,21 @@ export class TcpTransport implements Transport {
     refuse(connection, `${both}, but differ in ${different}; ${help}`);
   }
 
-  #admitClient(connection: Connection, { name, clients, token }: Hello): Link {
+  #admitClient(connection: Connection, hello: Hello): Link {
+    const { name, clients, token } = hello;
     const { identities } = connection;
     const instances = clients.map((client) => {
       if (identities !== undefined && !permitsClient(identities, client))
         refuse(connection, `its certificate does not permit ${printLogical(client)}`);
       return findClient(this.#options.deployment, client) ?? refuse(connection, `there is no ${printLogical(client)}`);
     });
+    const peer: Peer = { name, instances, kind: "client" };
+    const incompatibility = this.#findIncompatibility(peer, hello);
+    if (incompatibility !== undefined) {
+      // The client follows the topology in this answer, or else draws the same conclusion from it.
+      connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor({ token: "", peer }, connection));
+      throw new RefusedError(incompatibility);
+    }
     const others = new Set(clients.flatMap(({ role, id }) => this.#clients.get(role)?.get(id) ?? []));
     for (const other of others) {
       if (other.peerToken === token) return other;
@@ -480,7 +523,6 @@ export class TcpTransport implements Transport {
       if (other.isConnected) refuse(connection, `${other.peer.name} is already connected with the same id`);
     }
     for (const other of others) this.#remove(other, "has restarted");
-    const peer: Peer = { name, instances, kind: "client" };
     const link = new Link(peer, this.#owner);
     for (const { role, id } of instances)
       this.#clients.set(role, (this.#clients.get(role) ?? new Map<string, Link>()).set(id, link));
@@ -490,11 +532,15 @@ export class TcpTransport implements Transport {
   }
 
   /** Binds a link to the peer's end. Returns true if it was bound to an earlier one, whose streams are discarded. */
-  #bind(link: Link, { token, incarnation }: Hello): boolean {
+  #bind(link: Link, { token, incarnation, contract }: Hello): boolean {
     const isReplaced = link.peerToken !== undefined && link.peerToken !== token;
     link.disconnect();
     if (isReplaced) link.reset("has restarted");
     [link.peerToken, link.incarnation] = [token, incarnation];
+    link.streams.decoder.numberHandlers(contract.handlers);
+    const own = partyOf(this.#options.contract, this.#options.instances);
+    link.conflicts = findConflicts(own, partyOf(contract, link.peer.instances));
+    if (link.conflicts.length > 0) this.send(link.withdrawAll());
     return isReplaced;
   }
 

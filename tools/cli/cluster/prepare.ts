@@ -157,8 +157,8 @@ export function declareDiff(cluster: Command, run: Run): void {
   withClusterOption(withSharedOptions(cluster.command("diff")))
     .summary("tell whether an upgrade can proceed node by node")
     .description(
-      'Compares two bundles, and reports "node by node" or "stop everything" with the reasons. It executes both ' +
-        'bundles. The exit code is 1 for "stop everything".',
+      'Compares two bundles, and reports "node by node", "clients first" or "stop everything", with the reasons and ' +
+        "the order of the roles. It executes both bundles. The exit code is 1 for the last two.",
     )
     .argument("<old>", "the bundle that is running")
     .argument("<new>", "the bundle that will replace it")
@@ -188,7 +188,7 @@ export function declareDiff(cluster: Command, run: Run): void {
               describe(after, options.cluster),
             );
             const text = [upgrade.verdict, ...upgrade.reasons.map((reason) => `  ${reason}`)].join("\n");
-            return { text, result: upgrade, failed: upgrade.verdict === "stop everything" };
+            return { text, result: upgrade, failed: ["clients first", "stop everything"].includes(upgrade.verdict) };
           }),
         ),
     );

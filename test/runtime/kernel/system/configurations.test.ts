@@ -77,9 +77,9 @@ describe("constructor arguments for each node", () => {
     expect(argumentsWith({ configurations, configuration: [["role"]] })).toEqual([[["role"]], [["own"]]]);
   });
 
-  it("are written to a new cluster file, which must name only the role's nodes", () => {
+  it("stay out of a new cluster file, which must name only the role's nodes", () => {
     const file = planCluster({ system: greeting }, { target: "compose" });
-    expect(checkClusterFile(file, "file").roles["Greeter"]?.configurations).toEqual(roles[0]?.configurations);
+    expect(checkClusterFile(file, "file").roles["Greeter"]).toEqual({ nodes: roles[0]?.ids });
     const misspelt = { ...file, roles: { Greeter: { nodes: ["east"], configurations: { eats: [] } } } };
     expect(() => checkClusterFile(misspelt, "file")).toThrow("name eats, which is not among its nodes");
   });

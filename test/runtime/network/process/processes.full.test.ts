@@ -177,7 +177,7 @@ describe("a partitioned, durable node", () => {
       await closed(socket);
       return answer;
     };
-    const greeting = { riven: 9, cluster: file.id };
+    const greeting = { riven: 10, cluster: file.id };
     const command = { ...greeting, command: { kind: "status", process: FIRST } };
     expect([await speak(undefined, command), await speak("forged", command)]).toEqual(["", ""]);
     expect(await speak("certs/Client/web", command)).toContain("only an operator may send commands");
@@ -247,7 +247,7 @@ it("moves an instance to a new process, and then reshards, without losing a coun
   );
   const stored = readLayout(cluster.dataOf("extra"));
   expect(stored && inspectData(rekeyed, cluster.dataOf("extra"), stored).at(-1)?.text).toMatch("the key function of");
-  expect(contractOf(rekeyed, "").routing).not.toBe(contractOf(deployMembership(program, cluster.file), "").routing);
+  expect(contractOf(rekeyed, "").layout).not.toEqual(contractOf(deployMembership(program, cluster.file), "").layout);
   const ofOneProcess = { data: cluster.dataOf("extra"), deployment: deployMembership(program, cluster.file) };
   await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");

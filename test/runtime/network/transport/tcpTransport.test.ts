@@ -206,8 +206,7 @@ describe("a handshake", () => {
     const customers = await network.start(deploy(banking, { rewritten: rewrittenBanking }), "Customer");
     network.place();
     await until(() => bank.log.length > 0 && customers.log.length > 0);
-    for (const { log } of [bank, customers])
-      expect(log[0]).toMatch(/the routing, the handlers or the membership differ/);
+    for (const { log } of [bank, customers]) expect(log[0]).toMatch(/the partitions of Bank differ/);
   });
 
   it("is limited to 512 connections at a time, without locking out a peer", async () => {
@@ -237,8 +236,8 @@ describe("a process logs a reason and closes only the offending connection on", 
   it.each<readonly [string, Buffer | undefined, readonly Uint8Array[], RegExp]>([
     ["garbage", undefined, [Buffer.from("GET / HTTP/1.1\r\n\r\n")], /a frame of \d+ bytes, and the limit is 4096/],
     ["a frame that is not a handshake", undefined, [frame(1, 2, 3)], /not a Riven handshake/],
-    ["another wire format", undefined, [jsonFrame({ riven: 99 })], /the wire format has versions 99 and 9/],
-    ["another cluster", undefined, [jsonFrame({ riven: 9, cluster: "other" })], /different ids/],
+    ["another wire format", undefined, [jsonFrame({ riven: 99 })], /the wire format has versions 99 and 10/],
+    ["another cluster", undefined, [jsonFrame({ riven: 10, cluster: "other" })], /different ids/],
     ["a malformed hello", undefined, [handshake(deployment, "Customer", { clients: [1] })], /not a Riven handshake/],
     [
       "an unknown client",

@@ -1,5 +1,6 @@
 import { replayFields } from "../../runtime/durable/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/kernel/host/componentHost.ts";
+import { partitionOf } from "../../runtime/kernel/routing/partitionOf.ts";
 import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
 import type { DeployedInstance } from "../../runtime/kernel/wire/address.ts";
@@ -15,12 +16,13 @@ const PLAN = `import { plan } from "riven"; import { Server } from "./protocol.t
   export default plan(Server, { main: { by: "key", into: 2 } });`;
 
 /** Compiles a role with these members, and hosts its first instance as a deployment does. */
-function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = {}) {
+function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = {}, edit = (text: string) => text) {
   const protocol = `import { Durable, Forget, journal, On, Role, type Ref } from "riven";
     @Role({ external: true }) export abstract class Client { abstract told(m: { n: number }): void; }
     @Role() export class Server { ${members} }`;
   const { deployments, sources } = protocolSubject({ "protocol.ts": protocol, "run.ts": RUN, ...files }, 0);
-  const deployment = deployments(new ModulesInMemory(Object.entries(sources), {})).at(-1) as Deployment;
+  const edited = Object.entries(sources).map(([path, text]) => [path, edit(text)] as const);
+  const deployment = deployments(new ModulesInMemory(edited, {})).at(-1) as Deployment;
   const records: Uint8Array[] = [];
   const syncs: (() => void)[] = [];
   const timers: (() => void)[] = [];
@@ -169,4 +171,22 @@ it("still checks the keys of a partitioned container", () => {
   );
   for (const key of "abcdef") deliver("put", { key });
   expect([host.isTracked, problems]).toEqual([false, [expect.stringContaining("which belongs to partition 1")]]);
+});
+
+it.each([
+  ["readonly banned = new Set<string>();", "this.banned.add(m.name);", false],
+  ["readonly banned = new Map<string, number>();", "this.banned.clear(); this.banned.set(m.name, 1);", false],
+  ["readonly banned = new Map<string, { n: number }>();", "this.banned.set(m.name, { n: 1 });", true],
+  ["banned = new Set<string>();", "this.banned = new Set([m.name]);", true],
+])("with the replica %s, tracks only if one view cannot see its writes", (field, write, isTracked) => {
+  const { host, deliver, problems } = hostOf(
+    `${field} readonly rows = new Map<string, number>();
+     @On() ban(m: { name: string }): void { ${write} }
+     @On() put(m: { key: string }): void { this.rows.set(m.key, this.banned.size); }`,
+    { "riven.plan.ts": PLAN },
+    // The code that runs has a write that the compiler has not seen.
+    (text) => text.replace("this.rows.set(", `${write} $&`),
+  );
+  deliver("put", { key: ["a", "b", "c", "d"].find((key) => partitionOf(key, 2) === 0) });
+  expect([host.isTracked, problems]).toEqual([isTracked, [expect.stringContaining("wrote to the replica of banned")]]);
 });

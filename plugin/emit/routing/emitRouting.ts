@@ -185,7 +185,7 @@ function printComponent(
       : []),
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
-    ...printReplication(partitioning?.replication),
+    ...printReplication(role, partitioning?.replication),
     ...printLending(role, component, names),
     ...shares,
   ]);

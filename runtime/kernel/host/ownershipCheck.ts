@@ -16,10 +16,11 @@ import type { ChangeListener, StateActivity } from "../state/changes.ts";
 import type { Field, Place, StateGuard } from "../state/membrane.ts";
 import { isBound } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
-import { walkReferences } from "../state/walkReferences.ts";
+import { shareContainers, walkReferences } from "../state/walkReferences.ts";
 import type { DeployedRole } from "../system/deployment.ts";
 import { entriesOf, isContainer } from "../system/ownership.ts";
 import type { DeployedInstance } from "../wire/address.ts";
+import { isMap, isSet } from "../wire/codec/plainData.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
 import { isPausedInDebugger } from "./debugger.ts";
 import { OwnershipError, printKey } from "./ownershipError.ts";
@@ -119,9 +120,12 @@ export class OwnershipCheck implements StateGuard {
       ({ component, escalates }) => component === this.instance.component && escalates === "anywhere",
     );
     if (undoesWrites) return true;
-    const hasReplicatedObject = fields.some(
-      ({ name, value }) => this.#rules.get(name) === "replica" && Object(value) === value,
-    );
+    const replicas = fields.filter(({ name, value }) => this.#rules.get(name) === "replica" && Object(value) === value);
+    const isFlat = ({ name, value }: Field): boolean =>
+      this.field(name) instanceof FlatReplicaPlace && (isMap(value as object) || isSet(value as object));
+    // Another field that holds the collection would bypass its view.
+    const hasReplicatedObject =
+      replicas.length > 0 && (!replicas.every(isFlat) || shareContainers(fields.map(({ value }) => value)));
     return [...this.#rules].some(reachesBelowKeys) || hasReplicatedObject || this.#findShared(fields).size > 0;
   }
 
@@ -279,22 +283,21 @@ export class OwnershipCheck implements StateGuard {
   }
 
   #placeFor(path: string, rule: Rule): Place | undefined {
+    const { flat = [], ordered = [] } = this.#routes.components[this.instance.component] ?? {};
     switch (rule) {
       case "whole":
         return undefined;
       case "first":
         return new FirstPartitionPlace(this, path);
       case "replica":
-        return new ReplicaPlace(this, path);
+        return flat.includes(path) ? new FlatReplicaPlace(this, path) : new ReplicaPlace(this, path);
       case "lent":
         return new LentPlace(this, path);
       case "constant":
         return new ConstantPlace(this, path);
       default:
         if (!("at" in rule)) return new ForeignPlace(this, path, rule.component);
-        return this.#routes.components[this.instance.component]?.ordered?.includes(path) === true
-          ? new OrderedPlace(this, path, rule)
-          : new KeyedPlace(this, path, rule);
+        return ordered.includes(path) ? new OrderedPlace(this, path, rule) : new KeyedPlace(this, path, rule);
     }
   }
 
@@ -376,6 +379,18 @@ class ReplicaPlace extends UniformPlace {
   override holds(container: object): boolean {
     this.check.markReplica(container, this);
     return false;
+  }
+}
+
+/** Has a view even in an untracked instance, so that its writes appear in the undo log. */
+class FlatReplicaPlace extends ReplicaPlace {
+  override holds(container: object): boolean {
+    super.holds(container);
+    return true;
+  }
+
+  override entry(): undefined {
+    return undefined;
   }
 }
 

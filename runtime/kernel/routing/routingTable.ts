@@ -205,6 +205,8 @@ export interface ComponentRoute {
   readonly logsForwardsTo?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
+  /** The replicated Maps and Sets of primitives. One view sees all writes to each, so they need no tracked instance. */
+  readonly flat?: readonly string[];
   /**
    * The partitioned Maps and Sets, keyed at position 0, into which only loans insert. The coordinator records the order
    * of their keys, so a loan sees the original's. It sees any other field by partition, and then by insertion.

@@ -45,15 +45,19 @@ const scriptOf = (messages: Messages = () => ({})) =>
     .flatMap((n) => Object.entries(messages(n, `key${String(n)}`)))
     .map(([target, payload]) => ["client", target, payload] as const);
 
+async function load(name: string) {
+  const fixture = readFixture(name);
+  const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
+  if (workloads[0] === undefined) throw new Error("No workload was generated.");
+  return { system: workloads[0].system, rewritten };
+}
+
 afterAll(removeScratchFolder);
 
 describe.each(Object.entries(CASES))("%s", (name, { setup, frequent }) => {
-  let loaded: Pick<Required<Parameters<typeof verifySystem>[0]>, "system" | "rewritten">;
+  let loaded: Awaited<ReturnType<typeof load>>;
   beforeAll(async () => {
-    const fixture = readFixture(name);
-    const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
-    if (workloads[0] === undefined) throw new Error("No workload was generated.");
-    loaded = { system: workloads[0].system, rewritten };
+    loaded = await load(name);
   });
 
   it("refines the original with faults", () => {
@@ -73,4 +77,14 @@ describe.each(Object.entries(CASES))("%s", (name, { setup, frequent }) => {
     expect(instances.map(({ component }) => component)).not.toContain("coordinator");
     expect(new Set(instances.map(({ partition }) => partition)).size).toBeGreaterThan(1);
   });
+});
+
+it("votes-are-verified-first checks its votes on several fronts, without a barrier and with faults", async () => {
+  const loaded = await load("votes-are-verified-first");
+  const { checker } = loaded.rewritten.routing.roles["Leader"]?.components ?? {};
+  expect(checker).toMatchObject({ partitions: 3, ahead: { vote: { by: "from.id" } } });
+  const verification = verifySystem({ ...loaded, seeds: 20, faults: true });
+  expect(printVerification(verification)).toMatch(/^refines/);
+  expect(verification.coverage.crashes).toBeGreaterThan(0);
+  expect(verification.coverage.coordination.begun).toBe(0);
 });

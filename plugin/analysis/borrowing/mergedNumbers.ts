@@ -11,7 +11,7 @@ import { hasOnlyOwnWrites, shapeOf } from "../replication/partitionedState.ts";
  * Returns undefined if they may observe one.
  */
 export function findMerges(role: Role, field: string, keyed: readonly Handler[]): Borrowing["merges"] | undefined {
-  const shape = shapeOf(role, field);
+  const shape = fixedRecordOf(role, field) ?? shapeOf(role, field);
   const initial = findStateField(role, field)?.initial;
   if (keyed.some(({ body }) => body === undefined || observes(body, field))) return undefined;
   const updates = role.handlers.flatMap((handler) =>
@@ -25,13 +25,26 @@ export function findMerges(role: Role, field: string, keyed: readonly Handler[])
     const merge = mergeOf(shape, initial, updates);
     return merge && { [field]: merge };
   }
-  if (shape.lattice !== undefined || updates.some(({ write }) => nameIn(write.cell) === undefined)) return undefined;
+  const isDeclared = (name: string | undefined): boolean => name !== undefined && Object.hasOwn(shape.fields, name);
+  const written = updates.flatMap(({ write }) => namesOf(write.cell.keys[0]));
+  if (shape.lattice !== undefined || !written.every(isDeclared)) return undefined;
   const merges = Object.entries(shape.fields).flatMap(([name, part]) => {
-    const own = updates.filter(({ write }) => nameIn(write.cell) === name);
+    const own = updates.filter(({ write }) => namesOf(write.cell.keys[0]).includes(name));
     const merge = name.includes(".") ? undefined : mergeOf(part, initial.fields[name], own);
     return merge === undefined ? [] : [[`${field}.${name}`, merge] as const];
   });
   return merges.length === Object.keys(shape.fields).length ? Object.fromEntries(merges) : undefined;
+}
+
+/** `this.stats[state]++` gives a record the shape of a map. The caller must check that no write adds a property. */
+function fixedRecordOf(role: Role, field: string): Shape | undefined {
+  const shape = shapeOf(role, field);
+  const { initial, copying } = findStateField(role, field) ?? {};
+  const isDictionary = shape?.kind === "map" && shape.lattice === undefined && copying?.isMapOrSet === false;
+  const writes = role.handlers.flatMap((handler) => writesTo(handler, field));
+  const keepsNames = writes.every(({ operation }) => operation === "set" || operation === "increment");
+  if (!isDictionary || !keepsNames || initial?.kind !== "record") return undefined;
+  return { kind: "record", fields: Object.fromEntries(Object.keys(initial.fields).map((name) => [name, shape.value])) };
 }
 
 interface Update {
@@ -40,8 +53,14 @@ interface Update {
   readonly isKeyed: boolean;
 }
 
-function nameIn({ keys: [key] }: Cell): string | undefined {
-  return key && writtenKey(key);
+/** Lists the properties that a key such as `ok ? "committed" : "aborted"` may name. Undefined stands for any. */
+function namesOf(key: Term | undefined): readonly (string | undefined)[] {
+  return key?.kind === "pure" && key.name === "?:" ? key.args.slice(1).flatMap(namesOf) : [key && writtenKey(key)];
+}
+
+function isSameNumber({ field, keys: [key] }: Cell, other: Cell): boolean {
+  const [name, otherKey] = [key && writtenKey(key), other.keys[0]];
+  return field === other.field && (name === undefined ? key === otherKey : name === (otherKey && writtenKey(otherKey)));
 }
 
 function mergeOf(shape: Shape | undefined, initial: Term | undefined, updates: readonly Update[]): Merge | undefined {
@@ -84,7 +103,9 @@ function updateOf(handler: Handler, write: WriteEffect): Merge | "if greater" | 
   if (value === undefined) return undefined;
   if (operation === "increment") return isCount(handler, value) ? "sum" : undefined;
   const isOld = (term: Term | undefined): boolean =>
-    term?.kind === "read" && term.cell.field === cell.field && nameIn(term.cell) === nameIn(cell);
+    term?.kind === "pure"
+      ? term.name === "+" && term.args.length === 1 && isOld(term.args[0])
+      : term?.kind === "read" && isSameNumber(term.cell, cell);
   const mentions = (term: Term): boolean => cellsRead(term).some(({ field }) => field === cell.field);
   const [test, ...moreTests] = guard.filter(({ term }) => mentions(term));
   if (test !== undefined) {

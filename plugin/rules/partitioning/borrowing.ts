@@ -59,7 +59,7 @@ import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, describeBorrowers, type Arrangement } from "./arrangeLoans.ts";
 import { requestedFor } from "./chooseKeys.ts";
 import { partitionAround, withoutReplicas, type Attempt } from "./partialPartitioning.ts";
-import { refuseLoans, refuseOrder, refuseUseless } from "./refusals/loanRefusals.ts";
+import { refuseHiddenClasses, refuseLoans, refuseOrder, refuseUseless } from "./refusals/loanRefusals.ts";
 import { refuseDivision } from "./refusals/replicationRefusals.ts";
 
 export const borrowing: PartitioningRule = {
@@ -96,6 +96,7 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const state = { ...division.state, fields: new Set([...division.state.fields, ...indexes]) };
   const lending: Division = { ...division, state, replicated: borrowers.map(({ handler }) => handler), others: [] };
   const starting = findStartingEntries(lending);
+  const hidden = refuseHiddenClasses(step, arranged);
   const blockers = [
     ...refuseLoans(step, arranged, rest.outcome),
     ...rest.refusals,
@@ -108,7 +109,7 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
   return {
-    refusals: blockers.length > 0 ? blockers : refuseOrder(step, arranged),
+    refusals: blockers.length > 0 ? blockers : [...hidden, ...refuseOrder(step, arranged)],
     isNearMiss: (blockers.length === 0 && onlyLists(step, arranged)) || step.borrows !== undefined,
     proof: prove(step, arranged, loans, rest.proof),
     outcome: {

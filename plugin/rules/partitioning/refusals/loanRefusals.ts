@@ -28,10 +28,29 @@ export function refuseLoans(step: PartitioningStep, arranged: Arrangement, keyed
       inferFootprint(step.role, handler).accesses.map(inAccess).find(Boolean) ??
       findAlias(step, arranged, handler) ??
       findMixedDurability(step, arranged);
-    if (blocker === undefined) return [];
-    const summary = `\`${handler.name}\` cannot borrow the state that it needs`;
-    return refuse(step, { ...blocker, code: "RVN360", summary, scenario: [blocker.because] });
+    return blocker === undefined ? [] : refuseLoan(step, handler, blocker);
   });
+}
+
+/** Is separate from the other blockers, because its fix is easier than any that another rule could offer. */
+export function refuseHiddenClasses(step: PartitioningStep, { borrowers }: Arrangement): readonly Diagnostic[] {
+  for (const { handler } of borrowers) {
+    for (const { cell, span } of inferFootprint(step.role, handler).accesses) {
+      const hidden = findStateField(step.role, cell.field)?.copying?.classes.find(({ file }) => file === undefined);
+      if (hidden === undefined) continue;
+      const label = `\`${cell.field}\` may hold an instance of \`${hidden.name}\``;
+      const because = "the routing table must import that class to give the copies their methods.";
+      return [
+        refuseLoan(step, handler, { span, label, because, help: `export the class \`${hidden.name}\` by name.` }),
+      ];
+    }
+  }
+  return [];
+}
+
+function refuseLoan(step: PartitioningStep, { name }: Handler, blocker: Blocker): Diagnostic {
+  const summary = `\`${name}\` cannot borrow the state that it needs`;
+  return refuse(step, { ...blocker, code: "RVN360", summary, scenario: [blocker.because] });
 }
 
 function findMisplaced(step: PartitioningStep, handler: Handler): Blocker | undefined {
@@ -65,14 +84,6 @@ function findUncopyable(
       label: `\`${field}\` may hold ${held}`,
       because: "the handler would run in another process, on copies.",
       help: "keep such values in a field that this handler does not use.",
-    };
-  const hidden = copying?.classes.find(({ file }) => file === undefined)?.name;
-  if (hidden !== undefined)
-    return {
-      span,
-      label: `\`${field}\` may hold an instance of \`${hidden}\``,
-      because: "the routing table must import that class to give the copies their methods.",
-      help: `export the class \`${hidden}\` by name.`,
     };
   if (!unknownOwners.includes(field) && !(partitioned.has(field) && shapeOf(role, field)?.kind === "array"))
     return undefined;

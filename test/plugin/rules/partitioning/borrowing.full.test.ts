@@ -33,6 +33,12 @@ const VOTES_IN_A_RECORD: readonly Edit[] = [
   ["this.votes.delete(slot)", "delete this.votes[slot]"],
   [/this.votes.keys\(\)/g, "Object.keys(this.votes).map(Number)"],
 ];
+const SUMS_IN_A_RECORD: readonly Edit[] = [
+  [/private committed[^]*?aborted = 0;/, "private readonly stats = { committed: 0, aborted: 0 };"],
+  [/return \{ committed.*/, "return { ...this.stats };"],
+  [/this\.(?=committed|aborted)/g, "this.stats."],
+];
+const COUNT = /if \(commit\) this[^]*?aborted\+\+;/;
 
 function build(fixture: string, edits: readonly Edit[], options: CompileOptions = {}) {
   const files = edits.reduce((before, [from, to]) => {
@@ -205,14 +211,8 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     ["this.committed++", "this.committed = this.committed + 2"],
     member("@On() reset(): void { this.committed = 1; }"),
   ],
-  [
-    "sums in a record",
-    TOTALS,
-    '"stats.aborted": "sum"',
-    [/private committed[^]*?aborted = 0;/, "private readonly stats = { committed: 0, aborted: 0 };"],
-    [/return \{ committed.*/, "return { ...this.stats };"],
-    [/this\.(?=committed|aborted)/g, "this.stats."],
-  ],
+  ["sums in a record", TOTALS, '"stats.aborted": "sum"', ...SUMS_IN_A_RECORD],
+  ["a chosen sum in a record", TOTALS, '"stats.aborted": "sum"', ...SUMS_IN_A_RECORD, [COUNT, "this.stats[state]++;"]],
   [
     "durable generations that are swapped at once",
     GOSSIP,
@@ -293,6 +293,20 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
     TOTALS,
     "`run` cannot borrow",
     ["this.committed++", "this.committed += (await commit) ? 1 : 0"],
+  ],
+  [
+    "a sum in a record that a client names",
+    TOTALS,
+    "`stats` does not start empty",
+    ...SUMS_IN_A_RECORD,
+    [COUNT, 'this.stats[m.id as "aborted"]++;'],
+  ],
+  [
+    "a sum in a record that may copy another",
+    TOTALS,
+    "`run` cannot borrow",
+    ...SUMS_IN_A_RECORD,
+    [COUNT, 'this.stats[state] = this.stats[m.stamp > 0 ? "committed" : "aborted"] + 1;'],
   ],
   ["a sort with ties", ACCEPTOR, "RVN335", ["a.slot - b.slot", "a.ballot - b.ballot"]],
   ["a sweep that stops at a size", ACCEPTOR, "RVN335", ["slot < m.below", "this.votes.size > m.below"]],
@@ -379,6 +393,14 @@ it.each([
 it("offers to give up the order, but leaves that choice to the author", () => {
   const [refusal] = build(ACCEPTOR, [["a.slot - b.slot", "0"]], { fixes: true }).diagnostics;
   expect(refusal?.fixes[0]).toMatchObject({ edits: [{ newText: ', order: "any"' }], addsAssumption: true });
+});
+
+it("names a class that only needs to be exported", () => {
+  const { errors } = build(BROKER, [
+    [/interface Topic[^}]*\}/, "class Topic { id = 0; bodies: string[] = []; readers = new Set<string>(); }"],
+    [/topic = \{ id.*/, "topic = new Topic(); topic.id = ++this.created;"],
+  ]);
+  expect(errors).toMatch(/^RVN360 .*instance of `Topic`$/);
 });
 
 it("finds the key by itself, and describes each loan", () => {

@@ -1,7 +1,7 @@
 /** Deploys a protocol on this machine as a user would: a bundle, a cluster file, certificates and one process for each instance. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 import {
@@ -46,9 +46,10 @@ const ATTEMPTS = 150;
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const { folder, module, program, schema, cwd, client, core } = options;
   const cluster = planCluster(program, { target: "local", port: options.firstPort });
+  const rewrittenPath = resolve(folder, "rewritten/index.ts");
   const { text } = await createBundle({
     modulePath: resolve(folder, module),
-    rewrittenPath: resolve(folder, "rewritten/index.ts"),
+    rewrittenPath: existsSync(rewrittenPath) ? rewrittenPath : undefined,
     schema,
     tsconfig: resolve("tsconfig.json"),
   });

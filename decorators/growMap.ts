@@ -1,4 +1,4 @@
-import { CONTENT, contentOf, Lattice, REVIVE, reviveLattice, type LatticeContent, type LatticeKey } from "./lattice.ts";
+import { CONTENT, Lattice, REVIVE, reviveLattice, type LatticeContent, type LatticeKey } from "./lattice.ts";
 
 /**
  * A grow-only map whose values are lattices. An entry is created on its first access through {@link GrowMap.at}.
@@ -68,13 +68,9 @@ export class GrowMap<K extends LatticeKey, L extends Lattice>
   }
 
   override [REVIVE](content: LatticeContent): Lattice {
-    const revived = new GrowMap<K, L>(this.make);
+    // The log knows the container by its identity.
     const entries = content as Map<unknown, unknown>;
-    for (const [key, stored] of entries) contentMap(revived).set(key, reviveLattice(this.make(), stored));
-    return revived;
+    for (const [key, stored] of entries) entries.set(key, reviveLattice(this.make(), stored));
+    return super[REVIVE](entries);
   }
-}
-
-function contentMap(map: Lattice): Map<unknown, unknown> {
-  return contentOf(map) as Map<unknown, unknown>;
 }

@@ -35,7 +35,8 @@ export { findAgeProblem, nextGeneration } from "./network/cluster/history.ts";
 export { mergePayloads } from "./coordination/barriers/mergePayloads.ts";
 export { type DataDirectory, takeDataDirectory } from "./durable/durability/dataDirectory.ts";
 export { decodeRecord, encodeRecord } from "./durable/durability/durableRecord.ts";
-export { DurableReplay, replayFields } from "./durable/durability/durableReplay.ts";
+export { replayFields } from "./durable/durability/durableReplay.ts";
+export { listJournalEntries } from "./durable/durability/readJournal.ts";
 export { DurableState } from "./durable/durability/durableState.ts";
 export {
   describeLostLogs,
@@ -99,7 +100,7 @@ export {
   exchangeLogs,
 } from "./durable/storage/exchange.ts";
 export { diskFiles, replaceFile } from "./durable/storage/fileOperations.ts";
-export { readWholeLog } from "./durable/storage/fileLog.ts";
+export { findLog } from "./durable/storage/storedLog.ts";
 export { addressOfLog, findLogs, instanceDirectory, logPath } from "./durable/storage/instanceDirectory.ts";
 export {
   type ComponentLayout,
@@ -113,7 +114,7 @@ export {
   writeLayout,
 } from "./durable/storage/layout.ts";
 export { HEADER_BYTES, type LogRecord, encodeLogRecords } from "./durable/storage/logRecord.ts";
-export { DamagedLogError, SEGMENT_HEAD, type Segment, beginsWithSnapshot, readLog } from "./durable/storage/readLog.ts";
+export { DamagedLogError, SEGMENT_HEAD, type Segment, firstKindOf, readLog } from "./durable/storage/readLog.ts";
 export type { Storage } from "./kernel/parts/durablePart.ts";
 export { type TemporaryDirectory, temporaryDirectory } from "./durable/storage/temporaryDirectory.ts";
 export {

@@ -45,6 +45,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/latency.ts"),
       takesNames: true,
     },
+    snapshot: {
+      about: "waits during a snapshot of a million durable rows, and their recovery beside JSON.parse",
+      command: tsx("bench/snapshot/main.ts"),
+    },
     prices: {
       about: "fits the optimizer's prices to measured capacities",
       command: tsx("bench/prices/main.ts"),

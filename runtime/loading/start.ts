@@ -70,7 +70,7 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
   const parts = await loadParts(deployment);
   // A given directory is checked even if the system stores nothing, because it may hold an earlier version's data.
   const durable = (parts.durable ?? options.data) === undefined ? undefined : await PART_MODULES.durable.load();
-  const data = await durable?.takeDataDirectory(deployment, options.data);
+  const data = await durable?.takeDataDirectory(deployment, options.data, undefined, true);
   const clients = new Map<string, { readonly receive: (message: Outgoing) => void; close(): Promise<void> }>();
   let toServers: (delivery: Delivery) => void;
   let servers: NodeRuntime;

@@ -1,6 +1,5 @@
 /** Runs the hosts of a deployment under a seeded schedule, and records everything that they do. */
-import { decodeRecord } from "../../runtime/durable/durability/durableRecord.ts";
-import { DurableReplay } from "../../runtime/durable/durability/durableReplay.ts";
+import { replayFields } from "../../runtime/durable/durability/durableReplay.ts";
 import { ComponentHost } from "../../runtime/kernel/host/componentHost.ts";
 import { ALL_PARTS } from "../../runtime/loading/allParts.ts";
 import { rawOf } from "../../runtime/kernel/state/membraneViews.ts";
@@ -15,12 +14,10 @@ class Log {
   readonly records: Uint8Array[] = [];
   /** The state that recovery would restore. */
   content = "";
-  readonly #replay = new DurableReplay();
 
   append(record: Uint8Array): void {
     this.records.push(record);
-    this.#replay.apply(decodeRecord(record));
-    this.content = print(this.#replay.fields);
+    this.content = print(replayFields(this.records));
   }
 }
 

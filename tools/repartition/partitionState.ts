@@ -1,12 +1,12 @@
 /** The state that replaying one partition's log produces. */
 import {
-  decodeRecord,
-  DurableReplay,
   DurableState,
   encodeRecord,
   FieldSlot,
   type JournalEntry,
-  readWholeLog,
+  findLog,
+  listJournalEntries,
+  replayFields,
 } from "../../runtime/index.ts";
 
 export interface PartitionState {
@@ -23,26 +23,23 @@ export interface PartitionState {
  * @throws Error when its records are inconsistent.
  */
 export function readPartitionState(directory: string): PartitionState | undefined {
-  const records = readWholeLog(directory).map(decodeRecord);
-  if (records.length === 0) return undefined;
-  const replay = new DurableReplay();
-  for (const record of records) replay.apply(record);
-  return {
-    fields: new Map([...replay.fields].map(([name, value]) => [String(name), value])),
-    journals: records.flatMap((record) => (record.kind === "changes" ? record.journals : [])),
-  };
+  const log = findLog(directory);
+  if (log === undefined || log.last === 0) return undefined;
+  return { fields: replayFields(log), journals: listJournalEntries(log) };
 }
 
 /**
- * Encodes a state as log records: a snapshot, then the journal entries.
+ * Encodes a state as log records: the pieces of a snapshot, then the journal entries.
  *
- * @throws TypeError or RangeError when a field holds a value that cannot be stored.
+ * @throws TypeError when a field holds a value that cannot be stored.
  */
 export function encodePartitionState({ fields, journals }: PartitionState): readonly Uint8Array[] {
   const state = new DurableState([...fields.keys()]);
   for (const [name, value] of fields) state.adopt(new FieldSlot(name, value));
+  const pieces = [state.encodePiece()];
+  while (state.isDrafting) pieces.push(state.encodePiece());
   return [
-    state.encodeCheckedSnapshot(),
+    ...pieces,
     // The original grouping of entries is not retained, so each gets its own record.
     ...journals.map((entry) => encodeRecord({ kind: "changes", changes: [], journals: [entry] })),
   ];

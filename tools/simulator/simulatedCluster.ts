@@ -6,7 +6,7 @@ import {
   decodeRecord,
   type DeployedInstance,
   type Deployment,
-  DurableReplay,
+  replayFields,
   type HostCoordination,
   type Incoming,
   type Outgoing,
@@ -248,9 +248,8 @@ export class SimulatedCluster<Owner> {
   /** Returns the values of an instance's durable fields according to its log. */
   durableFields(instance: DeployedInstance): DurableFields {
     const { storage, durable } = this.#slotOf(instance);
-    const replay = new DurableReplay();
-    for (const record of storage.recover()) replay.apply(decodeRecord(record));
-    return new Map([...durable.keys()].map((field) => [field, replay.fields.get(field)]));
+    const fields = replayFields(storage.recover());
+    return new Map([...durable.keys()].map((field) => [field, fields.get(field)]));
   }
 
   /** Returns a read-only view of an instance between two steps. */

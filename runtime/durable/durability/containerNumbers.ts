@@ -1,3 +1,5 @@
+import { FIELDS } from "./durableRecord.ts";
+
 /** A constructor that returns its argument, so that a subclass adds its private fields to that object. */
 // oxlint-disable-next-line typescript/no-extraneous-class
 class Existing {
@@ -11,6 +13,8 @@ class Stamp extends Existing {
   /** The numbering that {@link Stamp.#number} belongs to. */
   #numbers: ContainerNumbers;
   #number: number | undefined;
+  /** The number in the predecessor of that numbering. */
+  #earlier: number | undefined;
 
   constructor(container: object, numbers: ContainerNumbers, number: number | undefined) {
     super(container);
@@ -19,14 +23,18 @@ class Stamp extends Existing {
   }
 
   static read(container: object, numbers: ContainerNumbers): number | undefined {
-    return #numbers in container && container.#numbers === numbers ? container.#number : undefined;
+    if (!(#numbers in container)) return undefined;
+    if (container.#numbers === numbers) return container.#number;
+    return container.#numbers === numbers.successor ? container.#earlier : undefined;
   }
 
   /** Returns false if the container cannot take a stamp, or has that of another numbering in use. */
   static write(container: object, numbers: ContainerNumbers, number: number | undefined): boolean {
     if (!(#numbers in container))
-      return Object.isExtensible(container) && #numbers in new Stamp(container, numbers, number);
-    if (container.#numbers !== numbers && !container.#numbers.isRetired) return false;
+      return Object.isExtensible(container) && Boolean(new Stamp(container, numbers, number));
+    const succeeds = container.#numbers.successor === numbers;
+    if (container.#numbers !== numbers && !container.#numbers.isRetired && !succeeds) return false;
+    container.#earlier = succeeds ? container.#number : undefined;
     container.#numbers = numbers;
     container.#number = number;
     return true;
@@ -40,6 +48,9 @@ class Stamp extends Existing {
 export class ContainerNumbers {
   /** True once a snapshot has replaced this numbering. */
   isRetired = false;
+  /** The numbering of the snapshot that is being written. */
+  successor: ContainerNumbers | undefined;
+  next = FIELDS + 1;
   #others: WeakMap<object, number> | undefined;
 
   get(container: object): number | undefined {
@@ -48,6 +59,11 @@ export class ContainerNumbers {
 
   set(container: object, number: number): void {
     if (!Stamp.write(container, this, number)) (this.#others ??= new WeakMap()).set(container, number);
+  }
+
+  retire(): void {
+    this.isRetired = true;
+    this.successor = this.#others = undefined;
   }
 
   delete(container: object): void {

@@ -1,12 +1,13 @@
 /** The directory that holds a deployment's write-ahead logs: one for each instance that stores anything. */
 import type { Server } from "node:net";
-import { resolve } from "node:path";
+import { resolve, sep } from "node:path";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import { findOpaque } from "./findOpaque.ts";
 import { lockDirectory, type DirectoryLock } from "../storage/directoryLock.ts";
 import { finishExchange } from "../storage/exchange.ts";
 import { diskFiles } from "../storage/fileOperations.ts";
 import { describeLostLogs, describeProblems, inspectData } from "./inspectData.ts";
+import { inspectedLogs } from "./inspectedLogs.ts";
 import { checkLogPaths, logPath } from "../storage/instanceDirectory.ts";
 import { layoutOf, readLayout, writeLayout, type Layout } from "../storage/layout.ts";
 import { identifyLog, markLogs } from "../storage/logMark.ts";
@@ -41,6 +42,7 @@ export interface DataDirectory {
  * Locks and checks a data directory for a run. Without a path, it creates a temporary one.
  *
  * @param held The directory's lock, if the caller has it already. The caller then releases it after a failure.
+ * @param isHost True if this process opens the logs itself, so that it need not replay them again.
  * @throws Error when another run uses the directory, a log is missing or damaged, or the data does not fit the
  *   deployment. The data is then unchanged.
  */
@@ -48,6 +50,7 @@ export async function takeDataDirectory(
   deployment: Deployment,
   path: string | undefined,
   held?: DirectoryLock,
+  isHost = false,
 ): Promise<DataDirectory> {
   if (path === undefined) {
     const isDurable = ({ role }: InstanceAddress): boolean =>
@@ -63,18 +66,24 @@ export async function takeDataDirectory(
   const lock = held ?? (await lockDirectory(directory));
   try {
     finishExchange(diskFiles, directory);
-    const { recordEnds, ...claim } = claimLayout(deployment, directory);
+    const { recordEnds, ...claim } = claimLayout(deployment, directory, isHost);
     let isHeld = true;
     const release = (): void => {
       if (isHeld) recordEnds();
+      forgetInspection(directory);
       isHeld = false;
       lock.release();
     };
     return { path: directory, lock: lock.server, ...claim, release };
   } catch (error) {
+    forgetInspection(directory);
     if (held === undefined) lock.release();
     throw error;
   }
+}
+
+function forgetInspection(directory: string): void {
+  for (const log of inspectedLogs.keys()) if (log.startsWith(directory + sep)) inspectedLogs.delete(log);
 }
 
 /** A later start could not notice a change to a type that the layout omits, or of which it records only the name. */
@@ -103,9 +112,9 @@ interface Claim extends Pick<DataDirectory, "recordLogs" | "requireLogs"> {
   readonly recordEnds: () => void;
 }
 
-function claimLayout(deployment: Deployment, directory: string): Claim {
+function claimLayout(deployment: Deployment, directory: string, isHost: boolean): Claim {
   const stored = readLayout(directory);
-  const refusal = stored && describeProblems(inspectData(deployment, directory, stored), deployment, directory);
+  const refusal = stored && describeProblems(inspectData(deployment, directory, stored, isHost), deployment, directory);
   if (refusal !== undefined) throw new Error(refusal);
   let layout = stored ?? layoutOf(deployment);
   const record = (next: Layout): void => {

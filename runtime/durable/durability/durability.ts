@@ -5,8 +5,8 @@
  */
 import type { Storage, ActivationLog } from "../../kernel/parts/durablePart.ts";
 import type { Description, Rank } from "../../kernel/wire/description.ts";
-import { decodeRecord } from "./durableRecord.ts";
-import { DurableState } from "./durableState.ts";
+import { journalEntriesOf } from "./durableRecord.ts";
+import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
 import { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
 import type { Journals } from "../../kernel/state/journals.ts";
 import { FieldSlot } from "../../kernel/state/changes.ts";
@@ -14,9 +14,8 @@ import type { Outgoing, Emit } from "../../kernel/wire/message.ts";
 import { OutputGate } from "./outputGate.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 
-/** A snapshot is due when the records since the last one exceed both this multiple of its size and `SNAPSHOT_BYTES`. */
-const SNAPSHOT_FACTOR = 2;
-const SNAPSHOT_BYTES = 4 * 1024 * 1024;
+/** A snapshot advances by at least this multiple of the changes, so that no load keeps it from ending. */
+const PACE = 2;
 /** A container that a continuation keeps comparing counts as a record of this size. */
 const HELD_BYTES = 2048;
 
@@ -30,6 +29,12 @@ export class Durability implements ActivationLog {
   #position = 0;
   #snapshotBytes = 0;
   #bytesSince = 0;
+  readonly #limits: SizeLimits;
+  /** The bytes by which the unfinished snapshot is behind its pace, and its pieces that are not stable yet. */
+  #owedBytes = 0;
+  #unsyncedPieces = 0;
+  /** False if the latest activation has not committed. After a violation, the runtime's entries are ahead of the log. */
+  #hasCommitted = false;
   /** The record of the running activation. */
   #record: Uint8Array | undefined;
   #wrote = false;
@@ -47,8 +52,10 @@ export class Durability implements ActivationLog {
     journals: Journals,
     emit: Emit,
     own: readonly RuntimeState[] = [],
+    limits = SIZE_LIMITS,
   ) {
-    this.state = new DurableState(fields, own);
+    this.state = new DurableState(fields, own, limits);
+    this.#limits = limits;
     this.#storage = storage;
     this.#journals = journals;
     this.#gate = new OutputGate(emit);
@@ -59,18 +66,21 @@ export class Durability implements ActivationLog {
   }
 
   recover(trim?: (field: string, initial: unknown) => boolean, thaws = false): boolean {
-    const records = this.#storage.recover();
-    this.state.restore(records, trim, thaws);
+    const replay = this.state.restore(this.#storage.recover(), trim, thaws);
     // The journal may have moved to another component, or have been removed from the class. Its records stay.
     this.#keepsEarlier =
-      this.#journals.exist || [...(this.#storage.earlier?.() ?? []), ...records.slice(1)].some(hasJournalEntries);
-    this.#takeSnapshot();
+      this.#journals.exist || replay.hasJournalEntries || hasJournalEntries(this.#storage.earlier?.() ?? []);
+    [this.#snapshotBytes, this.#bytesSince] = [replay.snapshotBytes, replay.bytesSince];
+    const hasPast = replay.snapshotBytes > 0;
+    if (hasPast) this.#append(this.state.encodeMissing(replay.fields));
+    else this.#appendSnapshot(this.state.encodeSnapshot());
     // The log restores the aliases that earlier activations created.
-    this.dependencies.shared ||= records.length > 0 && this.state.isShared;
-    return records.length > 0;
+    this.dependencies.shared ||= replay.hasAliases;
+    return hasPast;
   }
 
   begin(): void {
+    this.#hasCommitted = false;
     this.#journals.begin();
     this.dependencies.begin();
     this.#wrote = false;
@@ -117,8 +127,10 @@ export class Durability implements ActivationLog {
     if (this.#wrote) this.dependencies.advance(position);
     if (this.dependencies.areUnknown) this.fence();
     this.#gate.pass(position, messages, activation);
+    this.#hasCommitted = true;
     const bytes = this.#bytesSince + HELD_BYTES * this.state.charged;
-    if (bytes > Math.max(SNAPSHOT_BYTES, SNAPSHOT_FACTOR * this.#snapshotBytes)) this.#takeSnapshot();
+    if (this.state.isDrafting) this.#continueSnapshot();
+    else if (bytes > Math.max(this.#limits.dueBytes, this.#snapshotBytes)) this.#beginSnapshot();
   }
 
   whenStable(activation: number, call: () => void, about?: Description): void {
@@ -146,8 +158,32 @@ export class Durability implements ActivationLog {
     ];
   }
 
-  #takeSnapshot(): void {
-    const snapshot = this.state.encodeSnapshot();
+  #beginSnapshot(): void {
+    const first = this.#storage.piece === undefined ? this.state.encodeSnapshot() : this.state.encodePiece();
+    this.#snapshotBytes = this.#owedBytes = 0;
+    if (this.state.isDrafting) this.#appendPiece(first, "first piece");
+    else this.#appendSnapshot(first);
+  }
+
+  /** Writes one piece for each sync, so that requests run in between, and more only to keep the pace. */
+  #continueSnapshot(): void {
+    const isDue = (): boolean => this.state.isDrafting && (this.#unsyncedPieces === 0 || this.#owedBytes > 0);
+    while (isDue()) this.#appendPiece(this.state.encodePiece(), this.state.isDrafting ? "piece" : "last piece");
+  }
+
+  #appendPiece(piece: Uint8Array, kind: "first piece" | "piece" | "last piece"): void {
+    this.#storage.piece?.(piece, kind, { keepEarlier: this.#keepsEarlier });
+    this.#snapshotBytes += piece.length;
+    this.#owedBytes -= piece.length;
+    this.#bytesSince = 0;
+    this.#unsyncedPieces++;
+    this.#storage.sync(() => {
+      this.#unsyncedPieces--;
+      if (this.#hasCommitted && !this.state.hasStrayWrites()) this.#continueSnapshot();
+    });
+  }
+
+  #appendSnapshot(snapshot: Uint8Array): void {
     this.#storage.snapshot(snapshot, { keepEarlier: this.#keepsEarlier });
     this.#snapshotBytes = snapshot.length;
     this.#bytesSince = 0;
@@ -157,6 +193,12 @@ export class Durability implements ActivationLog {
   #append(record: Uint8Array): number {
     this.#storage.append(record);
     this.#bytesSince += record.length;
+    if (this.state.isDrafting) this.#owedBytes += PACE * record.length;
+    const { draftChanges } = this.state;
+    if (draftChanges !== undefined) {
+      this.#storage.piece?.(draftChanges, "piece", { keepEarlier: this.#keepsEarlier });
+      this.#snapshotBytes += draftChanges.length;
+    }
     return this.#advance();
   }
 
@@ -170,10 +212,10 @@ export class Durability implements ActivationLog {
   }
 }
 
-function hasJournalEntries(bytes: Uint8Array): boolean {
-  const record = decodeRecord(bytes);
-  return record.kind === "changes" && record.journals.length > 0;
+function hasJournalEntries(records: Iterable<Uint8Array>): boolean {
+  for (const record of records) if (journalEntriesOf(record).length > 0) return true;
+  return false;
 }
 
-/** The position of the snapshot with which each incarnation begins. */
+/** The position of the record with which each incarnation begins. */
 const FIRST = 1;

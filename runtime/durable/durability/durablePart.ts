@@ -2,6 +2,7 @@ import type { DurablePart } from "../../kernel/parts/durablePart.ts";
 import { FileLog } from "../storage/fileLog.ts";
 import { instanceDirectory } from "../storage/instanceDirectory.ts";
 import { Durability } from "./durability.ts";
+import { inspectedLogs, takeOnce } from "./inspectedLogs.ts";
 import { describeDisagreement } from "./sharedLogs.ts";
 
 export { takeDataDirectory } from "./dataDirectory.ts";
@@ -9,6 +10,9 @@ export { readJournal } from "./readJournal.ts";
 
 export const durablePart: DurablePart = {
   Durability,
-  openLog: (data, instance, events) => new FileLog(instanceDirectory(data, instance), events),
+  openLog: (data, instance, events) => {
+    const directory = instanceDirectory(data, instance);
+    return new FileLog(directory, { ...events, stored: takeOnce(inspectedLogs, directory) });
+  },
   describeDisagreement,
 };

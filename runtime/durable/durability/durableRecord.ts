@@ -2,10 +2,11 @@
  * The format of a component's log records, which are encoded as payloads. Primitives are written as they are. Every
  * mutable container (Map, Set, array, record, bytes, date) has a number, so that a change can name its target anywhere.
  * Writer and reader both number containers from 1 in the order of writing, a container before its content. Number 0 is
- * the component, whose entries are its fields. A snapshot restarts the numbering. Immutable values have no number.
+ * the component, whose entries are its fields. A snapshot restarts the numbering. Immutable values have no number,
+ * unless recovery has thawed them. Those count down from -1, which the writer need not follow.
  *
- * State may be nested to any depth, and payloads may not. A deeply nested container is therefore written empty, and a
- * `fill` at the end of the same record supplies its content.
+ * A container that is too deep for a payload, or too large for one piece of a snapshot, is written incomplete. Each
+ * `fill` then moves further entries to its end, and an array receives `elements`.
  */
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
@@ -25,7 +26,7 @@ export const CONTAINER = {
   buffer: 8,
   /** An array with holes: its length, then alternating indexes and elements. */
   sparse: 9,
-  /** An instance of a class: alternating names and values, then the name of the class. */
+  /** An instance of a class: the name of the class, then alternating names and values. */
   instance: 10,
   date: 11,
 } as const;
@@ -36,9 +37,9 @@ export const OPERATION = { set: 0, remove: 1, add: 2, elements: 3, bytes: 4, fil
 export const FIELDS = 0;
 
 /** A primitive, or an array that begins with one of {@link CONTAINER}. */
-export type WrittenValue = unknown;
+type WrittenValue = unknown;
 /** The number of a container, one of {@link OPERATION}, and its operands. */
-export type WrittenChange = readonly [container: number, operation: number, ...operands: readonly unknown[]];
+type WrittenChange = readonly [container: number, operation: number, ...operands: readonly unknown[]];
 
 export type DurableRecord =
   | {
@@ -54,6 +55,8 @@ export type DurableRecord =
 
 export const SNAPSHOT = 0;
 export const CHANGES = 1;
+/** Changes that continue a snapshot. */
+export const PIECE = 2;
 
 /**
  * Encodes a record that exists as data. A component writes the same format directly; see `RecordWriter`.
@@ -69,12 +72,18 @@ export function encodeRecord(record: DurableRecord): Uint8Array {
   }
 }
 
+export function journalEntriesOf(bytes: Uint8Array): readonly JournalEntry[] {
+  const record = bytes[1] === CHANGES ? decodeRecord(bytes) : undefined; // the kind follows the head of the array
+  return record?.kind === "changes" ? record.journals : [];
+}
+
 /** @throws Error when the bytes are not a record. */
 export function decodeRecord(bytes: Uint8Array): DurableRecord {
   const [kind, first, second] = decodePayload(bytes) as readonly [number, readonly never[], readonly never[]];
   switch (kind) {
     case SNAPSHOT:
       return { kind: "snapshot", fields: first, fills: second };
+    case PIECE:
     case CHANGES: {
       const journals: readonly (readonly [string, Uint8Array])[] = second;
       return { kind: "changes", changes: first, journals: journals.map(([journal, record]) => ({ journal, record })) };

@@ -4,45 +4,46 @@ import type { DurableFields } from "../../kernel/parts/durablePart.ts";
 import type { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
 import { classOf } from "../../kernel/wire/codec/plainData.ts";
 import { guardAliases } from "./aliases.ts";
-import { FIELDS } from "./durableRecord.ts";
+import { encodeRecord } from "./durableRecord.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
-import { replayFields } from "./durableReplay.ts";
+import { DurableReplay, replayFields } from "./durableReplay.ts";
+import { inspectedReplays, takeOnce } from "./inspectedLogs.ts";
+import { LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
-import { isStorableRecord, RecordWriter } from "./recordWriter.ts";
+import { isStorableRecord, RecordWriter, type Draft, type LoggedState } from "./recordWriter.ts";
 import type { Change, ChangeListener, FieldSlot, StateActivity } from "../../kernel/state/changes.ts";
 import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { ANY_CLASS, KnownClasses } from "./storedClasses.ts";
 import { walkReferences } from "../../kernel/state/walkReferences.ts";
 
-/**
- * The limits of a log, in encoded bytes. Recovery reads a segment in one piece, which Node limits to 2 GiB, and decodes
- * no text longer than 512 MiB.
- */
+/** The limits of a log, in encoded bytes. */
 export interface SizeLimits {
+  /** Recovery decodes no text longer than 512 MiB. */
   readonly recordBytes: number;
-  readonly snapshotBytes: number;
+  /** A piece of a snapshot ends with the entry that exceeds this. */
+  readonly pieceBytes: number;
+  /** A snapshot is due when the records since the last one exceed both its size and this. */
+  readonly dueBytes: number;
 }
 
-const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, snapshotBytes: 2 ** 30 };
+export const SIZE_LIMITS: SizeLimits = { recordBytes: 256 * 2 ** 20, pieceBytes: 64 * 2 ** 10, dueBytes: 4 * 2 ** 20 };
 
 export class DurableState implements DurableFields {
   readonly names: readonly string[];
-  /** True if two fields may have shared a container at the last snapshot. */
-  isShared = false;
+  /** The latest changes, as the unfinished snapshot needs them. */
+  draftChanges: Uint8Array | undefined;
   /** The containers that long-lived continuations have stored since the last snapshot. */
   charged = 0;
   onAdded: ((container: object) => void) | undefined;
   readonly #own: readonly RuntimeState[];
   readonly #slots = new Map<string, FieldSlot>();
   #numbers = new ContainerNumbers();
-  #next = FIELDS + 1;
-  #activity: StateActivity | undefined;
+  #draft: Draft | undefined;
+  #activity: StateTracker | undefined;
   readonly #limits: SizeLimits;
-  /** An upper bound on the size of a snapshot: the last measured size, plus all changes since. */
-  #sizeBound = 0;
-  #classes = ANY_CLASS;
+  #logged: LoggedState = { slots: this.#slots, classes: ANY_CLASS, largeRecords: new LargeRecords() };
   readonly #finder = new DurableChangeFinder(this.#slots, (container) => this.has(container));
 
   /**
@@ -73,7 +74,7 @@ export class DurableState implements DurableFields {
         if (prototype !== undefined) classes.add(prototype);
       });
     }
-    this.#classes = classes;
+    this.#logged = { ...this.#logged, classes };
   }
 
   /** Tests whether a durable field has held a container since the last snapshot. */
@@ -125,19 +126,22 @@ export class DurableState implements DurableFields {
     const { changes, overlaid, bytes } = activity;
     const others = journals.length + this.#own.length + overlaid.length + bytes.size;
     if (others === 0 && !this.#hasDurable(changes)) return undefined;
-    const writer = new RecordWriter(this.#slots, this.#classes, this.#numbers, this.#next);
+    const writer = new RecordWriter(this.#logged, this.#numbers);
+    let record: Uint8Array | undefined;
     try {
-      const record = writer.changes(activity, this.#own, journals);
+      record = writer.changes(activity, this.#own, journals);
       if (record === undefined) return undefined;
-      this.#sizeBound = this.#checkSize(record.length);
-      this.#next = writer.next;
-      if (this.onAdded !== undefined) writer.numbered.forEach(this.onAdded);
-      for (const own of this.#own) own.written();
-      return record;
+      if (record.length > this.#limits.recordBytes) throw tooLarge(record.length, this.#limits.recordBytes);
     } catch (error) {
       writer.forget();
+      this.#logged.largeRecords.rollback();
       throw error;
     }
+    this.#logged.largeRecords.commit(writer.numbered);
+    this.draftChanges = this.#draft && this.#writerOf(this.#draft).changes(activity, this.#own, []);
+    if (this.onAdded !== undefined) writer.numbered.forEach(this.onAdded);
+    for (const own of this.#own) own.written();
+    return record;
   }
 
   /** Tests cheaply whether any of the changes is durable. Most activations of most components have none. */
@@ -148,76 +152,91 @@ export class DurableState implements DurableFields {
     return finder.isFound;
   }
 
-  /**
-   * Fails an activation whose record, or whose resulting state, could be written but not read back.
-   *
-   * @returns the new bound on the size of a snapshot.
-   */
-  #checkSize(recordBytes: number): number {
-    const limits = this.#limits;
-    if (recordBytes > limits.recordBytes)
-      throw tooLarge("The record of one activation", recordBytes, limits.recordBytes);
-    const bound = this.#sizeBound + recordBytes;
-    return bound <= limits.snapshotBytes ? bound : this.#checked(this.#trialSnapshot()).length;
+  /** True from the first piece of a snapshot until its last. */
+  get isDrafting(): boolean {
+    return this.#draft !== undefined;
   }
 
-  /** Encodes all durable fields, and renumbers the containers. It must be called between activations. */
-  encodeSnapshot(): Uint8Array {
-    this.#numbers.isRetired = true;
-    this.charged = 0;
-    this.#numbers = new ContainerNumbers();
-    const { record, writer } = this.#snapshot(this.#numbers);
-    this.#next = writer.next;
-    this.isShared = writer.isShared;
-    this.#sizeBound = record.length;
-    for (const own of this.#own) own.written();
+  /** Between two activations, tests whether a piece would hold a stray write, which the next activation undoes. */
+  hasStrayWrites(): boolean {
+    this.#activity?.closeRecords();
+    return this.isChangedFromOutside;
+  }
+
+  /** Begins or continues a snapshot between activations. Its last piece renumbers the containers. */
+  encodePiece(pieceBytes = this.#limits.pieceBytes): Uint8Array {
+    const isFirst = this.#draft === undefined;
+    const draft = (this.#draft ??= { numbers: new ContainerNumbers(), unfilled: [], pieceBytes });
+    this.#numbers.successor = draft.numbers;
+    const record = isFirst ? this.#writerOf(draft).snapshot() : this.#writerOf(draft).piece();
+    if (draft.unfilled.length === 0) this.#renumber(draft.numbers);
     return record;
   }
 
-  /** Encodes a snapshot of state that no activation has checked, and throws if it is too large to read back. */
-  encodeCheckedSnapshot(): Uint8Array {
-    return this.#checked(this.encodeSnapshot());
+  /** Encodes a snapshot as one record. */
+  encodeSnapshot(): Uint8Array {
+    return this.encodePiece(Infinity);
+  }
+
+  /** Encodes the record with which an incarnation continues a log. It adds the fields that the log lacks. */
+  encodeMissing(stored: ReadonlyMap<string, unknown>): Uint8Array {
+    const missing = [...this.#slots.values()].filter(({ name }) => !stored.has(name));
+    const changes = missing.map((slot): Change => ({ undo: () => undefined, report: (to) => to.field(slot) }));
+    return this.#encode({ ...NOTHING, changes }, []) ?? encodeRecord({ kind: "changes", changes: [], journals: [] });
   }
 
   /** Replaces the value of every durable field with a deep copy. */
   copyFields(): void {
-    this.restore([this.#trialSnapshot()]);
-  }
-
-  #checked(snapshot: Uint8Array): Uint8Array {
-    const { snapshotBytes } = this.#limits;
-    if (snapshot.length <= snapshotBytes) return snapshot;
-    throw tooLarge("The durable state of one instance", snapshot.length, snapshotBytes);
-  }
-
-  /** Encodes a snapshot that the log does not receive. */
-  #trialSnapshot(): Uint8Array {
-    const numbers = new ContainerNumbers();
-    try {
-      return this.#snapshot(numbers).record;
-    } finally {
-      numbers.isRetired = true;
-    }
-  }
-
-  #snapshot(numbers: ContainerNumbers): { readonly record: Uint8Array; readonly writer: RecordWriter } {
-    const writer = new RecordWriter(this.#slots, this.#classes, numbers, FIELDS + 1);
-    return { record: writer.snapshot(), writer };
+    this.#assign(this.#copies());
   }
 
   /**
-   * Restores the fields from log records. A call to {@link encodeSnapshot} must follow, to number the containers.
+   * Restores the fields from log records. The next record must come from {@link encodeMissing}, or be a snapshot.
    *
    * @param trim Removes, in place, the entries of a field's initial value that other partitions own, and returns
    *   whether there were any.
    * @throws Error when the records do not fit the class.
    */
-  restore(records: readonly Uint8Array[], trim?: (field: string, initial: unknown) => boolean, thaws = false): void {
-    const stored = replayFields(records, this.#classes, thaws);
-    if (trim !== undefined && this.names.some((name) => !stored.has(name))) {
-      const initial = replayFields([this.#trialSnapshot()], this.#classes);
-      for (const [name, value] of initial) if (!stored.has(name) && trim(name, value)) stored.set(name, value);
+  restore(
+    records: Iterable<Uint8Array>,
+    trim?: (field: string, initial: unknown) => boolean,
+    thaws = false,
+  ): DurableReplay {
+    const numbers = new ContainerNumbers();
+    const replay =
+      takeOnce(inspectedReplays, records) ?? new DurableReplay(records, this.#logged.classes, thaws, numbers);
+    const stored = replay.fields;
+    if (trim !== undefined && this.names.some((name) => !stored.has(name)))
+      this.#assign([...this.#copies()].filter(([name, value]) => !stored.has(name) && trim(name, value)));
+    this.#assign(stored);
+    // The changes to an initial value do not apply to the stored one.
+    for (const own of this.#own) own.written();
+    this.#renumber(replay.numbers ?? numbers);
+    this.#logged = { ...this.#logged, largeRecords: replay.largeRecords };
+    return replay;
+  }
+
+  #writerOf(draft: Draft): RecordWriter {
+    return new RecordWriter(this.#logged, draft.numbers, draft);
+  }
+
+  #renumber(numbers: ContainerNumbers): void {
+    this.#numbers.retire();
+    this.#numbers = numbers;
+    this.#draft = undefined;
+    this.charged = 0;
+  }
+
+  #copies(): ReadonlyMap<string, unknown> {
+    const numbers = new ContainerNumbers();
+    try {
+      return replayFields([new RecordWriter(this.#logged, numbers).snapshot()], this.#logged.classes);
+    } finally {
+      numbers.retire();
     }
+  }
+
+  #assign(stored: Iterable<readonly [string, unknown]>): void {
     for (const [name, value] of stored) {
       const slot = this.#slots.get(name);
       if (slot === undefined) {
@@ -253,6 +272,8 @@ class DurableChangeFinder implements ChangeListener {
   readonly elements = this.entry;
 }
 
-function tooLarge(subject: string, bytes: number, limit: number): RangeError {
-  return new RangeError(`${subject} would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`);
+function tooLarge(bytes: number, limit: number): RangeError {
+  return new RangeError(
+    `The record of one activation would take ${String(bytes)} bytes, and the limit is ${String(limit)}.`,
+  );
 }

@@ -1,15 +1,19 @@
 /** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
 import { join } from "node:path";
 import { LOGGED, senderName, type WrittenForward, type WrittenInput } from "../../kernel/state/runtimeState.ts";
-import type { Deployment } from "../../kernel/system/deployment.ts";
-import { replayFields } from "./durableReplay.ts";
+import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
+import { thawsPayloads } from "../../kernel/host/instanceRoutes.ts";
+import { ContainerNumbers } from "./containerNumbers.ts";
+import { DurableReplay, replayFields } from "./durableReplay.ts";
+import { inspectedLogs, inspectedReplays } from "./inspectedLogs.ts";
+import { ANY_CLASS } from "./storedClasses.ts";
 import { dependsOnSiblings, GATHER_AND_SCATTER } from "./sharedLogs.ts";
 import { printInstance, type InstanceAddress } from "../../kernel/wire/address.ts";
 import { listStrayEntries } from "../../kernel/system/ownership.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import { isWidening, type ClosedSchema } from "./isWidening.ts";
 import { printMismatch } from "../../kernel/schema/printMismatch.ts";
-import { inspectLog } from "../storage/fileLog.ts";
+import { StoredLog } from "../storage/storedLog.ts";
 import { addressOfLog, logPath } from "../storage/instanceDirectory.ts";
 import {
   compareComponents,
@@ -28,8 +32,17 @@ import { holdsOneProcess } from "../storage/processFile.ts";
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
 
-/** Returns the problems, the most urgent first. */
-export function inspectData(deployment: Deployment, directory: string, stored: Layout): readonly DataProblem[] {
+/**
+ * Returns the problems, the most urgent first.
+ *
+ * @param keeps Leaves the logs in {@link inspectedLogs}.
+ */
+export function inspectData(
+  deployment: Deployment,
+  directory: string,
+  stored: Layout,
+  keeps = false,
+): readonly DataProblem[] {
   const expected = layoutOf(deployment);
   const members = compareMembers(stored, expected, deployment);
   if (members.some(({ kind }) => kind === "foreign")) return members.filter(({ kind }) => kind === "foreign");
@@ -47,7 +60,8 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
     const records = readRecords(directory, stored, path);
     if (records instanceof DamagedLogError) problems.push({ kind: "lost", text: records.message, instance });
     else {
-      const fields = replayFields(records);
+      const role = keeps ? deployment.roles.get(instance.role) : undefined;
+      const fields = role === undefined ? replayFields(records) : replayAndKeep(records, join(directory, path), role);
       fieldsByLog.set(path, new Map([...fields].filter(([field]) => field.startsWith("#"))));
       for (const [field, value] of fields) {
         const problem =
@@ -62,10 +76,18 @@ export function inspectData(deployment: Deployment, directory: string, stored: L
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
+function replayAndKeep(log: StoredLog, directory: string, role: DeployedRole): ReadonlyMap<string, unknown> {
+  const replay = new DurableReplay(log, ANY_CLASS, thawsPayloads(role), new ContainerNumbers());
+  inspectedLogs.set(directory, log);
+  // Only the constructed component knows its classes.
+  if (!replay.hasInstances) inspectedReplays.set(log, replay);
+  return replay.fields;
+}
+
 /** Returns the records that recovery would read, or the reason why it could not. */
-export function readRecords(directory: string, stored: Layout, path: string): readonly Uint8Array[] | DamagedLogError {
+export function readRecords(directory: string, stored: Layout, path: string): StoredLog | DamagedLogError {
   const manifest = identifyLog(directory, stored, path);
-  return manifest instanceof DamagedLogError ? manifest : catchDamage(() => inspectLog(join(directory, path)));
+  return manifest instanceof DamagedLogError ? manifest : catchDamage(() => new StoredLog(join(directory, path)));
 }
 
 /**

@@ -22,7 +22,8 @@ import {
 } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf, typedArrayTag } from "../../kernel/wire/codec/typedArrays.ts";
 import type { ContainerNumbers } from "./containerNumbers.ts";
-import { CHANGES, CONTAINER, FIELDS, OPERATION, SNAPSHOT } from "./durableRecord.ts";
+import { CHANGES, CONTAINER, FIELDS, OPERATION, PIECE, SNAPSHOT } from "./durableRecord.ts";
+import { FEW_ENTRIES, type LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import type { StoredClasses } from "./storedClasses.ts";
 import { refuseNativePrivates, stateKeys } from "../../kernel/state/hiddenProperties.ts";
@@ -32,13 +33,36 @@ import { refuseNativePrivates, stateKeys } from "../../kernel/state/hiddenProper
  */
 const DEEPEST = 32;
 
+/** A container that was written incomplete. Once it is being filled, it has the keys that remain. */
+interface Unfilled {
+  readonly raw: object;
+  keys?: Iterator<unknown>;
+}
+
+/**
+ * A snapshot that is written in pieces while the state changes. It is a second log with its own numbers, which also
+ * receives each change to a container that it has reached. Once no container is unfilled, both logs hold the same state.
+ *
+ * A change may insert a key that the snapshot has yet to reach. The order is still right at the end, because a live
+ * iterator visits the remaining keys in their final order, and a `fill` moves each to the end.
+ */
+export interface Draft {
+  readonly numbers: ContainerNumbers;
+  readonly unfilled: Unfilled[];
+  readonly pieceBytes: number;
+}
+
+/** The state that records describe. */
+export interface LoggedState {
+  readonly slots: ReadonlyMap<string, FieldSlot>;
+  readonly classes: StoredClasses;
+  readonly largeRecords: LargeRecords;
+}
+
 /** Writes one record, and numbers the containers that the record makes reachable. */
 export class RecordWriter implements ChangeListener {
-  next: number;
-  /** True if a snapshot has found a container that two fields may share. */
-  isShared = false;
-  /** In a snapshot, the containers before this number may belong to another field than the current one. */
-  #fieldBegun = FIELDS;
+  readonly #largeRecords: LargeRecords;
+  readonly #draft: Draft | undefined;
   readonly #slots: ReadonlyMap<string, FieldSlot>;
   readonly #classes: StoredClasses;
   readonly #numbers: ContainerNumbers;
@@ -59,15 +83,17 @@ export class RecordWriter implements ChangeListener {
   #reordered: Map<object, { readonly removed: SmallSet<unknown>; readonly written: Set<unknown> }> | undefined;
   #arrays: Map<unknown[], Set<number>> | undefined;
   #depth = 0;
-  /** Containers that were written empty, because they are nested deeply. */
-  #unfilled: object[] | undefined;
+  #unfilled: Unfilled[] | undefined;
 
-  constructor(slots: ReadonlyMap<string, FieldSlot>, classes: StoredClasses, numbers: ContainerNumbers, next: number) {
+  /** @param draft Leaves the containers that do not fit in this record to later ones. */
+  constructor({ slots, classes, largeRecords }: LoggedState, numbers: ContainerNumbers, draft?: Draft) {
     this.#slots = slots;
     this.#classes = classes;
+    this.#largeRecords = largeRecords;
     this.#numbers = numbers;
-    this.next = next;
-    this.#begun = next;
+    this.#begun = numbers.next;
+    this.#draft = draft;
+    this.#unfilled = draft?.unfilled;
   }
 
   /** @throws TypeError when a value cannot be stored. */
@@ -79,11 +105,19 @@ export class RecordWriter implements ChangeListener {
       for (const [name, slot] of this.#slots) {
         items.array(2);
         items.value(name);
-        this.#fieldBegun = this.next;
         this.#value(slot.value);
       }
-      this.#fieldBegun = Infinity; // A `fill` may belong to any field.
       this.#finish(items.openArray());
+    });
+  }
+
+  /** Continues a draft between two activations. */
+  piece(): Uint8Array {
+    return encode(() => {
+      items.array(3);
+      items.value(PIECE);
+      this.#finish(items.openArray());
+      items.array(0);
     });
   }
 
@@ -101,14 +135,17 @@ export class RecordWriter implements ChangeListener {
     this.#mayRepeat = changes.length > 1;
     const record = encode(() => {
       items.array(3);
-      items.value(CHANGES);
+      items.value(this.#draft === undefined ? CHANGES : PIECE);
       const opened = items.openArray();
       for (const change of changes) change.report(this);
       if (this.#reordered !== undefined) this.#writeReordered();
       for (const collection of overlaid) this.#overlay(collection);
       if (bytes.size > 0) for (const [raw, before] of bytes) this.#bytes(raw, before);
       for (const one of own) one.report(this);
-      this.#finish(opened);
+      if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
+      // The iterators of a draft must not see collections whose changes are still in their overlays.
+      if (this.#draft === undefined) this.#finish(opened);
+      else items.closeArray(opened, this.#count);
       items.array(journals.length);
       for (const entry of journals) items.value([entry.journal, entry.record]);
     });
@@ -123,6 +160,7 @@ export class RecordWriter implements ChangeListener {
   /** Revokes the numbers that {@link changes} has assigned. */
   forget(): void {
     for (const container of this.numbered) this.#numbers.delete(container);
+    this.#numbers.next = this.#begun;
   }
 
   field(slot: FieldSlot): void {
@@ -147,14 +185,18 @@ export class RecordWriter implements ChangeListener {
   property(record: Record<string, unknown>, name: string): void {
     const number = this.#changed(record);
     if (number === undefined || !this.#isFirst(record, name)) return;
-    if (isDate(record)) this.#set(number, name, record.getTime());
-    else if (Object.hasOwn(record, name)) this.#set(number, name, record[name]);
+    if (isDate(record)) return this.#set(number, name, record.getTime());
+    const exists = Object.hasOwn(record, name);
+    if (this.#draft === undefined) this.#largeRecords.note(record, exists ? "add" : "delete", name);
+    if (exists) this.#set(number, name, record[name]);
     else this.#keyed(number, OPERATION.remove, name);
   }
 
   removal(container: object, key: unknown): void {
     const number = this.#changed(container);
     if (number === undefined) return;
+    if (this.#draft === undefined && this.#largeRecords.has(container))
+      this.#largeRecords.note(container, "delete", String(key));
     if (!this.#mayRepeat) return this.#keyed(number, OPERATION.remove, key);
     this.#reordered ??= new Map();
     const keys = this.#reordered.get(container) ?? { removed: new SmallSet(), written: new Set() };
@@ -200,16 +242,48 @@ export class RecordWriter implements ChangeListener {
     items.value(raw);
   }
 
-  /** Writes the deferred changes, and ends the list of changes. */
+  /** Fills containers until the record is full, and ends the list of changes. */
   #finish(opened: number): void {
-    if (this.#arrays !== undefined) for (const [array, indexes] of this.#arrays) this.#writeElements(array, indexes);
-    for (let raw = this.#unfilled?.pop(); raw !== undefined; raw = this.#unfilled?.pop()) {
-      const kind = storedKindOf(raw);
-      const name = kind === "record" ? this.#classNameOf(raw) : undefined;
-      this.#change(this.#numbers.get(raw) ?? FIELDS, OPERATION.fill, name === undefined ? 2 : 3);
-      this.#content(raw, kind, name, false);
+    for (let next = this.#unfilled?.pop(); next !== undefined; next = this.#unfilled?.pop()) {
+      if (!this.#fill(next)) this.#unfilled?.unshift(next);
+      if (this.#exceeds(1)) break;
     }
     items.closeArray(opened, this.#count);
+  }
+
+  /** Writes further entries of a container, and returns whether those were the last. */
+  #fill(unfilled: Unfilled): boolean {
+    const { raw } = unfilled;
+    const content = isMap(raw) ? currentEntries(raw) : isSet(raw) ? raw : undefined;
+    const keys = (unfilled.keys ??= content?.keys() ?? this.#keysOf(raw));
+    const number = this.#numbers.get(raw) ?? FIELDS;
+    if (Array.isArray(raw)) {
+      this.#change(number, OPERATION.elements, 2);
+      items.value(raw.length);
+    } else this.#change(number, OPERATION.fill, 1);
+    const opened = items.openArray();
+    let [next, pairs] = [keys.next(), 0];
+    for (; next.done !== true; next = keys.next()) {
+      const key: unknown = next.value;
+      if (content !== undefined) this.#pair(key, "get" in content ? content.get(key) : null);
+      else if (Object.hasOwn(raw, key as string)) this.#property(raw, key as string);
+      else continue;
+      pairs++;
+      if (this.#exceeds(1)) break;
+    }
+    items.closeArray(opened, 2 * pairs);
+    return next.done === true;
+  }
+
+  /** An array needs no live iterator, because each new or moved element is logged with its index. */
+  #keysOf(raw: object): Iterator<unknown> {
+    if (Array.isArray(raw))
+      return isDense(raw) ? Array.prototype.keys.call({ length: raw.length }) : indexesOf(raw).values();
+    return this.#draft === undefined ? stateKeys(raw).values() : this.#largeRecords.iterate(raw);
+  }
+
+  #exceeds(pieces: number): boolean {
+    return this.#draft !== undefined && items.size() > pieces * this.#draft.pieceBytes;
   }
 
   #writeElements(array: readonly unknown[], indexes: ReadonlySet<number>): void {
@@ -243,9 +317,15 @@ export class RecordWriter implements ChangeListener {
     this.#pair(key, value);
   }
 
-  #pair(key: unknown, value: unknown): void {
+  #pair(key: unknown, value: unknown): 2 {
     items.value(primitive(key));
     this.#value(value);
+    return 2;
+  }
+
+  #single(value: unknown): 1 {
+    this.#value(value);
+    return 1;
   }
 
   #value(value: unknown): void {
@@ -257,20 +337,13 @@ export class RecordWriter implements ChangeListener {
     // The undo log knows a typed array by its bytes.
     const identity = ArrayBuffer.isView(raw) ? bytesOf(raw) : raw;
     const number = this.#numbers.get(identity);
-    if (number !== undefined) {
-      this.isShared ||= number < this.#fieldBegun;
-      return this.#tagged(CONTAINER.known, number);
-    }
-    this.#numbers.set(identity, this.next++);
+    if (number !== undefined) return this.#tagged(CONTAINER.known, number);
+    this.#numbers.set(identity, this.#numbers.next++);
     this.#numbered?.push(identity);
     if (isDate(raw)) return this.#tagged(CONTAINER.date, raw.getTime());
-    const kind = storedKindOf(raw);
-    const name = kind === "record" ? this.#classNameOf(raw) : undefined;
-    const isDeferred = this.#depth >= DEEPEST && (kind === "record" || kind === "map" || kind === "array");
-    if (isDeferred) (this.#unfilled ??= []).push(raw);
-    items.array(name === undefined ? 2 : 3);
+    items.array(2);
     this.#depth++;
-    this.#content(raw, kind, name, isDeferred);
+    if (!this.#content(raw)) (this.#unfilled ??= []).push({ raw });
     this.#depth--;
   }
 
@@ -294,54 +367,76 @@ export class RecordWriter implements ChangeListener {
     );
   }
 
-  /** Writes the tag of a container, its content, and the name of its class if there is one. */
-  #content(raw: object, kind: ObjectKind, name: string | undefined, isEmpty: boolean): void {
-    switch (kind) {
+  /** Writes the tag of a container and its content, and returns whether that is complete. */
+  #content(raw: object): boolean {
+    switch (storedKindOf(raw)) {
       case "map":
-        return this.#entries(isEmpty ? new Map() : currentEntries(raw as Map<unknown, unknown>));
+        return this.#entries(raw as Map<unknown, unknown>);
       case "set":
-        items.value(CONTAINER.set);
-        return items.value(membersOf(raw as Set<unknown>).map(primitive));
+        return this.#members(raw as Set<unknown>);
       case "array":
-        return this.#array(isEmpty ? [] : (raw as readonly unknown[]));
+        return this.#array(raw as readonly unknown[]);
       case "record":
-        return this.#record(raw as Record<string, unknown>, isEmpty ? [] : stateKeys(raw), name);
+        return this.#record(raw);
       case "bytes":
         items.value(Buffer.isBuffer(raw) ? CONTAINER.buffer : CONTAINER.bytes);
-        return items.value(raw);
+        items.value(raw);
+        return true;
       case "other":
         throw notPlain(`an instance of ${raw.constructor.name}`);
     }
   }
 
-  #entries(map: ReadonlyMap<unknown, unknown>): void {
-    items.value(CONTAINER.map);
-    items.array(2 * map.size);
-    map.forEach((value, key) => this.#pair(key, value));
+  #isDeferred(size: number): boolean {
+    return this.#depth > DEEPEST || (this.#draft !== undefined && size > FEW_ENTRIES);
   }
 
   /**
-   * Omits holes, because one assignment can create billions of them. Keeps a number that is no index, as in `row[-1]`.
+   * Writes a tag and an array of items. A few large values may overfill a piece, which ends the array early.
+   *
+   * @param entries Undefined to leave all of them for later.
+   * @param write Returns the number of items that it has written.
    */
-  #array(array: readonly unknown[]): void {
-    if (array === lastRead.batch) return this.#batch(array.length);
-    let dense = 0;
-    while (dense < array.length && dense in array) dense++;
-    if (dense === array.length && Object.values(array).length === dense) {
-      items.value(CONTAINER.array);
-      items.array(array.length);
-      for (const element of array) this.#value(element);
-      return;
+  #list<T>(
+    tag: number,
+    entries: Iterable<T> | undefined,
+    write: (entry: T) => number,
+    head?: string | number,
+  ): boolean {
+    items.value(tag);
+    const opened = items.openArray();
+    let count = head === undefined ? 0 : 1;
+    if (head !== undefined) items.value(head);
+    let isComplete = entries !== undefined;
+    for (const entry of entries ?? []) {
+      isComplete = !this.#exceeds(2);
+      if (!isComplete) break;
+      count += write(entry);
     }
-    const indexes = Object.keys(array).flatMap((name) => (String(Number(name)) === name ? [Number(name)] : []));
-    items.value(CONTAINER.sparse);
-    items.array(1 + 2 * indexes.length);
-    items.value(array.length);
-    for (const index of indexes) this.#pair(index, array[index]);
+    items.closeArray(opened, count);
+    return isComplete;
+  }
+
+  #entries(map: Map<unknown, unknown>): boolean {
+    const entries = this.#isDeferred(map.size) ? undefined : currentEntries(map);
+    return this.#list(CONTAINER.map, entries, ([key, value]) => this.#pair(key, value));
+  }
+
+  #members(set: Set<unknown>): boolean {
+    const members = this.#draft !== undefined && set.size > FEW_ENTRIES ? undefined : membersOf(set);
+    return this.#list(CONTAINER.set, members, (member) => this.#single(primitive(member)));
+  }
+
+  #array(array: readonly unknown[]): boolean {
+    const isDeferred = this.#isDeferred(array.length);
+    if (array === lastRead.batch && !isDeferred) return this.#batch(array.length);
+    if (isDeferred || isDense(array))
+      return this.#list(CONTAINER.array, isDeferred ? undefined : array, (element) => this.#single(element));
+    return this.#list(CONTAINER.sparse, indexesOf(array), (index) => this.#pair(index, array[index]), array.length);
   }
 
   /** Writes the array of small records that has just arrived, without inspecting or encoding them again. */
-  #batch(length: number): void {
+  #batch(length: number): true {
     items.value(CONTAINER.array);
     items.array(length);
     for (let index = 0; index < length; index++) {
@@ -349,18 +444,25 @@ export class RecordWriter implements ChangeListener {
       items.value(CONTAINER.unchanging);
       items.encoded(lastRead.elements(index, index + 1));
     }
+    return true;
   }
 
-  #record(record: Readonly<Record<string, unknown>>, properties: readonly string[], name: string | undefined): void {
+  #record(record: object): boolean {
+    const name = this.#classNameOf(record);
     const plain = Object.getPrototypeOf(record) === null ? CONTAINER.dictionary : CONTAINER.record;
-    items.value(name === undefined ? plain : CONTAINER.instance);
-    items.array(2 * properties.length);
-    for (const property of properties) {
-      if (isOwnAccessor(record, property))
-        throw notPlain(`the accessor ${property}, which only a class keeps after a restart`);
-      this.#pair(property, record[property]);
-    }
-    if (name !== undefined) items.value(name);
+    const all = this.#draft !== undefined && this.#largeRecords.has(record) ? undefined : stateKeys(record);
+    const keys = all === undefined || this.#isDeferred(all.length) ? undefined : all;
+    return this.#list(
+      name === undefined ? plain : CONTAINER.instance,
+      keys,
+      (key) => this.#property(record, key),
+      name,
+    );
+  }
+
+  #property(record: object, name: string): number {
+    if (isOwnAccessor(record, name)) throw notPlain(`the accessor ${name}, which only a class keeps after a restart`);
+    return this.#pair(name, (record as Readonly<Record<string, unknown>>)[name]);
   }
 
   /** Returns the number of a container whose changes must be logged: it is durable, and older than this record. */
@@ -400,6 +502,17 @@ function storedKindOf(value: object): ObjectKind {
     : isInstance(value) && !(value instanceof Error)
       ? "record"
       : kind;
+}
+
+function isDense(array: readonly unknown[]): boolean {
+  let dense = 0;
+  while (dense < array.length && dense in array) dense++;
+  return dense === array.length && Object.values(array).length === dense;
+}
+
+/** Omits holes, because one assignment can create billions of them. Keeps a number that is no index, as in `row[-1]`. */
+function indexesOf(array: readonly unknown[]): readonly number[] {
+  return Object.keys(array).flatMap((name) => (String(Number(name)) === name ? [Number(name)] : []));
 }
 
 /** Includes the running activation's uncommitted removals and insertions. */

@@ -1,24 +1,13 @@
 /** The write-ahead log of one instance: segment files and a manifest in a dedicated directory. */
 import { randomUUID, type Hash } from "node:crypto";
-import {
-  closeSync,
-  existsSync,
-  fdatasync,
-  fsyncSync,
-  ftruncateSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, fdatasync, fsyncSync, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { diskFiles } from "./fileOperations.ts";
 import {
   hashSegment,
   hasManifest,
-  listSegment,
   printHash,
   readManifest,
   segmentName,
@@ -26,20 +15,16 @@ import {
   type ListedSegment,
   type Manifest,
 } from "./logManifest.ts";
-import { encodeLogRecords } from "./logRecord.ts";
-import {
-  beginsWithSnapshot,
-  checkDurableBytes,
-  DamagedLogError,
-  readLog,
-  SEGMENT_HEAD,
-  type Segment,
-} from "./readLog.ts";
+import { encodeLogRecords, type RecordKind } from "./logRecord.ts";
+import { SEGMENT_BYTES, SEGMENT_HEAD } from "./readLog.ts";
+import { listSegments, StoredLog } from "./storedLog.ts";
 import type { SnapshotOptions, Storage, LogEvents } from "../../kernel/parts/durablePart.ts";
 
 export interface FileLogOptions extends LogEvents {
-  /** The size at which a new segment begins. @defaultValue 64 MiB */
+  /** The size at which a new segment begins. @defaultValue 8 MiB */
   readonly segmentBytes?: number;
+  /** The log as it is now, if it has been checked already. */
+  readonly stored?: StoredLog | undefined;
 }
 
 export interface LogCounters {
@@ -50,8 +35,8 @@ export interface LogCounters {
 
 interface Entry {
   readonly payload: Uint8Array;
-  /** Defined when the entry is a snapshot. */
-  readonly snapshot?: SnapshotOptions;
+  readonly kind: RecordKind;
+  readonly options?: SnapshotOptions;
 }
 
 interface Waiter {
@@ -68,10 +53,8 @@ interface OpenSegment {
   readonly hash: Hash;
 }
 
-const SEGMENT_BYTES = 64 * 1024 * 1024;
 /** The longest time the manifest may lag behind acknowledged records. An update per record would triple the syncs. */
 const MANIFEST_LAG_MILLISECONDS = 1000;
-const SEGMENT_NAME = /^(\d{15})\.log$/;
 const sync = promisify(fdatasync);
 
 /**
@@ -96,6 +79,11 @@ export class FileLog implements Storage {
   #durable = 0;
   /** Set while entries are being written. */
   #writing: Promise<void> | undefined;
+  #stored: StoredLog | undefined;
+  /** The sequence number at which the latest snapshot begins. */
+  #snapshotBegun = 0;
+  /** No record waits for the removal of superseded segments. */
+  #removing: Promise<unknown> | undefined;
   #failed = false;
   #isClosing = false;
 
@@ -115,32 +103,30 @@ export class FileLog implements Storage {
    *
    * @throws DamagedLogError when durable records are missing or altered.
    */
-  recover(): readonly Uint8Array[] {
-    const { needed, segments } = readSegments(this.#directory, "needed");
-    const { records, end } = readLog(needed);
-    const last = end?.segment.first ?? 0;
-    this.#removeSegments((first) => first > last);
-    this.#closed = segments.filter(({ first }) => first < last);
-    if (end !== undefined) this.#reopen(end.segment, end.offset);
-    this.#appended = records.at(-1)?.sequence ?? (end === undefined ? 0 : end.segment.first - 1);
-    this.#durable = this.#appended;
-    return records.map(({ payload }) => payload);
+  recover(): Iterable<Uint8Array> {
+    const stored = (this.#stored = this.#options.stored ?? new StoredLog(this.#directory, false));
+    const end = stored.segments.at(-1);
+    for (const path of this.#findSegments((first) => first > (end?.first ?? 0))) rmSync(path);
+    this.#closed = stored.segments.slice(0, -1);
+    if (end !== undefined) this.#reopen(end);
+    this.#appended = this.#durable = stored.last;
+    return stored;
   }
 
-  /** Returns the records before the last snapshot. Call it after {@link recover}. */
-  earlier(): readonly Uint8Array[] {
-    if (this.#closed.length === 0) return [];
-    const { records } = readLog(readSegments(this.#directory, "all").needed);
-    const snapshot = records.findLastIndex(({ isSnapshot }) => isSnapshot);
-    return records.slice(0, Math.max(0, snapshot)).map(({ payload }) => payload);
+  earlier(): Iterable<Uint8Array> {
+    return this.#stored?.earlier() ?? [];
   }
 
   append(payload: Uint8Array): void {
-    this.#enqueue({ payload });
+    this.#enqueue({ payload, kind: "changes" });
   }
 
-  snapshot(payload: Uint8Array, snapshot: SnapshotOptions): void {
-    this.#enqueue({ payload, snapshot });
+  snapshot(payload: Uint8Array, options: SnapshotOptions): void {
+    this.#enqueue({ payload, kind: "snapshot", options });
+  }
+
+  piece(payload: Uint8Array, kind: RecordKind, options: SnapshotOptions): void {
+    this.#enqueue({ payload, kind, options });
   }
 
   sync(done: () => void): void {
@@ -163,6 +149,7 @@ export class FileLog implements Storage {
     this.sync(() => undefined);
     this.#isClosing = true;
     await this.#writing;
+    await this.#removing;
     const segment = this.#segment;
     if (segment === undefined) return;
     this.#segment = undefined;
@@ -219,13 +206,13 @@ export class FileLog implements Storage {
   }
 
   /**
-   * Ends a batch before a snapshot, which begins a segment, and at a size that keeps the segment readable in one piece.
+   * Ends a batch before a record that begins a segment, and at the size of a segment.
    */
   #nextBatch(): readonly Entry[] {
     let bytes = 0;
-    const next = this.#entries.findIndex(({ payload, snapshot }, index) => {
+    const next = this.#entries.findIndex(({ payload, kind }, index) => {
       bytes += payload.length;
-      return index > 0 && (snapshot !== undefined || bytes > SEGMENT_BYTES);
+      return index > 0 && (beginsSegment(kind) || bytes > SEGMENT_BYTES);
     });
     return this.#entries.splice(0, next < 0 ? this.#entries.length : next);
   }
@@ -233,17 +220,14 @@ export class FileLog implements Storage {
   async #writeBatch(batch: readonly Entry[]): Promise<void> {
     const durable = this.#durable;
     const bytes = encodeLogRecords(
-      batch.map(({ payload, snapshot }, index) => ({
-        isSnapshot: snapshot !== undefined,
-        sequence: durable + 1 + index,
-        durable,
-        payload,
-      })),
+      batch.map(({ payload, kind }, index) => ({ kind, sequence: durable + 1 + index, durable, payload })),
     );
-    const snapshot = batch[0]?.snapshot;
+    const { kind, options } = batch[0] as Entry;
+    if (kind === "snapshot" || kind === "first piece") this.#snapshotBegun = durable + 1;
+    const dropsEarlier = (kind === "snapshot" || kind === "last piece") && options?.keepEarlier === false;
     const open = this.#segment;
     const isFull = open === undefined || open.bytes >= (this.#options.segmentBytes ?? SEGMENT_BYTES);
-    const begins = isFull || snapshot !== undefined;
+    const begins = isFull || beginsSegment(kind);
     // A crash may have torn the first record of the open segment, which then has the name that a new one would get.
     const segment = open !== undefined && (!begins || open.first === durable + 1) ? open : this.#begin(durable + 1);
     writeAll(segment.file, bytes); // reaches only the page cache, so it blocks briefly
@@ -252,8 +236,9 @@ export class FileLog implements Storage {
     this.#options.onSync?.(performance.now() - begun);
     segment.bytes += bytes.length;
     segment.hash.update(bytes);
-    if (snapshot?.keepEarlier === false) this.#closed = [];
-    if (begins) {
+    if (dropsEarlier) this.#closed = this.#closed.filter(({ first }) => first >= this.#snapshotBegun);
+    // After a crash, the manifest may lack the reopened segment.
+    if (begins || this.counters.syncs === 0) {
       diskFiles.syncDirectory(this.#directory);
       this.#writeManifest(segment);
     } else {
@@ -263,7 +248,14 @@ export class FileLog implements Storage {
     this.counters.records += batch.length;
     this.counters.bytes += bytes.length;
     this.counters.syncs++;
-    if (snapshot?.keepEarlier === false) this.#removeSegments((first) => first < segment.first);
+    if (dropsEarlier) this.#removing = this.#removeSuperseded().catch((error: unknown) => this.#fail(error));
+  }
+
+  /** Removes one file at a time, which leaves threads for the syncs. */
+  async #removeSuperseded(): Promise<void> {
+    const paths = this.#findSegments((first) => first < this.#snapshotBegun);
+    await this.#removing;
+    for (const path of paths) await rm(path, { force: true });
   }
 
   /** Opens a new segment whose first record is `first`. */
@@ -282,86 +274,30 @@ export class FileLog implements Storage {
   }
 
   /** Truncates a segment at `end`, and opens it for appending. */
-  #reopen({ name: path, first, bytes }: Segment, end: number): void {
+  #reopen({ first, bytes: end }: ListedSegment): void {
+    const path = join(this.#directory, segmentName(first));
     const file = openSync(path, "r+");
     ftruncateSync(file, end);
     fsyncSync(file);
     closeSync(file);
     diskFiles.syncDirectory(this.#directory);
-    this.#segment = { file: openSync(path, "a"), first, bytes: end, hash: hashSegment(bytes.subarray(0, end)) };
+    this.#segment = { file: openSync(path, "a"), first, bytes: end, hash: hashSegment(readFileSync(path)) };
   }
 
-  #removeSegments(isRemoved: (first: number) => boolean): void {
-    for (const first of listSegments(this.#directory).filter(isRemoved)) {
-      rmSync(join(this.#directory, segmentName(first)));
-    }
+  #findSegments(test: (first: number) => boolean): readonly string[] {
+    return listSegments(this.#directory)
+      .filter(test)
+      .map((first) => join(this.#directory, segmentName(first)));
   }
+}
+
+/** Recovery finds both ends of a snapshot by the first records of the segments. */
+function beginsSegment(kind: RecordKind): boolean {
+  return kind !== "changes" && kind !== "piece";
 }
 
 function listOpenSegment({ first, bytes, hash }: OpenSegment): ListedSegment {
   return { first, bytes, hash: printHash(hash) };
-}
-
-/**
- * Reads all retained records, including those that snapshots have superseded. The log may be in use; an incomplete
- * write is ignored.
- *
- * @throws DamagedLogError when durable records are missing or altered.
- */
-export function readWholeLog(directory: string): readonly Uint8Array[] {
-  if (!existsSync(directory)) return [];
-  return readLog(readSegments(directory, "all").needed).records.map(({ payload }) => payload);
-}
-
-/**
- * Checks every segment of a log without changing it, and returns the records that recovery would.
- *
- * @throws DamagedLogError when the log is missing, or durable records are missing or altered.
- */
-export function inspectLog(directory: string): readonly Uint8Array[] {
-  return readLog(readSegments(directory, "checkAll").needed).records.map(({ payload }) => payload);
-}
-
-/**
- * Reads segments, and checks them against the manifest.
- *
- * @param mode `needed` reads from the last snapshot on. `checkAll` also checks the earlier segments, one at a time.
- *   `all` returns every segment.
- */
-function readSegments(
-  directory: string,
-  mode: "needed" | "checkAll" | "all",
-): { readonly needed: readonly Segment[]; readonly segments: readonly ListedSegment[] } {
-  const listed = readManifest(directory).segments;
-  const present = new Set(listSegments(directory));
-  const missing = listed.find(({ first }) => !present.has(first));
-  if (missing !== undefined) throw new DamagedLogError(`${join(directory, segmentName(missing.first))} is missing.`);
-  // A crash can leave segments that the manifest no longer lists, and one that it does not list yet.
-  const later = [...present].filter((first) => first > (listed.at(-1)?.first ?? 0));
-  const segments = [...listed, ...later.map((first) => listSegment(first, new Uint8Array()))];
-  const needed: Segment[] = [];
-  let isComplete = false;
-  for (const [index, { first, bytes, hash }] of [...segments.entries()].reverse()) {
-    if (isComplete && mode === "needed") break;
-    const name = join(directory, segmentName(first));
-    const segment = { name, first, bytes: readFileSync(name) };
-    checkDurableBytes(segment, bytes);
-    const whole = hashSegment(segment.bytes.subarray(0, bytes));
-    if (printHash(whole) !== hash) throw new DamagedLogError(`${name} is not the file that the manifest lists.`);
-    whole.update(segment.bytes.subarray(bytes));
-    segments[index] = { first, bytes: segment.bytes.length, hash: printHash(whole) };
-    if (!isComplete) needed.unshift(segment);
-    isComplete ||= mode !== "all" && beginsWithSnapshot(segment);
-  }
-  return { needed, segments };
-}
-
-/** Lists the first sequence number of each segment, in order. */
-function listSegments(directory: string): readonly number[] {
-  return readdirSync(directory)
-    .flatMap((name) => SEGMENT_NAME.exec(name)?.[1] ?? [])
-    .map(Number)
-    .sort((a, b) => a - b);
 }
 
 function writeAll(file: number, bytes: Uint8Array): void {

@@ -12,9 +12,12 @@ import { crc32 } from "node:zlib";
 
 export const HEADER_BYTES = 19;
 
+/** A kind's index is its number on the disk. `Storage` describes them. */
+const KINDS = ["changes", "snapshot", "first piece", "piece", "last piece"] as const;
+export type RecordKind = (typeof KINDS)[number];
+
 export interface LogRecord {
-  /** A snapshot supersedes all earlier records. */
-  readonly isSnapshot: boolean;
+  readonly kind: RecordKind;
   readonly sequence: number;
   /** All records up to this one were durable when this record was written. */
   readonly durable: number;
@@ -25,9 +28,9 @@ export function encodeLogRecords(records: readonly LogRecord[]): Buffer {
   const total = records.reduce((sum, { payload }) => sum + HEADER_BYTES + payload.length, 0);
   const bytes = Buffer.allocUnsafe(total);
   let start = 0;
-  for (const { isSnapshot, sequence, durable, payload } of records) {
+  for (const { kind, sequence, durable, payload } of records) {
     bytes.writeUInt32BE(payload.length, start + 4);
-    bytes.writeUInt8(isSnapshot ? 1 : 0, start + 8);
+    bytes.writeUInt8(KINDS.indexOf(kind), start + 8);
     bytes.writeUIntBE(sequence, start + 9, 6);
     bytes.writeUInt32BE(sequence - durable, start + 15);
     bytes.set(payload, start + HEADER_BYTES);
@@ -46,9 +49,17 @@ export function readLogRecord(bytes: Buffer, start: number): LogRecord | undefin
   if (crc32(bytes.subarray(start + 4, end)) !== bytes.readUInt32BE(start)) return undefined;
   const sequence = bytes.readUIntBE(start + 9, 6);
   return {
-    isSnapshot: bytes.readUInt8(start + 8) === 1,
+    kind: kindAt(bytes, start),
     sequence,
     durable: sequence - bytes.readUInt32BE(start + 15),
-    payload: bytes.subarray(start + HEADER_BYTES, end),
+    payload: payloadAt(bytes, start),
   };
+}
+
+export function kindAt(bytes: Buffer, start: number): RecordKind {
+  return KINDS[bytes.readUInt8(start + 8)] ?? "changes";
+}
+
+export function payloadAt(bytes: Buffer, start: number): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset + start + HEADER_BYTES, bytes.readUInt32BE(start + 4));
 }

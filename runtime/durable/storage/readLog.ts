@@ -4,10 +4,12 @@
  * later record proves that the unreadable one was durable, the crash did not cause the damage. The log is then refused,
  * because truncating it would silently lose acknowledged writes.
  */
-import { HEADER_BYTES, readLogRecord, type LogRecord } from "./logRecord.ts";
+import { HEADER_BYTES, readLogRecord, type LogRecord, type RecordKind } from "./logRecord.ts";
 
 /** The magic bytes at the start of every segment: the format's name and version. */
 export const SEGMENT_HEAD = Buffer.from("RIVNLOG1", "latin1");
+/** The size at which a new segment begins. Recovery reads each in one piece. */
+export const SEGMENT_BYTES = 8 * 1024 * 1024;
 
 export interface Segment {
   /** The name used in error messages. */
@@ -18,9 +20,10 @@ export interface Segment {
 }
 
 export interface LogReading {
-  readonly records: readonly LogRecord[];
-  /** The end of the valid records; any later bytes are a torn write. Undefined when there are no segments. */
-  readonly end: { readonly segment: Segment; readonly offset: number } | undefined;
+  /** The segments, without the bytes of a torn write. */
+  readonly valid: readonly Segment[];
+  /** The sequence number of the last record. */
+  readonly last: number;
 }
 
 /** Thrown when a log's files are missing, altered, or belong to another log. */
@@ -38,47 +41,32 @@ export function catchDamage<T>(read: () => T): T | DamagedLogError {
   }
 }
 
-/** Tests whether a segment begins with a snapshot, which supersedes all earlier segments. */
-export function beginsWithSnapshot({ bytes, first }: Segment): boolean {
+/** Returns the kind of a segment's first record, unless that is torn. */
+export function firstKindOf({ bytes, first }: Segment): RecordKind | undefined {
   const record = hasHead(bytes) ? readLogRecord(bytes, SEGMENT_HEAD.length) : undefined;
-  return record?.isSnapshot === true && record.sequence === first;
+  return record?.sequence === first ? record.kind : undefined;
 }
 
 /**
- * Reads the valid records of a log.
+ * Visits the valid records of the last segments of a log.
  *
- * @param segments In order. The first must be the log's oldest segment, or begin with a snapshot.
  * @throws DamagedLogError when durable records are missing or altered.
  */
-export function readLog(segments: readonly Segment[]): LogReading {
-  const records: LogRecord[] = [];
-  let end: LogReading["end"];
-  const [oldest] = segments;
-  if (oldest !== undefined && oldest.first !== 1 && !beginsWithSnapshot(oldest)) {
-    throw new DamagedLogError(
-      `${oldest.name} is the oldest file of the log, and does not begin with a snapshot: files are missing.`,
-    );
-  }
+export function readLog(segments: readonly Segment[], visit?: (record: LogRecord) => void): LogReading {
+  const valid: Segment[] = [];
+  let last = (segments[0]?.first ?? 1) - 1;
   for (const [index, segment] of segments.entries()) {
-    const sequence = (records.at(-1)?.sequence ?? segment.first - 1) + 1;
-    if (segment.first !== sequence) {
-      throw new DamagedLogError(
-        `The log goes from record ${String(sequence - 1)} to ${segment.name}: a file is missing.`,
-      );
-    }
-    const offset = readSegment(segment, records);
-    if (offset === segment.bytes.length && offset > 0) {
-      end = { segment, offset };
-      continue;
-    }
-    const lost = (records.at(-1)?.sequence ?? segment.first - 1) + 1;
+    if (segment.first !== last + 1)
+      throw new DamagedLogError(`The log goes from record ${String(last)} to ${segment.name}: a file is missing.`);
+    const { offset, next } = readSegment(segment, visit);
+    last = next - 1;
+    if (offset > 0) valid.push({ ...segment, bytes: segment.bytes.subarray(0, offset) });
+    if (offset > 0 && offset === segment.bytes.length) continue;
     const rest = [{ ...segment, bytes: segment.bytes.subarray(offset) }, ...segments.slice(index + 1)];
-    if (rest.some(({ bytes }) => provesDurable(bytes, lost))) {
-      throw damagedAt(segment, offset, lost);
-    }
-    return offset === 0 ? { records, end } : { records, end: { segment, offset } };
+    if (rest.some(({ bytes }) => provesDurable(bytes, next))) throw damagedAt(segment, offset, next);
+    break;
   }
-  return { records, end };
+  return { valid, last };
 }
 
 /**
@@ -87,9 +75,8 @@ export function readLog(segments: readonly Segment[]): LogReading {
  * @throws DamagedLogError when that prefix is altered or truncated.
  */
 export function checkDurableBytes(segment: Segment, durableBytes: number): void {
-  const records: LogRecord[] = [];
-  const offset = readSegment(segment, records);
-  if (offset < durableBytes) throw damagedAt(segment, offset, segment.first + records.length);
+  const { offset, next } = readSegment(segment);
+  if (offset < durableBytes) throw damagedAt(segment, offset, next);
 }
 
 function damagedAt({ name }: Segment, offset: number, record: number): DamagedLogError {
@@ -98,14 +85,14 @@ function damagedAt({ name }: Segment, offset: number, record: number): DamagedLo
   );
 }
 
-/** Appends a segment's records to `records`. Returns the offset of their end, or 0 if the segment has no header. */
-function readSegment({ first, bytes }: Segment, records: LogRecord[]): number {
-  if (!hasHead(bytes)) return 0;
+/** Returns the end of the valid records, which is 0 if the segment has no header, and the next sequence number. */
+function readSegment({ first, bytes }: Segment, visit?: (record: LogRecord) => void): { offset: number; next: number } {
+  if (!hasHead(bytes)) return { offset: 0, next: first };
   let offset = SEGMENT_HEAD.length;
   for (let sequence = first; ; sequence++) {
     const record = readLogRecord(bytes, offset);
-    if (record?.sequence !== sequence) return offset;
-    records.push(record);
+    if (record?.sequence !== sequence) return { offset, next: sequence };
+    visit?.(record);
     offset += HEADER_BYTES + record.payload.length;
   }
 }

@@ -3,10 +3,7 @@ import { digest } from "../../kernel/routing/tableVersion.ts";
 import type { FileOperations } from "./fileOperations.ts";
 import { listSegment, segmentName, writeManifest, type Manifest } from "./logManifest.ts";
 import { encodeLogRecords } from "./logRecord.ts";
-import { SEGMENT_HEAD } from "./readLog.ts";
-
-/** Keeps a long journal from producing a file too large to read. */
-const RECORD_BYTES_PER_SEGMENT = 64 * 1024 * 1024;
+import { SEGMENT_BYTES, SEGMENT_HEAD } from "./readLog.ts";
 
 /**
  * Writes a sealed log into a new directory.
@@ -23,11 +20,12 @@ export function writeWholeLog(
   const segments: { readonly first: number; bytes: number; readonly pieces: Buffer[] }[] = [];
   for (const [index, payload] of payloads.entries()) {
     let segment = segments.at(-1);
-    if (segment === undefined || segment.bytes >= RECORD_BYTES_PER_SEGMENT) {
+    if (segment === undefined || segment.bytes >= SEGMENT_BYTES) {
       segment = { first: index + 1, bytes: SEGMENT_HEAD.length, pieces: [SEGMENT_HEAD] };
       segments.push(segment);
     }
-    const record = encodeLogRecords([{ isSnapshot: index === 0, sequence: index + 1, durable: index, payload }]);
+    const kind = index === 0 ? "snapshot" : "changes";
+    const record = encodeLogRecords([{ kind, sequence: index + 1, durable: index, payload }]);
     segment.pieces.push(record);
     segment.bytes += record.length;
   }

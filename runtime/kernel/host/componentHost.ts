@@ -45,7 +45,14 @@ import { createMembrane, stateOf } from "./createMembrane.ts";
 import { FieldSlot } from "../state/changes.ts";
 import type { StateMembrane } from "../state/membrane.ts";
 import type { Incoming, Emit } from "../wire/message.ts";
-import { handlersFor, isEndOfChannels, losesStateInCrash, routesOf, type InstanceRoutes } from "./instanceRoutes.ts";
+import {
+  handlersFor,
+  isEndOfChannels,
+  losesStateInCrash,
+  routesOf,
+  thawsPayloads,
+  type InstanceRoutes,
+} from "./instanceRoutes.ts";
 import { OneShotTimers } from "./oneShotTimers.ts";
 import { OwnershipCheck } from "./ownershipCheck.ts";
 import type { OwnershipError } from "./ownershipError.ts";
@@ -590,10 +597,8 @@ export class ComponentHost {
     const { fields } = this.#membrane;
     this.#ownership?.protectShared(fields());
     checkEmpty(instance, fields(), this.#routes.route?.startsEmpty ?? []);
-    // An earlier version may have stored frozen payloads that this one changes.
-    const thaws = [...this.#routes.role.handlers.values()].some(({ shapes }) => shapes.reading.isWritable);
     const trim = initialTrimmer(deployment.table, instance);
-    const recovered = this.#durability?.recover(trim, thaws) ?? false;
+    const recovered = this.#durability?.recover(trim, thawsPayloads(this.#routes.role)) ?? false;
     const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
     if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
     // Every partition has run the same initialiser, but must lend only its own entries.

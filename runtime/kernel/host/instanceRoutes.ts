@@ -67,3 +67,8 @@ export function losesStateInCrash(routes: InstanceRoutes, object: object): boole
     hasVolatileField || route?.observesRestart === true || handlersFor(routes, "after", "start", "recover").length > 0
   );
 }
+
+/** Tests whether handlers may change a payload that an earlier version has stored frozen. */
+export function thawsPayloads({ handlers }: DeployedRole): boolean {
+  return [...handlers.values()].some(({ shapes }) => shapes.reading.isWritable);
+}

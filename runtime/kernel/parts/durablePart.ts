@@ -35,8 +35,8 @@ export interface ActivationLog {
   /** The activations that wait for a sync. */
   readonly activations: readonly number[];
   /**
-   * Restores the fields from the log, and writes a snapshot as the first record of this incarnation. Every output waits
-   * for that snapshot, because the recovered records may never have been synced.
+   * Restores the fields from the log, and appends the first record of this incarnation. Every output waits for that
+   * record, because the recovered ones may never have been synced.
    *
    * @param trim See `DurableState.restore`.
    * @param thaws Restores frozen records as writable ones.
@@ -114,19 +114,25 @@ export interface DurableFields extends ContainerLog {
 export interface Storage {
   /**
    * Returns the records of earlier incarnations from the last snapshot on, oldest first: every synced record, and a
-   * prefix of the others. It is called once, before the first append.
+   * prefix of the others. It is called once, before the first append. The result can be iterated repeatedly.
    *
    * @throws Error when the log is damaged.
    */
-  recover(): readonly Uint8Array[];
-  /** Returns the retained records that precede those of {@link recover}. */
-  earlier?(): readonly Uint8Array[];
+  recover(): Iterable<Uint8Array>;
+  /** Returns the retained changes that precede those of {@link recover}. */
+  earlier?(): Iterable<Uint8Array>;
 
   /** Appends a record. The caller must not change the bytes afterwards. */
   append(record: Uint8Array): void;
 
   /** Appends a record that supersedes all earlier ones for {@link recover}. */
   snapshot(record: Uint8Array, options: SnapshotOptions): void;
+
+  /**
+   * Appends a piece of a snapshot. With the last one, the pieces supersede all other records so far; until then,
+   * {@link recover} ignores them. A storage without this method receives whole snapshots.
+   */
+  piece?(record: Uint8Array, kind: "first piece" | "piece" | "last piece", options: SnapshotOptions): void;
 
   /**
    * Calls `done` once all records appended so far are on stable storage. Callbacks run asynchronously, in call order.

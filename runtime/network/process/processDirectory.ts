@@ -176,7 +176,7 @@ export class ProcessDirectory implements ProcessStore {
   }
 
   async #take(): Promise<void> {
-    this.#data = await takeDataDirectory(this.#deployment, this.path, this.#lock);
+    this.#data = await takeDataDirectory(this.#deployment, this.path, this.#lock, true);
   }
 
   #write(record: ProcessRecord): void {

@@ -101,7 +101,7 @@ export class SimulatedStorage<Owner> implements Storage {
    * Simulates a crash. The stable records survive, as do unsynced ones up to a total of `survivors`. `tear` leaves a
    * prefix of the next record on disk, which the runtime's real log reader must then discard.
    *
-   * Pending sync callbacks never run. All surviving records become stable, because recovery writes them again.
+   * Pending sync callbacks never run. All surviving records become stable, because recovery syncs them.
    */
   crash(survivors: number, tear?: Tear): void {
     const whole = Math.max(this.#stable, Math.min(this.length, survivors));

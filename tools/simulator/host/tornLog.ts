@@ -6,8 +6,8 @@
  * order.
  */
 import {
-  beginsWithSnapshot,
   encodeLogRecords,
+  firstKindOf,
   HEADER_BYTES,
   type LogRecord,
   readLog,
@@ -81,15 +81,16 @@ export function layOutTorn(
  * @throws DamagedLogError if the reader misclassifies a torn write as corruption.
  */
 export function readSegments(segments: readonly Segment[]): RecoveredLog {
-  const needed = segments.slice(Math.max(segments.findLastIndex(beginsWithSnapshot), 0));
-  const { records } = readLog(needed);
+  const snapshot = segments.findLastIndex((segment) => firstKindOf(segment) === "snapshot");
+  const records: LogRecord[] = [];
+  readLog(segments.slice(Math.max(snapshot, 0)), (record) => records.push(record));
   return { before: (records[0]?.sequence ?? 1) - 1, records: records.map(({ payload }) => payload) };
 }
 
 /** Encodes a record as if all unsynced records belonged to one write that began after the last sync. */
 function encodeEntry({ record, snapshot }: StoredRecord, sequence: number, stable: number, begins: boolean): Buffer {
   const written: LogRecord = {
-    isSnapshot: snapshot,
+    kind: snapshot ? "snapshot" : "changes",
     sequence,
     durable: Math.min(sequence - 1, stable),
     payload: record,

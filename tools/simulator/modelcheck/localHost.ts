@@ -9,11 +9,10 @@ import { isSink } from "../../../decorators/sink.ts";
 import {
   ComponentHost,
   decodePayload,
-  decodeRecord,
   type DeployedInstance,
   type Deployment,
   describeMessage,
-  DurableReplay,
+  replayFields,
   type ExternalEvent,
   type Incoming,
   type InputKind,
@@ -222,11 +221,9 @@ export class LocalHost {
   #describeLog(): unknown {
     const { stable, length } = this.#storage;
     const records = this.#storage.recordsFrom(0);
-    return Array.from({ length: length - stable + 1 }, (_, unsynced) => {
-      const replay = new DurableReplay();
-      for (const record of records.slice(0, stable + unsynced)) replay.apply(decodeRecord(record));
-      return canonicalText(replay.fields);
-    });
+    return Array.from({ length: length - stable + 1 }, (_, unsynced) =>
+      canonicalText(replayFields(records.slice(0, stable + unsynced))),
+    );
   }
 
   #boot(): [ComponentHost, SimulatedClock] {

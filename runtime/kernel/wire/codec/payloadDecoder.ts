@@ -95,18 +95,59 @@ const validated: { bytes: Uint8Array | undefined; payload: unknown } = { bytes: 
  * @throws PayloadError when the bytes are not exactly one payload.
  */
 export function decodePayload(bytes: Uint8Array, site?: DecodingSite, headroom = 0, isUntrusted = false): unknown {
-  validated.bytes = undefined;
-  from.headroom = headroom;
-  from.isUntrusted = isUntrusted;
-  from.freezes = site?.isWritable !== true;
-  from.source = bytes;
-  from.position = 0;
-  from.weight = 0;
-  lastRead.begin(bytes, headroom);
+  begin(bytes, headroom, isUntrusted, site?.isWritable !== true);
   const value = read(headroom, site);
   if (from.position !== bytes.length) throw malformed("bytes follow the payload");
   if (site !== undefined && from.freezes) lastRead.end(value);
   return value;
+}
+
+function begin(bytes: Uint8Array, headroom = 0, isUntrusted = false, freezes = true): void {
+  validated.bytes = undefined;
+  from.headroom = headroom;
+  from.isUntrusted = isUntrusted;
+  from.freezes = freezes;
+  from.source = bytes;
+  from.position = 0;
+  from.weight = 0;
+  lastRead.begin(bytes, headroom);
+}
+
+/** Reads the items of a payload in order, for a consumer that would otherwise decode arrays only to take them apart. */
+export const reading = {
+  begin,
+  isAtArray: (): boolean => nextMajor() === 4,
+  isAtInteger: (): boolean => nextMajor() < 2,
+  /** Returns the length of an array. Its elements are the next items. */
+  array: (): number => readHeadOf(4),
+  integer: (): number => (nextMajor() === 0 ? readArgument(readByte()) : (read(0, undefined) as number)),
+  value: (): unknown => read(0, undefined),
+  /** Reads a value, and shares a short text with its recent occurrences. */
+  recurring: (): unknown => (nextMajor() === 3 ? readName(readLength(readByte())) : read(0, undefined)),
+
+  /** Consumes the next item if it has these bytes. */
+  skip(bytes: readonly number[]): boolean {
+    const { source, position } = from;
+    for (let i = 0; i < bytes.length; i++) if (source[position + i] !== bytes[i]) return false;
+    from.position += bytes.length;
+    return true;
+  },
+
+  /** Moves to the next array at any depth, and returns false if there is none. */
+  skipToArray(): boolean {
+    while (from.position < from.source.length) {
+      const major = nextMajor();
+      if (major === 4) return true;
+      const first = readByte();
+      const argument = first === 0xfb ? 8 : readArgument(first);
+      if (major === 2 || major === 3 || first === 0xfb) from.position += argument;
+    }
+    return false;
+  },
+};
+
+function nextMajor(): number {
+  return (from.source[from.position] ?? 0) >> 5;
 }
 
 /** Reads the properties of a record of a known size, after its head. */
@@ -320,7 +361,7 @@ function screened<T>(items: Iterable<T>, length: number, keyOf: (item: T) => unk
 }
 
 function readDate(): Date {
-  const major = (from.source[from.position] ?? 0) >> 5;
+  const major = nextMajor();
   const seconds = major < 2 || major === 7 ? read(0, undefined) : undefined;
   if (typeof seconds !== "number") throw malformed("a date is not a number");
   const date = dateOfSeconds(seconds);

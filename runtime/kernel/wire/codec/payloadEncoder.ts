@@ -99,6 +99,9 @@ export const items = {
     }
   },
 
+  /** Returns the number of bytes that have been written. */
+  size: (): number => out.position - out.start,
+
   /** Writes an item that is encoded already. */
   encoded: writeEncoded,
 

@@ -1,12 +1,11 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { decodeRecord } from "../../../../runtime/durable/durability/durableRecord.ts";
-import { DurableReplay } from "../../../../runtime/durable/durability/durableReplay.ts";
+import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
 import { printRunResult } from "../../../../tools/cluster/printRunResult.ts";
 import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
 import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
-import { readWholeLog } from "../../../../runtime/durable/storage/fileLog.ts";
+import { findLog } from "../../../../runtime/durable/storage/storedLog.ts";
 import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { register, rewrittenRegister } from "./register.ts";
 import { longOnly } from "../../../support/tier.ts";
@@ -35,10 +34,8 @@ const processNames = ["main.0", "main.1", "main.2", "coordinator.0"].map((instan
 
 /** Replays the log of an instance. */
 function stored(component: string, partition: number, role = "Register"): ReadonlyMap<unknown, unknown> {
-  const replay = new DurableReplay();
   const address = { role, id: role.toLowerCase(), component, partition };
-  for (const record of readWholeLog(instanceDirectory(data, address))) replay.apply(decodeRecord(record));
-  return replay.fields;
+  return replayFields(findLog(instanceDirectory(data, address)) ?? []);
 }
 
 describe("partitions and their coordinator, as processes", () => {

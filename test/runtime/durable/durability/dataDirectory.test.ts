@@ -10,6 +10,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { SIZE_LIMITS } from "../../../../runtime/durable/durability/durableState.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDirectory.ts";
 import { diskFiles } from "../../../../runtime/durable/storage/fileOperations.ts";
@@ -116,8 +117,12 @@ describe("a data directory after two clean runs", () => {
   const run = (data: string): Promise<unknown> =>
     runInMemory(saving, { data, seconds: 0, warmUpSeconds: 0.02, clients: 1, inflight: 1 });
   beforeAll(async () => {
+    // Snapshots give the log several segments.
+    const limits = { ...SIZE_LIMITS };
+    Object.assign(SIZE_LIMITS, { dueBytes: 0 });
     await run(template);
     await run(template);
+    Object.assign(SIZE_LIMITS, limits);
   });
 
   let copies = 0;

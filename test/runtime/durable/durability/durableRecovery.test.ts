@@ -1,5 +1,5 @@
 /** Every value that an activation stores can be snapshotted and recovered. */
-import { DurableState, type SizeLimits } from "../../../../runtime/durable/durability/durableState.ts";
+import { DurableState, SIZE_LIMITS, type SizeLimits } from "../../../../runtime/durable/durability/durableState.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
 
@@ -124,13 +124,12 @@ it("preserves a null prototype, and a Buffer that was changed in place", () => {
 });
 
 it("fails only the activation that would store more than can be read back", () => {
-  const incarnation = begin(new Map<number, string>(), { recordBytes: 500, snapshotBytes: 1_000 });
+  const incarnation = begin(new Map<number, string>(), { ...SIZE_LIMITS, recordBytes: 500 });
   const put = (key: number, length: number) => (): void =>
     incarnation.activate(({ value }) => value.set(key, String(length).padEnd(length)));
   expect(put(0, 600)).toThrow(/The record of one activation would take \d+ bytes, and the limit is 500/);
   for (const length of [400, 401, 402, 403]) put(0, length)();
   put(1, 400)();
-  expect(put(2, 400)).toThrow(/The durable state of one instance would take \d+ bytes, and the limit is 1000/);
   incarnation.activate(({ value }) => value.delete(0));
   put(2, 400)();
   expect([...recovered(incarnation).keys()]).toEqual([1, 2]);

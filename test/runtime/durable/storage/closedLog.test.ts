@@ -1,4 +1,5 @@
-import { FileLog, readWholeLog } from "../../../../runtime/durable/storage/fileLog.ts";
+import { FileLog } from "../../../../runtime/durable/storage/fileLog.ts";
+import { StoredLog } from "../../../../runtime/durable/storage/storedLog.ts";
 import { temporaryDirectory } from "../../../../runtime/durable/storage/temporaryDirectory.ts";
 
 it.each([
@@ -16,7 +17,7 @@ it.each([
     log.append(Uint8Array.of(2));
     log.sync(acknowledge);
     await Promise.all([closed, log.close()]);
-    expect(readWholeLog(directory.path).map((record) => [...record])).toEqual([[1]]);
+    expect(Array.from(new StoredLog(directory.path), (record) => [...record])).toEqual([[1]]);
     expect([onFailure.mock.calls, acknowledge.mock.calls]).toEqual([[], []]);
   } finally {
     directory.release();

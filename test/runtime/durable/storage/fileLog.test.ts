@@ -47,8 +47,8 @@ function bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-function texts(records: readonly Uint8Array[]): readonly string[] {
-  return records.map((record) => new TextDecoder().decode(record));
+function texts(records: Iterable<Uint8Array>): readonly string[] {
+  return Array.from(records, (record) => new TextDecoder().decode(record));
 }
 
 /** Opens the log in a directory, and returns its recovered records. */
@@ -330,7 +330,7 @@ describe("after a crash at any byte", () => {
           if (garbage !== undefined)
             writeFileSync(path, Buffer.concat([whole.subarray(0, end), Buffer.alloc(whole.length - end, garbage)]));
           const log = open(directory);
-          const records = log.recover();
+          const records = [...log.recover()];
           expect(isPrefix(records, all)).toBe(true);
           expect(records.length).toBeGreaterThanOrEqual(all.length - last);
           log.append(bytes("more"));
@@ -355,7 +355,7 @@ describe("after a crash at any byte", () => {
         const path = join(directory, segmentsIn(directory).sort().at(-1) ?? "");
         truncateSync(path, tear % readFileSync(path).length);
         expect(await recovered(directory)).toEqual(texts(all));
-        // Every start takes a snapshot, which needs the name of the torn segment.
+        // The next snapshot needs the name of the torn segment.
         const next = open(directory);
         next.recover();
         next.snapshot(bytes("the next one"), { keepEarlier: false });
@@ -386,7 +386,7 @@ describe("after any byte is corrupted", () => {
           writeFileSync(path, content);
           let records: readonly Uint8Array[];
           try {
-            records = open(directory).recover();
+            records = [...open(directory).recover()];
           } catch (error) {
             expect(String(error)).toMatch(/DamagedLogError/);
             return;

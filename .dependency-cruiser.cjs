@@ -62,6 +62,7 @@ const layers = {
     "keys",
     "uniqueness",
     "borrowing",
+    "paths",
   ],
   "plugin/rules": ["decoupling", "composition", "partitioning"],
   "plugin/emit": ["text", "source", "component", "output", "routing"],

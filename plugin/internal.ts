@@ -65,4 +65,11 @@ export { type Fragment, describeFragments } from "./planner/describeFragments.ts
 export { type Concessions, enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export { type ComponentRequest, type Trial, tryPlan } from "./planner/trial.ts";
-export { type PlanFile, compileWithFix, compileWithoutPlan, compileWithPlan, planFile } from "./withPlan.ts";
+export {
+  type PlanFile,
+  compileWithFix,
+  compileWithoutPlan,
+  compileWithPlan,
+  planFile,
+  suggestUnordered,
+} from "./withPlan.ts";

@@ -48,6 +48,7 @@ import { applyWrittenPlans } from "./planner/applyPlans.ts";
 import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
+import { warnOfReordering } from "./warnOfReordering.ts";
 import { hasKind } from "./model/reason.ts";
 
 /** The names of the passes, in order. `inferRewrites` runs only with {@link CompileOptions.explore}. */
@@ -240,6 +241,9 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const applied = timed("applyPlans", () => applyWrittenPlans(protocol, requested.plans, isForced(options)));
   const unreadable = unreadableCode(open, language);
   const isUnreadable = unreadable.length > 0;
+  const isRefused = [...language, ...requested.diagnostics, ...applied.diagnostics].some(
+    ({ severity }) => severity === "error",
+  );
   const diagnostics = isUnreadable
     ? unreadable
     : applySuppressions(open, [
@@ -254,6 +258,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...reviewPlans(protocol, requested.plans, applied).filter(
           (refusal) => !followsFrom(language, refusal) && !concernsUnreadablePlan(refusal, requested),
         ),
+        ...(isRefused ? [] : warnOfReordering(open, protocol, requested.plans, applied.rewrite)),
       ]);
   const result: CompileResult = {
     root: open.root,

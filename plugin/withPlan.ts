@@ -8,10 +8,12 @@ import type { OpenProject } from "./frontend/project/project.ts";
 import { withEdits } from "./frontend/project/withEdits.ts";
 import { withTexts } from "./frontend/project/withTexts.ts";
 import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
-import { readPlans } from "./frontend/read/readPlans.ts";
+import { declaresUnordered, readPlans } from "./frontend/read/readPlans.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
 import { relativePath } from "./frontend/syntax/source/relativePath.ts";
 import type { Protocol } from "./model/protocol.ts";
+import { UNORDERED } from "./model/requestedPlan.ts";
+import { warnOfReordering } from "./warnOfReordering.ts";
 import { applyPlans } from "./planner/applyPlans.ts";
 import { compileProject, emptyResult, withOutput, type CompileOptions, type CompileResult } from "./pipeline.ts";
 
@@ -27,7 +29,22 @@ export function planFile(open: OpenProject, protocol: Protocol, plan: PlanText):
   const ending = importEnding(protocol, defaultEnding(options, open.plan));
   const isMts = protocol.roles.every(({ file }) => file.endsWith(".mts"));
   const path = open.plan?.getFilePath() ?? join(open.folder, isMts ? PLAN_FILE.replace(/ts$/, "mts") : PLAN_FILE);
-  return { path, text: printPlan(plan, relativePath(open.root, open.folder), ending) };
+  const text = printPlan(plan, relativePath(open.root, open.folder), ending);
+  return { path, text: declaresUnordered(open) ? `${text}\n${UNORDERED}\n` : text };
+}
+
+/** Suggests the declaration about order if a plan, by default the existing one, would need it. */
+export function suggestUnordered(open: OpenProject, protocol: Protocol, file: PlanFile | undefined): readonly string[] {
+  const review = (planned: OpenProject): readonly Diagnostic[] => {
+    reuseAnalysis(open, planned);
+    const { plans } = readPlans(planned, roleDeclarations(planned.sources));
+    return warnOfReordering(planned, protocol, plans, applyPlans(protocol, plans).rewrite);
+  };
+  const found = file === undefined ? review(open) : withPlan(open, file, review);
+  if (found.length === 0) return [];
+  const reasons = found.map(({ message, code }) => `${message} (${code})`).join("; ");
+  const cost = found.some(({ code }) => code === "RVN381") ? " The prediction omits the waiting of such a sender." : "";
+  return [`If the protocol tolerates reordering, add \`${UNORDERED}\` to the plan: ${reasons}.${cost}`];
 }
 
 /**

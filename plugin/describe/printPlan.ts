@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import { wrap } from "../diagnostics/renderText.ts";
 import { specifierOf, type ImportEnding } from "../emit/text/specifiers.ts";
 import { printImportOf, type Role } from "../model/protocol.ts";
+import { UNORDERED } from "../model/requestedPlan.ts";
 import type { ComponentRequest } from "../planner/trial.ts";
 
 export interface PlanText {
@@ -63,9 +64,11 @@ export function isUneditedPlan(text: string): boolean {
   return MARK.exec(text)?.[1] === checksum(text.replace(MARK, ""));
 }
 
+/** Ignores the author's declaration about order, which a new plan keeps. */
 function checksum(body: string): string {
+  const bare = (text: string): string => text.replace(/[\s,;"']/g, "");
   return createHash("sha256")
-    .update(body.replace(/[\s,;"']/g, ""))
+    .update(bare(body).replace(bare(UNORDERED), ""))
     .digest("hex")
     .slice(0, 8);
 }

@@ -893,6 +893,20 @@ const entries = {
     label: "the run-time check does not cover this",
     help: "keep all state in the fields of the role.",
   },
+  RVN380: {
+    name: "messages-reordered",
+    severity: "warning",
+    group: "partitioning",
+    label: "this may overtake an earlier message",
+    help: 'if the order matters, combine the messages, or await the first. If the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
+  },
+  RVN381: {
+    name: "order-limits-pipelining",
+    severity: "hint",
+    group: "partitioning",
+    label: "any of these messages may need all partitions",
+    help: 'if the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
+  },
   RVN390: {
     name: "clock-readings-meet",
     severity: "hint",

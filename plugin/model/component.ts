@@ -264,6 +264,8 @@ export interface Component {
    */
   readonly ahead?: { readonly functions: readonly string[]; readonly handlers: readonly string[] };
   readonly proofs: readonly Proof[];
+  /** The plan declares that the protocol tolerates reordering. */
+  readonly isUnordered?: true;
 }
 
 export interface RewrittenRole {

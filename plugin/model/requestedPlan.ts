@@ -47,7 +47,12 @@ export interface RequestedPlan {
   readonly role: string;
   readonly span: Span;
   readonly components: readonly RequestedComponent[];
+  /** The plan's file has the declaration {@link UNORDERED}. */
+  readonly isUnordered?: true;
 }
+
+/** The statement by which an author says that the protocol tolerates reordering. */
+export const UNORDERED = 'export const network = "unordered";';
 
 /** Tests whether `borrows` names a handler, or the method of which it is a variant. */
 export function mayPause({ borrows }: Pick<RequestedComponent, "borrows">, { name, variant }: Handler): boolean {

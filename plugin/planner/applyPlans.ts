@@ -129,6 +129,7 @@ function applyPlan(
       ...component,
       ...(Object.keys(parks).length === 0 ? {} : { parks }),
       proofs: [...proofs, ...partitioned.proofs],
+      ...(plan.isUnordered && { isUnordered: true }),
     };
   });
   if (ignored.length > 0) return { role: unrewritten(role), diagnostics };

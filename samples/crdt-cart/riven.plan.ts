@@ -11,3 +11,6 @@ export default [
     closer: { moves: ["checkout -> Replica.close", "closingOverdue -> Replica.close"], by: "cart", into: 2 },
   }),
 ];
+
+// Replicas merge their updates in any order.
+export const network = "unordered";

@@ -13,3 +13,6 @@ export default [
     main: { by: (m) => digest(m.value, DIGITS), into: 3 },
   }),
 ];
+
+// Receipts and reports name their value, and may arrive in any order.
+export const network = "unordered";

@@ -13,3 +13,6 @@ export default [
   plan(Store, { main: { by: "lock", into: 3 } }),
   plan(Directory, { main: { by: "lock", into: 3 } }),
 ];
+
+// Tokens order the changes of a lock, whichever message arrives first.
+export const network = "unordered";

@@ -10,3 +10,6 @@ export default [
   plan(Payments, { main: { by: "order", into: 3 } }),
   plan(Shipping, { main: { by: "order", into: 2 } }),
 ];
+
+// Each step of an order follows the answer to the previous one.
+export const network = "unordered";

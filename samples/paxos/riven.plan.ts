@@ -14,3 +14,6 @@ export default [
     executor: { moves: ["resume", "save", "report", "executed", "saved", "store", "sessions", "written", "active"] },
   }),
 ];
+
+// Ballots and slots order the messages of Paxos.
+export const network = "unordered";

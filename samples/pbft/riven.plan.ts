@@ -15,3 +15,5 @@ export default [
     },
   }),
 ];
+
+export const network = "unordered";

@@ -5,3 +5,6 @@ export default plan(Server, {
   consensus: {},
   executor: { moves: ["machine"], by: "key", into: 3 },
 });
+
+// The log orders the commands, and each answer names its request.
+export const network = "unordered";

@@ -7,3 +7,6 @@ export default [
   plan(Hotels, { main: { by: "item", into: 2 } }),
   plan(Flights, { main: { by: "item", into: 2 } }),
 ];
+
+// A cancellation also holds against a reservation that arrives later.
+export const network = "unordered";

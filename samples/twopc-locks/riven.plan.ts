@@ -6,3 +6,6 @@ export default plan(Coordinator, {
   requester: { moves: ["begin -> Participant.prepare"], by: "id", into: 3 },
   committer: { moves: ["voted -> Participant.commit", "acksOverdue -> Participant.commit"], by: "id", into: 3 },
 });
+
+// Decisions name their transaction, and may arrive in any order.
+export const network = "unordered";

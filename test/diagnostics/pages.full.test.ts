@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { catalog } from "../../plugin/diagnostics/catalog.ts";
 import { PAGES } from "../../plugin/diagnostics/pageOf.ts";
 import { readPage } from "../../plugin/diagnostics/readPage.ts";
-import { checkExample, codesOf, expectedCodes } from "./checkExample.ts";
+import { checkExample, checkRightExample, codesOf, expectedCodes } from "./checkExample.ts";
 import { CODES, INDEX, refreshedIndex, refreshedPage } from "./generatedBlocks.ts";
 import { styleViolations } from "./style.ts";
 import { WORKLOADS } from "./workloads.ts";
@@ -20,7 +20,7 @@ it.each(CHECKED)("%s is reported for its wrong example as quoted, and not for it
   const page = readPage(code);
   const diagnostics = checkExample(page.wrong);
   expect(codesOf(diagnostics)).toEqual(expectedCodes(code));
-  expect(checkExample(page.right).map(({ message }) => message)).toEqual([]);
+  expect(checkRightExample(code, page.right).map(({ message }) => message)).toEqual([]);
   expect(page.markdown).toBe(refreshedPage(code, page));
   expect(diagnostics.flatMap(styleViolations)).toEqual([]);
 });

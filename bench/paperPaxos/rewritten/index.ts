@@ -25,7 +25,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "bench/paperPaxos/riven.plan.ts": "75ce3443b0481b58",
+      "bench/paperPaxos/riven.plan.ts": "673a825571d87e25",
       "bench/paperPaxos/protocol.ts": "21c04b8c20f36679",
     },
   },

@@ -5,3 +5,6 @@ import { Replica } from "./protocol.ts";
 export default plan(Replica, {
   main: { by: (m) => hash(m.element), into: 2 },
 });
+
+// The paper's protocols assume no order of messages.
+export const network = "unordered";

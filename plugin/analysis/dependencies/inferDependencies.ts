@@ -161,7 +161,7 @@ function isJustified(site: SendSite, { of, is }: Equation, equations: readonly E
 }
 
 /** Translates a term over the message into a term of the sending handler, if possible. */
-function sentAs(site: SendSite, term: Term): Term | undefined {
+export function sentAs(site: Pick<SendSite, "payload">, term: Term): Term | undefined {
   switch (term.kind) {
     case "payload":
       return valueAt(site.payload, term.path);

@@ -5,11 +5,11 @@
 import { Node, type CallExpression, type Expression } from "ts-morph";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { nearestName } from "../../diagnostics/nearestName.ts";
-import type { RequestedPlan } from "../../model/requestedPlan.ts";
+import { UNORDERED, type RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readComponents } from "./readComponents.ts";
 import { Reporter, type Report } from "../reporter.ts";
-import { withoutAssertions } from "../syntax/literalOf.ts";
+import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
@@ -41,6 +41,7 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
     return { plans: [], diagnostics };
   }
   const calls = planCalls(exported.getExpression(), report);
+  const isUnordered = declaresUnordered(open, report);
   const plans: RequestedPlan[] = [];
   const seen = new Map<string, CallExpression>();
   for (const call of calls) {
@@ -61,9 +62,24 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
       role: role.name,
       span: spanOf(call, open.root),
       components: readComponents(call, role, open, report),
+      ...(isUnordered && { isUnordered }),
     });
   }
   return { plans, diagnostics };
+}
+
+/** Tests whether the plan's file has the declaration {@link UNORDERED}. */
+export function declaresUnordered({ plan }: OpenProject, report?: Report): boolean {
+  const declaration = plan?.getVariableDeclaration("network");
+  if (declaration?.getVariableStatement()?.hasExportKeyword() !== true) return false;
+  const value = declaration.getInitializer();
+  const literal = value && literalOf(value);
+  if (literal?.kind === "literal" && literal.value === "unordered") return true;
+  report?.("RVN410", '`network` must be `"unordered"`', value ?? declaration, {
+    label: "not a valid value",
+    help: `write \`${UNORDERED}\`, or remove the declaration.`,
+  });
+  return false;
 }
 
 /** Lists the `plan` calls in the default export. */

@@ -24,7 +24,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/crdt-cart/riven.plan.ts": "f3ffa299ac617678",
+      "samples/crdt-cart/riven.plan.ts": "55867e9f9a686960",
       "samples/crdt-cart/protocol.ts": "49b458c3605200db",
     },
   },

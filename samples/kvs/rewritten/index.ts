@@ -25,7 +25,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/kvs/riven.plan.ts": "bb6cd207ce38c71c",
+      "samples/kvs/riven.plan.ts": "a7060763b9ea2eb3",
       "samples/kvs/protocol.ts": "5eec9ece56355b37",
       "samples/kvs/signatures.ts": "abe5a472ee6d40eb",
     },

@@ -25,7 +25,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/lock-server/riven.plan.ts": "ef3ba6ef23a8e553",
+      "samples/lock-server/riven.plan.ts": "95df0cea791483c4",
       "samples/lock-server/protocol.ts": "498d917fc86a8d39",
     },
   },

@@ -27,7 +27,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/order-pipeline/riven.plan.ts": "abe46e18fba08a21",
+      "samples/order-pipeline/riven.plan.ts": "39a6837dc104de2f",
       "samples/order-pipeline/protocol.ts": "595d8bf516febe97",
     },
   },

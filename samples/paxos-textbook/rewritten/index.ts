@@ -25,7 +25,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/paxos-textbook/riven.plan.ts": "69088eb493492737",
+      "samples/paxos-textbook/riven.plan.ts": "71027c85e5dd217f",
       "samples/paxos-textbook/protocol.ts": "e8245e828e24aa25",
     },
   },

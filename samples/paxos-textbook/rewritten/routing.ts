@@ -19,6 +19,7 @@ export const routing: RoutingTable = {
           coordinator: "coordinator",
           replicates: ["promised"],
           copiesShared: true,
+          network: "unordered",
           state: { accepted: { at: [0] } },
           iterates: { prepare: ["accepted"] },
         },

@@ -29,7 +29,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/paxos/riven.plan.ts": "16b6fb93cd599a57",
+      "samples/paxos/riven.plan.ts": "edef29a07b1a9023",
       "samples/paxos/protocol.ts": "f3409ef4fe89bf9a",
       "samples/paxos/jitter.ts": "ffae542058a53a0d",
     },

@@ -21,7 +21,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/pbft/riven.plan.ts": "16f494c8d16e4cca",
+      "samples/pbft/riven.plan.ts": "5bc12d40b5367a82",
       "samples/pbft/protocol.ts": "7dd50ffe7c514a4d",
       "samples/pbft/messages.ts": "1ef260ec4f381748",
       "samples/pbft/signatures.ts": "268155571d333581",

@@ -24,7 +24,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/raft/riven.plan.ts": "38804f9bbc64707c",
+      "samples/raft/riven.plan.ts": "dfc1a7a8fd730d45",
       "samples/raft/protocol.ts": "c2d4ed454fea9381",
       "samples/raft/log.ts": "954f30391a0168e9",
       "samples/raft/stateMachine.ts": "113dc48b8763b32b",

@@ -25,7 +25,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/saga/riven.plan.ts": "5bcb9d188c2a2c33",
+      "samples/saga/riven.plan.ts": "dbf53eaa18622eb4",
       "samples/saga/protocol.ts": "0f1f0a3f4214810a",
     },
   },

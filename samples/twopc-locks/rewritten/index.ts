@@ -23,7 +23,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/twopc-locks/riven.plan.ts": "50a8b28a18c3a1cb",
+      "samples/twopc-locks/riven.plan.ts": "c382c9b209367799",
       "samples/twopc-locks/protocol.ts": "98563aeacc5d41cf",
     },
   },

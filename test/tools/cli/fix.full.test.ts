@@ -15,6 +15,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { applyFixes } from "../../../plugin/applyFixes.ts";
 import { openProject } from "../../../plugin/frontend/project/openProject.ts";
+import { UNORDERED } from "../../../plugin/model/requestedPlan.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 import { fixtureFolder } from "../../support/fixtureFolders.ts";
@@ -58,6 +59,7 @@ test("check names the fix, and writes nothing", async () => {
 
 test("check --fix applies the fix and reports it", async () => {
   const cwd = copyOf("locks-release-decoupled");
+  writeFileSync(join(cwd, "riven.plan.ts"), read(cwd, "riven.plan.ts") + UNORDERED);
   const protocol = read(cwd, "protocol.ts");
   const ended = await riven(["check", "--fix"], { cwd });
   expect(ended).toEqual({

@@ -10,6 +10,7 @@ import {
   type Prediction,
   replaceFiles,
   storePrediction,
+  suggestUnordered,
 } from "../../../plugin/internal.ts";
 import { MOST_MACHINES } from "../../optimizer/allocate.ts";
 import { optimize } from "../../optimizer/optimize.ts";
@@ -144,7 +145,11 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
       : [];
   // With --check, the violation is the closing line.
   const violated = violation === undefined || options.check === true ? [] : [violation];
-  const prediction = { ...optimized.prediction, caveats: [...broken, ...violated, ...optimized.prediction.caveats] };
+  const order = file !== undefined || keepsExisting ? suggestUnordered(open, protocol, file) : [];
+  const prediction = {
+    ...optimized.prediction,
+    caveats: [...broken, ...violated, ...optimized.prediction.caveats, ...order],
+  };
   const written = options.write === true && file !== undefined ? displayPath(file.path, io.cwd) : null;
   const isChanged = removed !== null || (written !== null && file?.text !== open.plan?.getFullText());
   const isDurable = protocol.roles.some(({ fields }) => fields.some(({ durable }) => durable));

@@ -21,7 +21,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "bench/rset/co-hashing/riven.plan.ts": "20309efd48fcff3a",
+      "bench/rset/co-hashing/riven.plan.ts": "0882759b716fc8ae",
       "bench/rset/co-hashing/protocol.ts": "d74ef8817380b62a",
       "bench/rset/cipher.ts": "7a506c68c7bfa267",
     },

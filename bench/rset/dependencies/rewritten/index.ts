@@ -21,7 +21,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "bench/rset/dependencies/riven.plan.ts": "2c00d4eaca65d689",
+      "bench/rset/dependencies/riven.plan.ts": "962fa5fb6e025052",
       "bench/rset/dependencies/protocol.ts": "feffd2516260537f",
       "bench/rset/hash.ts": "4feb70dfff51f8c0",
       "bench/rset/cipher.ts": "7a506c68c7bfa267",

@@ -21,7 +21,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "bench/rset/partial/riven.plan.ts": "cbdc2e2d93c95542",
+      "bench/rset/partial/riven.plan.ts": "533ed677c3f1be11",
       "bench/rset/partial/protocol.ts": "550239a797b91811",
       "bench/rset/cipher.ts": "7a506c68c7bfa267",
       "bench/rset/receipts.ts": "dae7cf71b6ff0dcd",

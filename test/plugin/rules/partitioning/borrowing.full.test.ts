@@ -382,8 +382,8 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
 });
 
 it.each([
-  ['borrows: ["accept"]', ["RVN350"]],
-  ['borrows: ["accept", "lastSlot"]', []],
+  ['borrows: ["accept"]', ["RVN350", "RVN381"]],
+  ['borrows: ["accept", "lastSlot"]', ["RVN381"]],
   ['borrows: ["acept"]', ["RVN450"]],
   ["borrows: false", ["RVN330", "RVN332"]],
 ])("reports for %s the codes %j", (text, codes) => {

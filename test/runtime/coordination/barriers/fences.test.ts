@@ -1,0 +1,245 @@
+import fc from "fast-check";
+import { ApplicationClient, NotSent, type Client } from "../../../../runtime/kernel/client/client.ts";
+import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
+import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
+import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
+import { printInstance, type DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
+import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
+import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import { FENCE } from "../../../../runtime/kernel/wire/reservedHandlers.ts";
+import { deliveryOf, type Delivery } from "../../../../runtime/kernel/wire/transport.ts";
+import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
+import { start } from "../../../../runtime/loading/start.ts";
+import { Network, select, until } from "../../network/transport/network.ts";
+import { buildPrices, KINDS, step, type Step } from "./prices.ts";
+import { register, rewrittenRegister } from "./register.ts";
+
+const prices = buildPrices();
+const KEYS = [0, 1, 2, 3, 4, 5];
+const puts = KEYS.map((key) => step("put", key));
+const gets = KEYS.map((key) => step("get", key));
+const scripts = fc.array(
+  fc.tuple(fc.constantFrom(...KINDS), fc.nat(5), fc.nat(50)).map((args) => step(...args)),
+  { minLength: 8, maxLength: 24 },
+);
+const turn = (): Promise<void> => new Promise((resolve) => nextTurn(resolve));
+
+function resultsOfOriginal(steps: readonly Step[]): readonly unknown[] {
+  const cache = new prices.Cache();
+  return steps.map((one) => cache[one.kind](one));
+}
+
+const closers: (() => Promise<void>)[] = [];
+afterEach(async () => {
+  jest.useRealTimers();
+  await Promise.all(closers.splice(0).map((close) => close()));
+});
+
+/** Runs the cache and a client as one process per instance, on ordered links that deliver only on request. */
+class Links {
+  readonly sent: Outgoing[] = [];
+  readonly log: string[] = [];
+  readonly runtimes = new Map<number, NodeRuntime>();
+  readonly client: Client<object>;
+  readonly self: DeployedInstance;
+  isDown = (_: DeployedInstance): boolean => false;
+  readonly #queues = new Map<string, Outgoing[]>();
+  readonly #receivers = new Map<number, (delivery: Delivery) => void>();
+  readonly #deployment: Deployment;
+
+  constructor(readonly program = prices) {
+    this.#deployment = deploy(program.system, program);
+    this.self = select(this.#deployment, "Client")[0] as DeployedInstance;
+    this.restart();
+    this.client = new ApplicationClient(this.#deployment, this.self, ({ deployment, onAdmitted }) => {
+      const runtime = this.#open(deployment, this.self, onAdmitted);
+      return { runtime, withdraw: () => false, close: () => runtime.stop() };
+    });
+  }
+
+  /** Begins a new incarnation of the cache, and loses the messages in flight. */
+  restart(): void {
+    this.#queues.clear();
+    for (const instance of select(this.#deployment, "Cache")) this.#open(this.#deployment, instance);
+  }
+
+  call(steps: readonly Step[], deadline = 600_000): Promise<unknown[]> {
+    const cache = this.client.at(this.program.Cache, "cache", { deadline });
+    return Promise.all(steps.map((one) => cache[one.kind](one)));
+  }
+
+  /** Delivers messages until none is left, from the links that `choose` picks. */
+  async run(choose = (): number => 0): Promise<void> {
+    for (;;) {
+      await turn();
+      const ready = [...this.#queues.values()].filter(([first]) => first && !this.isDown(first.destination));
+      const message = ready[choose() % ready.length]?.shift();
+      if (message === undefined) return;
+      this.#receivers.get(message.destination.number)?.(deliveryOf(message));
+    }
+  }
+
+  #open(deployment: Deployment, instance: DeployedInstance, onSent?: (message: Outgoing) => void): NodeRuntime {
+    const divert = (message: Outgoing): boolean => {
+      const link = [instance.number, message.destination.number].join();
+      this.#queues.set(link, [...(this.#queues.get(link) ?? []), message]);
+      this.sent.push(message);
+      onSent?.(message);
+      return true;
+    };
+    const runtime = new NodeRuntime({
+      parts: ALL_PARTS,
+      deployment,
+      instances: [instance],
+      log: (line) => this.log.push(line),
+      transport: (receive) => {
+        this.#receivers.set(instance.number, receive);
+        const transport = new MemoryTransport(
+          receive,
+          { onAcknowledgement: (one) => this.runtimes.get(one.sender)?.hosts[0]?.channels?.acknowledge(one) },
+          divert,
+        );
+        return Object.assign(transport, { isDisconnected: (one: DeployedInstance) => this.isDown(one) });
+      },
+    });
+    this.runtimes.set(instance.number, runtime);
+    closers.push(() => runtime.stop());
+    runtime.start();
+    return runtime;
+  }
+}
+
+it("is tested on every kind of route", () => {
+  const { handlers } = prices.rewritten.routing.roles["Cache"] ?? {};
+  expect(handlers).toMatchObject({
+    clear: { replicated: {} },
+    size: { replicated: { sends: { reply: { sealed: [{}] } } } },
+    raise: { escalates: expect.any(String) as string },
+    copy: { borrows: {} },
+  });
+});
+
+describe("a client with many calls in flight", () => {
+  it("gets the results of the original, whichever links are slow", async () => {
+    await fc.assert(
+      fc.asyncProperty(scripts, fc.infiniteStream(fc.nat(11)), async (script, choices) => {
+        const links = new Links();
+        const results = links.call([...script, ...gets]);
+        await links.run(() => choices.next().value as number);
+        expect(await results).toEqual(resultsOfOriginal([...script, ...gets]));
+      }),
+      { numRuns: 60 },
+    );
+  });
+
+  it("needs no fence between keyed messages, or after a reply", async () => {
+    const links = new Links();
+    for (const steps of [[...puts, ...gets], [step("size")], gets]) await Promise.all([links.call(steps), links.run()]);
+    expect(links.sent.filter(({ handler }) => handler === FENCE)).toEqual([]);
+  });
+
+  it("is fenced only at the coordinator if the network is declared unordered", async () => {
+    const links = new Links(buildPrices('export const network = "unordered";'));
+    const results = links.call([
+      ...KEYS.map((key) => step("raise", key, key)),
+      step("clear"),
+      step("put"),
+      step("size"),
+    ]);
+    expect(links.sent.map(({ handler }) => handler)).toEqual(KEYS.map(() => "raise"));
+    await links.run();
+    expect((await results).at(-1)).toBe(1);
+  });
+
+  it("goes on after a new incarnation has lost its message and its fence", async () => {
+    jest.useFakeTimers();
+    const links = new Links();
+    const results = links.call([step("clear"), ...puts, step("size")]);
+    await turn();
+    expect(links.sent.map(({ handler }) => handler)).toEqual(["clear", FENCE]);
+    links.restart();
+    jest.advanceTimersByTime(1000);
+    await links.run();
+    expect((await results).at(-1)).toBe(6);
+  });
+
+  it("withdraws a round that lacks a partition at its deadline, and then reaches the others", async () => {
+    jest.useFakeTimers();
+    const links = new Links();
+    await Promise.all([links.call([step("put", 0, 7), step("get")]), links.run()]);
+    const owner = links.sent[0]?.destination.partition;
+    links.isDown = ({ role, component, partition }) => role === "Cache" && component === "main" && partition !== owner;
+    const cleared = links.call([step("clear")], 6000).catch((error: unknown) => error);
+    const read = links.call([step("get")]);
+    jest.advanceTimersByTime(6100);
+    await links.run();
+    expect([await cleared, await read]).toEqual([expect.any(NotSent), [7]]);
+    expect(links.log).toEqual([expect.stringContaining("2 messages to Cache/cache have waited at a fence")]);
+  });
+});
+
+it("exerts back-pressure at a fence, and omits messages only for a failed receiver", async () => {
+  jest.useFakeTimers();
+  const links = new Links();
+  await links.call([step("put")]);
+  const runtime = links.runtimes.get(links.self.number) as NodeRuntime;
+  const large = { ...(links.sent[0] as Outgoing), payload: new Uint8Array(2 ** 20) };
+  void links.call([step("clear")]);
+  runtime.send(links.self, Array<Outgoing>(70).fill(large));
+  expect(runtime.held).toBeGreaterThan(16_384);
+  jest.advanceTimersByTime(2000);
+  runtime.send(links.self, [large]);
+  expect([runtime.held, runtime.counters.shed]).toEqual([0, 0]);
+  links.isDown = ({ partition }) => partition === 1;
+  runtime.send(links.self, [large]);
+  expect(runtime.counters.shed).toBe(1);
+});
+
+describe("a role as the sender", () => {
+  async function connect() {
+    const started = await start(prices);
+    closers.push(() => started.stop());
+    const client = started.connect(prices.Client);
+    return { server: client.at(prices.Server, "server"), cache: client.at(prices.Cache, "cache") };
+  }
+
+  it.each([
+    ["refills a cache that it has cleared", [step("clear"), ...puts], 6],
+    ["clears what it has put", [step("clear"), ...puts, step("clear")], 0],
+  ])("%s", async (_, steps, size) => {
+    const { server } = await connect();
+    expect(await server.run({ steps, last: step("size") })).toBe(size);
+  });
+
+  it("keeps its order while the first message waits for a sync", async () => {
+    const { server, cache } = await connect();
+    await Promise.all([server.reset(step("clear")), server.run({ steps: puts, last: step("size") })]);
+    expect(await cache.size(step("size"))).toBe(6);
+  });
+});
+
+it("keeps the order over TCP", async () => {
+  const network = new Network();
+  closers.push(() => network.close());
+  const deployment = deploy(register, { rewritten: rewrittenRegister() });
+  const servers = select(deployment, "Register");
+  for (const one of servers) await network.start(deployment, printInstance(one), { withHosts: true });
+  const { runtime, instances, received } = await network.start(deployment, "Editor", { withHosts: true });
+  await network.join();
+  const sender = instances[0] as DeployedInstance;
+  const send = (to: number, handler: string, epoch: number): void => {
+    const payload = encodePayload({ id: "a", key: "k", epoch });
+    runtime?.send(sender, [
+      { destination: servers[to] as DeployedInstance, handler, from: sender.node, payload, internal: false },
+    ]);
+  };
+  const epochs = Array.from({ length: 30 }, (_, i) => i + 1);
+  for (const epoch of epochs) {
+    send(3, "open", epoch);
+    send(0, "write", epoch);
+  }
+  const answers = (): Delivery[] => received.filter(({ handler }) => ["written", "rejected"].includes(handler));
+  await until(() => answers().length === epochs.length);
+  expect(answers().map(({ handler }) => handler)).toEqual(epochs.map(() => "written"));
+});

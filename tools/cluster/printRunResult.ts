@@ -12,8 +12,8 @@ export function printRunResult(result: RunResult): string {
     .map(({ component, instances }) => `${component} x ${String(instances)}`)
     .join(", ");
   const errors = result.processes.reduce(
-    (sum, { failures, deadLetters, dropped, parkedDropped = 0, shed = 0, fragmentsDropped = 0 }) =>
-      sum + failures + deadLetters + dropped + parkedDropped + shed + fragmentsDropped,
+    (sum, { failures, deadLetters, dropped, shed = 0, fragmentsDropped = 0 }) =>
+      sum + failures + deadLetters + dropped + shed + fragmentsDropped,
     0,
   );
   const total = (name: "held" | "parked" | "rounds" | "stopped" | "fragments" | "rejected"): number =>

@@ -99,8 +99,10 @@ export class Station {
 
   apply(input: Input): void {
     const { host } = this;
-    if (input.kind === "acknowledgement") host.channels?.acknowledge(input.acknowledgement);
-    else if (input.kind === "message") {
+    if (input.kind === "acknowledgement") {
+      host.channels?.acknowledge(input.acknowledgement);
+      for (const message of host.channels?.takeWoken() ?? []) this.#deliver(message);
+    } else if (input.kind === "message") {
       if (host.channels === undefined) this.#deliver(input.message);
       else for (const message of host.channels.accept(input.message)) this.#deliver(message);
     } else {

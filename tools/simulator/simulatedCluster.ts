@@ -191,8 +191,10 @@ export class SimulatedCluster<Owner> {
   }
 
   /** Removes and returns the parked messages that the latest step has unblocked. */
-  takeWoken(instance: DeployedInstance): readonly Incoming[] {
-    return this.#slotOf(instance).current.host.channels?.takeWoken() ?? [];
+  takeWoken(instance: DeployedInstance): { readonly woken: readonly Incoming[]; readonly isInVain: boolean } {
+    const { channels, counters } = this.#slotOf(instance).current.host;
+    const { parkedInVain } = counters;
+    return { woken: channels?.takeWoken() ?? [], isInVain: counters.parkedInVain > parkedInVain };
   }
 
   /** Returns the messages that wait at an instance for state that has not arrived. */

@@ -92,6 +92,8 @@ class Simulation {
   readonly #departures: Departures;
   readonly #rounds: Rounds;
   readonly #problems: string[] = [];
+  /** The step in which each message arrived that could not be handled at once. */
+  readonly #arrivals = new Map<Incoming, number>();
   #now = 0;
 
   constructor({
@@ -272,6 +274,7 @@ class Simulation {
     const wasStopped = this.#cluster.isStopped(destination);
     const accepted = this.#cluster.accept(destination, outgoing);
     if (accepted.length > 0) return accepted;
+    this.#arrivals.set(outgoing, this.#now);
     if (outgoing.stamp !== undefined) this.#forwards.noteStalled(outgoing);
     else if (wasStopped) this.#rounds.noteStopped();
     return accepted;
@@ -305,7 +308,17 @@ class Simulation {
     else if (content.kind === "forward") this.#deliver(content.activation, instance, incoming);
     else if (message !== undefined) this.#receive(instance, incoming, message);
     this.#ensureStarted(instance); // The instance may have been stopped until now.
-    for (const woken of this.#cluster.takeWoken(instance)) this.#handle(instance, woken);
+    this.#handleWoken(instance);
+  }
+
+  #handleWoken(instance: DeployedInstance): void {
+    const { woken, isInVain } = this.#cluster.takeWoken(instance);
+    for (const incoming of woken) {
+      const message = isInVain ? this.#messageOf(incoming) : undefined;
+      const arrivals = (incoming.fragmentsOf ?? [incoming]).map((one) => this.#arrivals.get(one) ?? 0);
+      if (message !== undefined) message.parkedInVainAt = Math.max(...arrivals);
+      this.#handle(instance, incoming);
+    }
   }
 
   /**
@@ -344,6 +357,7 @@ class Simulation {
 
   #acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): void {
     this.#releaseAll(instance, this.#cluster.acknowledge(instance, acknowledgement));
+    if (typeof acknowledgement.watermark === "number") this.#handleWoken(instance);
     this.#sendAcknowledgements(instance);
   }
 

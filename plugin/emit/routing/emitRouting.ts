@@ -239,6 +239,7 @@ function printTimers(role: Role, component: Component, names: RoutingNames): rea
 }
 
 function printHandlers(role: Role, component: Component, names: RoutingNames): readonly string[] {
+  const upstream = [...new Set(component.forwards.map(({ from }) => from))];
   const direct = component.handlers.flatMap((name) => {
     const handler = findHandler(role, name);
     if (handler?.trigger.kind !== "message") return [];
@@ -247,7 +248,7 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
     return printRoute(name, component, lookUp(component.partitioning?.keys, name) ?? [], reader, [
       ...(handler.variant === undefined ? [] : [`variant: ${printVariant(handler.variant)}`]),
       ...printDraw(lookUp(component.partitioning?.draws, name), names),
-      ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader)}`]),
+      ...(parks === undefined ? [] : [`parks: ${printAwaitedEntry(parks, reader, upstream)}`]),
       ...printReplicated(component, name),
       ...printBorrows(component, name, names),
     ]);

@@ -32,8 +32,13 @@ export function readerOfForward(shape: ForwardShape, resolver: NameResolver): Ke
   return { ...resolver, root: FORWARD, locate: (path) => pathInForward(shape, path), handler: shape.handler };
 }
 
-export function printAwaitedEntry({ field, key }: AwaitedEntry, reader: KeyReader): string {
-  return `{ field: ${JSON.stringify(field)}, key: ${printKeyFunction(key, reader)} }`;
+export function printAwaitedEntry(
+  { field, key }: AwaitedEntry,
+  reader: KeyReader,
+  upstream?: readonly string[],
+): string {
+  const from = upstream === undefined ? "" : `, from: [${upstream.map((name) => JSON.stringify(name)).join(", ")}]`;
+  return `{ field: ${JSON.stringify(field)}, key: ${printKeyFunction(key, reader)}${from} }`;
 }
 
 /**

@@ -37,7 +37,8 @@ import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
  * - No `@Fifo` order spans the components, no `@Fifo` handler is parked, and C2 contains only exact code.
  *
  * C2 parks a message until its entry has been created. τ(a) is the instant at which a ran in the component where its
- * message entered. For a parked message, it is the instant at which the message was finally handled.
+ * message entered. For a parked message, it is the instant at which it was handled with its entry. `parking.ts` covers
+ * a message that runs without it.
  * - Conflict order: the cells of C1 are accessed at τ, and so are the cells of C2 that are not fed. Consider the fed
  *   cells under one key k. Only one activation a forwards under k. Every other access to them is by an activation d of
  *   C2 that ran after the entry was created or the timer was armed, and hence after a's fragment. So that fragment
@@ -55,8 +56,7 @@ import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
  * wakes the messages for the entries that it has created, even if it then throws.
  *
  * Quiescence: each forward is applied exactly once, because a repeated one would reset an entry that C2 has changed
- * since. A message that is still parked waits for an entry that was never created, or that was deleted and cannot
- * return. The original handler has no effect without it.
+ * since. Every watermark is reached, so no message stays parked.
  *
  * Durability: as for monotonic decoupling. A volatile counter or mark may repeat a key after a crash, but the entries
  * are volatile too, and C2 rejects forwards of earlier incarnations.

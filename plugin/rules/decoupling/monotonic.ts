@@ -55,7 +55,7 @@
  * on the size of that set.
  *
  * τ(a) is the instant at which a ran in the component where its message entered. For a parked message, it is the
- * instant at which the message was finally handled.
+ * instant at which it was handled with its entry. `parking.ts` covers a message that runs without it.
  * - Conflict order: the cells of C1 are accessed by fragments that run there one at a time. Every write to a moved cell
  *   is a join, so swapping two writes changes no value that either observes. A condition on moved cells is observed
  *   true only after the joins that make it true were applied, and their activations took effect before they forwarded.
@@ -76,9 +76,8 @@
  * Every edge leads from an earlier τ to a later one, so there is no cycle.
  *
  * Quiescence: forwards are delivered at least once, are consumed unconditionally and are idempotent. So a quiescent C2
- * has every update, and has tested each condition since it could last have become true. A message that is still parked
- * waits for an entry that no forward created. The original handler would not have found the entry either, and has no
- * effect without it.
+ * has every update, and has tested each condition since it could last have become true. Every watermark is reached, so
+ * no message stays parked.
  *
  * Durability: a forward leaves C1, and an output leaves C2, once everything that its fragment read or wrote there is
  * stable. A crash of either component discards the volatile state of both. A volatile tombstone therefore hides no

@@ -146,6 +146,12 @@ export class ChannelSender {
     }
   }
 
+  /** Answers a request for a watermark. That includes the forwards which still wait for the log, or are held. */
+  answer({ channel, receiver, sequence }: Acknowledgement): Acknowledgement {
+    const watermark = this.#streamTo(receiver, channel).next - 1;
+    return { channel, sender: receiver, receiver: this.#sender, sequence, watermark };
+  }
+
   /** Returns the sent but unacknowledged forwards. */
   inFlight(): readonly Outgoing[] {
     return this.#streams.flatMap((stream) => stream.inFlight);

@@ -12,6 +12,7 @@ import type { KeyFunction, KeyValue } from "../../kernel/routing/routingTable.ts
 import { ChannelReceiver } from "./channelReceiver.ts";
 import { ChannelSender } from "./channelSender.ts";
 import { Parking } from "./parking.ts";
+import { Watermarks } from "./watermarks.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { Outbox } from "../barriers/outbox.ts";
 
@@ -40,10 +41,14 @@ export class HostChannels implements Channels {
   /** The time for which the gate, and the slowest stream, have made no progress. */
   #frozenSeconds = 0;
   #overdueSeconds = 0;
+  readonly #watermarks: Watermarks;
+  /** The unanswered requests for this instance's watermarks. */
+  readonly #requests: Acknowledgement[] = [];
 
   constructor(options: HostChannelsOptions) {
     const { instance, emit, onAcknowledged, onDrop, keep } = options;
     this.#options = options;
+    this.#watermarks = new Watermarks(options.role, instance);
     this.#intake = new FragmentIntake(options);
     this.#sender = new ChannelSender(instance.number, emit, onAcknowledged);
     this.#receiver = new ChannelReceiver(instance.number, {
@@ -106,7 +111,7 @@ export class HostChannels implements Channels {
 
   /** Tests whether a message has the entry that it needs, if any, and parks it otherwise. */
   #hasEntryOrPark(message: Incoming): boolean {
-    const { instance, role, counters, peek, keep, onDrop } = this.#options;
+    const { role, counters, peek, keep } = this.#options;
     const parks = role.handlers.get(message.handler)?.parks;
     if (parks === undefined || message.stamp !== undefined) return true;
     const found = tryKeyOf(parks.key, message);
@@ -115,13 +120,7 @@ export class HostChannels implements Channels {
     if (typeof key === "object" && key !== null) return true; // no entry has such a key
     if (hasEntry(peek(parks.field), key) || this.#parking.hasArrived(parks.field, key)) return true;
     counters.parked++;
-    const dropped = this.#parking.park(parks.field, key, keep?.(message) ?? message);
-    if (dropped !== undefined) {
-      counters.parkedDropped++;
-      onDrop(
-        `${printInstance(instance)}: dropped message ${dropped.handler}, which was waiting for an entry of ${parks.field}, because too many messages are parked.`,
-      );
-    }
+    this.#parking.park(parks.field, key, keep?.(message) ?? message);
     return false;
   }
 
@@ -140,6 +139,10 @@ export class HostChannels implements Channels {
     const woken = this.#woken;
     this.#frozenSeconds = 0;
     if (woken.length > 0) this.#woken = [];
+    else if (this.#parking.size > 0) {
+      const expired = this.#takeExpired();
+      if (expired.length > 0) return expired;
+    }
     if (gate === undefined || (woken.length === 0 && gate.weight === 0)) return woken;
     const passing = woken.filter((message) => this.#passesGate(message));
     if (passing.length > 0) return passing;
@@ -150,12 +153,32 @@ export class HostChannels implements Channels {
     return [];
   }
 
+  /**
+   * Returns the messages that have waited in vain. They bypass the queue of a barrier, after which they would be parked
+   * again, and leave one at a time, because that queue may freeze the partition after any delivery.
+   */
+  #takeExpired(): readonly Incoming[] {
+    const { gate, counters } = this.#options;
+    if (gate?.isStopped === true) return [];
+    const expired = this.#parking.expire(this.#watermarks.cleared, gate === undefined ? Infinity : 1);
+    counters.parkedInVain += expired.length;
+    return expired;
+  }
+
   takeAcknowledgements(): readonly Acknowledgement[] {
-    return this.#receiver.takeAcknowledgements();
+    const applied = this.#receiver.takeAcknowledgements();
+    if (this.#parking.size === 0 && this.#requests.length === 0) return applied;
+    const requests = this.#parking.size > 0 ? this.#watermarks.takeRequests(this.#parking.latestTicket) : [];
+    const answers = this.#requests.splice(0).map((request) => this.#sender.answer(request));
+    return [...applied, ...requests, ...answers];
   }
 
   acknowledge(acknowledgement: Acknowledgement): void {
-    this.#sender.acknowledge(acknowledgement);
+    const { watermark } = acknowledgement;
+    if (watermark === undefined) return this.#sender.acknowledge(acknowledgement);
+    if (watermark === "request") this.#requests.push(acknowledgement);
+    else this.#watermarks.noteAnswer(acknowledgement, watermark);
+    this.#options.onDue();
   }
 
   inFlight(): readonly Outgoing[] {
@@ -163,6 +186,8 @@ export class HostChannels implements Channels {
   }
 
   takeOverdue(): readonly Overdue[] {
+    this.#watermarks.repeatRequests();
+    if (this.#parking.size > 0) this.#options.onDue();
     const overdue = this.#sender.takeOverdue();
     this.#overdueSeconds = Math.max(0, ...overdue.map(({ times }) => times));
     if (this.#options.gate?.isStopped === true) this.#frozenSeconds++;
@@ -218,12 +243,15 @@ export class HostChannels implements Channels {
       this.#sender.describe(rank),
       this.#receiver.describe(),
       this.#parking.describe(describeMessage),
+      this.#watermarks.describe(),
+      this.#requests.map(({ receiver, sequence }) => [receiver, sequence]),
       this.#intake.describe(),
       this.#woken.map(describeMessage),
     ];
   }
 
   wake(message: Incoming): void {
+    if (message.stamp !== undefined) this.#watermarks.noteHandled(message.stamp);
     // Only an entry that arrives exactly once may be deleted afterwards.
     const isHandedOver = message.stamp?.channel === "ordered";
     if (this.#parking.size === 0 && !isHandedOver) return;
@@ -234,7 +262,7 @@ export class HostChannels implements Channels {
       const found = tryKeyOf(key, message);
       if (found === undefined || !hasEntry(this.#options.peek(field), found.key)) continue;
       if (isHandedOver) this.#parking.recordArrival(field, found.key);
-      this.#woken.push(...this.#parking.wake(field, found.key));
+      for (const woken of this.#parking.wake(field, found.key)) this.#woken.push(woken);
     }
   }
 }

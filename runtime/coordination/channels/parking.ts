@@ -1,54 +1,81 @@
-/** Holds messages until an entry that another component writes exists. It uses no clock and no network. */
+/** Holds messages until an entry that another component writes exists, or their tickets expire; see watermarks.ts. */
 import type { Description } from "../../kernel/wire/description.ts";
 import type { KeyValue } from "../../kernel/routing/routingTable.ts";
 
-/** Maximum parked messages per instance. Beyond it the oldest is dropped, which is an omission fault. */
-export const PARKING_LIMIT = 65_536;
+/** The number of entries whose arrival is remembered. A message for an older one waits for a watermark. */
+const REMEMBERED = 65_536;
+
+interface Parked<M> {
+  readonly message: M;
+  readonly entry: string;
+  readonly ticket: number;
+}
 
 /** `M` is the caller's message type. */
 export class Parking<M> {
   readonly #limit: number;
   /** One FIFO queue per field and key. */
-  readonly #queues = new Map<string, M[]>();
-  /** Maps each message to the id of its queue, in arrival order. */
-  readonly #messages = new Map<M, string>();
+  readonly #queues = new Map<string, Set<Parked<M>>>();
+  /** In arrival order. */
+  readonly #messages = new Set<Parked<M>>();
+  #tickets = 0;
+  #expired = 0;
 
   /** The entries that were handed over most recently, oldest first. */
   readonly #arrived = new Set<string>();
   /** Resumes at the oldest of them. A new iterator would first have to skip every deleted one. */
   readonly #oldest = this.#arrived.values();
 
-  constructor(limit = PARKING_LIMIT) {
+  constructor(limit = REMEMBERED) {
     this.#limit = limit;
   }
 
   /** The parked messages, in arrival order. */
   get messages(): readonly M[] {
-    return [...this.#messages.keys()];
+    return [...this.#messages].map(({ message }) => message);
   }
 
   get size(): number {
     return this.#messages.size;
   }
 
-  /** Parks a message. Returns the evicted message if the limit is exceeded. */
-  park(field: string, key: KeyValue, message: M): M | undefined {
-    const name = entryId(field, key);
-    this.#messages.set(message, name);
-    const queue = this.#queues.get(name);
-    if (queue === undefined) this.#queues.set(name, [message]);
-    else queue.push(message);
-    return this.#messages.size > this.#limit ? this.#dropOldest() : undefined;
+  /** The ticket of the message that was parked last. */
+  get latestTicket(): number {
+    return this.#tickets;
+  }
+
+  park(field: string, key: KeyValue, message: M): void {
+    const entry = entryId(field, key);
+    const parked = { message, entry, ticket: ++this.#tickets };
+    this.#messages.add(parked);
+    this.#queues.set(entry, (this.#queues.get(entry) ?? new Set<Parked<M>>()).add(parked));
+  }
+
+  /** Removes and returns at most `most` messages whose tickets are up to `cleared`, in arrival order. */
+  expire(cleared: number, most: number): readonly M[] {
+    if (cleared <= this.#expired) return [];
+    const expired: M[] = [];
+    for (const parked of this.#messages) {
+      const { message, entry, ticket } = parked;
+      if (ticket > cleared) break;
+      this.#messages.delete(parked);
+      const queue = this.#queues.get(entry);
+      queue?.delete(parked);
+      if (queue?.size === 0) this.#queues.delete(entry);
+      if (expired.push(message) === most) return expired;
+    }
+    this.#expired = Math.min(cleared, this.#tickets);
+    return expired;
   }
 
   /** Removes and returns the messages that waited for an entry, in arrival order. */
   wake(field: string, key: KeyValue): readonly M[] {
     if (this.#messages.size === 0) return [];
     const name = entryId(field, key);
-    const woken = this.#queues.get(name) ?? [];
+    const woken = [...(this.#queues.get(name) ?? [])];
     this.#queues.delete(name);
-    for (const message of woken) this.#messages.delete(message);
-    return woken;
+    for (const parked of woken) this.#messages.delete(parked);
+    return woken.map(({ message }) => message);
   }
 
   /** Remembers that an entry was handed over, so that late messages do not wait for it after it has been deleted. */
@@ -62,20 +89,8 @@ export class Parking<M> {
   }
 
   describe(describeMessage: (message: M) => string): Description {
-    const waiting = [...this.#messages].map(([message, queue]) => [queue, describeMessage(message)]);
-    return [...waiting, ...[...this.#arrived].sort()];
-  }
-
-  /** Evicts the oldest message, which is necessarily the head of its queue. */
-  #dropOldest(): M | undefined {
-    for (const [oldest, name] of this.#messages) {
-      this.#messages.delete(oldest);
-      const queue = this.#queues.get(name);
-      queue?.shift();
-      if (queue?.length === 0) this.#queues.delete(name);
-      return oldest;
-    }
-    return undefined;
+    const waiting = [...this.#messages].map(({ message, ticket }) => [ticket, describeMessage(message)]);
+    return [this.#tickets, ...waiting, ...[...this.#arrived].sort()];
   }
 }
 

@@ -239,6 +239,7 @@ export class ComponentHost {
         const completed = this.#activations.run(this.#resumption(incoming.handler), receive);
         // The outcome of a wait is volatile, so its acknowledgement need not wait for the log.
         if (incoming.stamp !== undefined) this.channels?.applied(incoming, this.counters.activations);
+        this.channels?.wake(incoming);
         return completed;
       }
     }

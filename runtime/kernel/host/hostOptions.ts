@@ -132,7 +132,7 @@ export function createCounters(): HostCounters {
     unpredicted: 0,
     held: 0,
     parked: 0,
-    parkedDropped: 0,
+    parkedInVain: 0,
     shed: 0,
     stopped: 0,
     fragments: 0,

@@ -104,6 +104,7 @@ export class NodeRuntime implements Backlog {
     this.#channels = new ProcessChannels({
       transport: () => this.transport,
       wake: () => this.#mailbox.wake(),
+      deliver: (host, message) => this.#deliver(host, message),
       log: options.log,
     });
     // A recording contains the replies of ports.

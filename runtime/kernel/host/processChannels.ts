@@ -21,13 +21,14 @@ export interface ProcessChannelsOptions {
   readonly transport: () => Transport;
   /** Schedules a mailbox turn. */
   readonly wake: () => void;
+  readonly deliver: (host: ComponentHost, message: Incoming) => void;
   readonly log: Log;
 }
 
 export class ProcessChannels implements ChannelEvents {
   readonly #options: ProcessChannelsOptions;
   readonly #endpoints: Endpoint[] = [];
-  readonly #byNumber = new Map<number, Channels>();
+  readonly #byNumber = new Map<number, Endpoint>();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: ProcessChannelsOptions) {
@@ -39,7 +40,7 @@ export class ProcessChannels implements ChannelEvents {
     const { channels, instance } = host;
     if (channels === undefined) return;
     this.#endpoints.push({ host, channels });
-    this.#byNumber.set(instance.number, channels);
+    this.#byNumber.set(instance.number, { host, channels });
   }
 
   start(): void {
@@ -60,7 +61,10 @@ export class ProcessChannels implements ChannelEvents {
   }
 
   onAcknowledgement(acknowledgement: Acknowledgement): void {
-    this.#byNumber.get(acknowledgement.sender)?.acknowledge(acknowledgement);
+    const endpoint = this.#byNumber.get(acknowledgement.sender);
+    endpoint?.channels.acknowledge(acknowledgement);
+    if (endpoint === undefined || typeof acknowledgement.watermark !== "number") return;
+    for (const message of endpoint.channels.takeWoken()) this.#options.deliver(endpoint.host, message);
   }
 
   /** Retransmits the forwards of overdue streams. */

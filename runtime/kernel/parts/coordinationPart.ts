@@ -99,8 +99,8 @@ export interface Channels {
    */
   accept(message: Incoming): readonly Incoming[];
   /**
-   * Returns the messages unblocked by a new entry or by the end of a barrier. Call it after every delivery, and deliver
-   * the results immediately, in order.
+   * Returns the messages unblocked by a new entry, a watermark or the end of a barrier. Call it after every delivery
+   * and watermark, and deliver the results immediately, in order.
    */
   takeWoken(): readonly Incoming[];
   /** Returns the acknowledgements that are due. Call it once per mailbox turn. */
@@ -145,8 +145,8 @@ export interface ChannelCounters {
   held: number;
   /** Messages parked until an entry existed. */
   parked: number;
-  /** Parked messages dropped on overflow. */
-  parkedDropped: number;
+  /** Parked messages that ran without their entry. */
+  parkedInVain: number;
   /** Messages dropped because too many others waited for a failed process. */
   shed: number;
   /** Messages queued while their partition was stopped at a barrier. */

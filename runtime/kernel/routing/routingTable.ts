@@ -72,8 +72,8 @@ export interface HandlerRoute {
    * of the forward's type, by which another version recognises a stored forward that it cannot deliver.
    */
   readonly logged?: string;
-  /** Parks the message at the receiver until `field`, a map or a set, has an entry for the key. */
-  readonly parks?: { readonly field: string; readonly key: KeyFunction };
+  /** Parks the message while the components `from` may have forwarded an entry of `field` for the key. */
+  readonly parks?: { readonly field: string; readonly key: KeyFunction; readonly from: readonly string[] };
   /** Present when every partition handles the message, which then enters at the component's coordinator. */
   readonly replicated?: ReplicatedRoute;
   /**

@@ -24,4 +24,9 @@ export interface Acknowledgement {
   /** The number of the instance that applied the forwards. */
   readonly receiver: number;
   readonly sequence: number;
+  /**
+   * If present, nothing is confirmed: this asks for the stream's watermark, or is the answer, and `sequence` is the ticket
+   * of a parked message. An answer travels downstream, so `sender` and `receiver` change places.
+   */
+  readonly watermark?: "request" | number;
 }

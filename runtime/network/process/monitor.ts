@@ -62,8 +62,8 @@ const METRICS: { readonly [name: string]: Metric } = {
   riven_dropped_messages_total: single(
     "Messages that a link or an instance omitted, or that had no recipient.",
     ({ runtime, transport }) => {
-      const { deadLetters, shed, parkedDropped, fragmentsDropped } = runtime.counters;
-      return transport.counters.dropped + deadLetters + shed + parkedDropped + fragmentsDropped;
+      const { deadLetters, shed, fragmentsDropped } = runtime.counters;
+      return transport.counters.dropped + deadLetters + shed + fragmentsDropped;
     },
   ),
   riven_frozen_seconds_total: single(

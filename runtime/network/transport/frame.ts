@@ -54,6 +54,8 @@ const COORDINATION = FORWARD - 1;
 const FRAGMENT = FORWARD - 2;
 const CONTROL = FORWARD - 3;
 const ASK = FORWARD - 4;
+/** An acknowledgement may end with 1, which requests a watermark, or with a watermark plus this number. */
+const FIRST_WATERMARK = 2;
 /** Handler numbers must be below all markers. */
 export const MAX_HANDLERS = ASK;
 
@@ -147,8 +149,8 @@ export class FrameBuffer {
     writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
   }
 
-  appendAcknowledgement({ channel, sequence, sender, receiver }: Acknowledgement): void {
-    this.#reserve(LENGTH_BYTES + 4 * MAX_VARINT_BYTES + MAX_SEQUENCE_BYTES);
+  appendAcknowledgement({ channel, sequence, sender, receiver, watermark }: Acknowledgement): void {
+    this.#reserve(LENGTH_BYTES + 4 * MAX_VARINT_BYTES + 2 * MAX_SEQUENCE_BYTES);
     const start = this.#length;
     const bytes = this.#bytes;
     let position = start + LENGTH_BYTES;
@@ -157,6 +159,8 @@ export class FrameBuffer {
     position = writeSequence(bytes, position, sequence);
     position = writeVarint(bytes, position, sender);
     this.#length = writeVarint(bytes, position, receiver);
+    if (watermark !== undefined)
+      this.#length = writeSequence(bytes, this.#length, watermark === "request" ? 1 : FIRST_WATERMARK + watermark);
     writeUint32(bytes, start, this.#length - start - LENGTH_BYTES);
   }
 
@@ -289,7 +293,10 @@ function readAcknowledgement(bytes: Uint8Array, end: number): Acknowledgement {
   const channel = channelOf(readVarint(bytes, end));
   const sequence = readSequence(bytes, end);
   const sender = readVarint(bytes, end);
-  return { channel, sequence, sender, receiver: readVarint(bytes, end) };
+  const acknowledgement = { channel, sequence, sender, receiver: readVarint(bytes, end) };
+  if (cursor === end) return acknowledgement;
+  const watermark = readSequence(bytes, end) - FIRST_WATERMARK;
+  return { ...acknowledgement, watermark: watermark < 0 ? "request" : watermark };
 }
 
 function channelOf(number: number): InternalChannel {

@@ -6,7 +6,7 @@ import {
   type SimulationOptions,
 } from "../../../tools/simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/kernel/system/system.ts";
-import { assembly, partsForgotten, partsWait } from "../../fixtures/verify/assembly.ts";
+import { assembly, partsWait } from "../../fixtures/verify/assembly.ts";
 import { ballots, heldBackAbove } from "../../fixtures/verify/ballots.ts";
 import { bank, relayed } from "../../fixtures/verify/bank.ts";
 import { countedInSets, petition } from "../../fixtures/verify/petition.ts";
@@ -80,15 +80,10 @@ it("interrupts in-flight activations and restarts the whole node when either end
   }
 });
 
-it("reports the messages that are still parked at the end", () => {
-  const [woken, forgotten] = [partsWait, partsForgotten].map((rewritten) =>
-    SEEDS.reduce((sum, seed) => {
-      const { parked, channels } = run(assembly, rewritten, seed);
-      expect(channels.parked).toBeGreaterThanOrEqual(parked.length);
-      expect(parked.every(({ fragments, handler }) => fragments.length === 0 && handler === "deliver")).toBe(true);
-      return sum + parked.length;
-    }, 0),
-  );
-  expect(woken).toBe(SEEDS.length * 3); // One of each client's four operations delivers an item that was never ordered.
-  expect(forgotten).toBeGreaterThan(woken ?? Infinity);
+it("leaves no message parked, although some deliveries were never ordered", () => {
+  for (const seed of SEEDS) {
+    const { parked, activations } = run(assembly, partsWait, seed);
+    const inVain = activations.filter(({ cause }) => cause.kind === "message" && "parkedInVainAt" in cause.message);
+    expect([parked.length, inVain.length]).toEqual([0, 3]); // one for each client
+  }
 });

@@ -201,11 +201,11 @@ describe("catches an unsafe decoupling or a faulty channel", () => {
       names: ["workshop bench.", "deliver({ order:", "the original then sends Workshop/workshop > Buyer/buyer-"],
     },
     {
-      title: "parked deliveries are never woken",
+      title: "parked deliveries stop waiting too early",
       system: assembly,
-      rewritten: assemblies.partsForgotten,
-      kind: "lost wake-up",
-      names: ["only in the original", 'the original changes parts["buyer-', "still parked at quiescence"],
+      rewritten: assemblies.partsImpatient,
+      kind: "cycle",
+      names: ["deliver({ order:"],
     },
     {
       title: "entries are confirmed before they are stored",

@@ -31,6 +31,8 @@ export function printInput(input: Input, at: DeployedInstance): string {
       return `${name} handles ${handler}(${printPayload(decodePayload(payload))}) from ${from.role}/${from.id}`;
     }
     case "acknowledgement":
+      if (input.acknowledgement.watermark !== undefined)
+        return `${name} receives a watermark (${String(input.acknowledgement.watermark)})`;
       return `${name} receives an acknowledgement of its forwards up to ${String(input.acknowledgement.sequence)}`;
     case "request":
       return `${name} issues its next operation`;

@@ -112,6 +112,7 @@ export class LocalHost {
         break;
       case "acknowledgement":
         this.#host.channels?.acknowledge(input.acknowledgement);
+        for (const woken of this.#host.channels?.takeWoken() ?? []) this.#handle(woken);
         break;
       case "request":
         this.#request();

@@ -85,8 +85,8 @@ export class Wire {
   }
 
   #numberOfAcknowledgement(acknowledgement: Acknowledgement, origin: DeployedInstance): number {
-    const { channel, sender, receiver, sequence } = acknowledgement;
-    return this.#intern(`a ${channel} ${String(sender)} ${String(receiver)} ${String(sequence)}`, (number) => ({
+    const { channel, sender, receiver, sequence, watermark } = acknowledgement;
+    return this.#intern(["a", channel, sender, receiver, sequence, watermark].join(" "), (number) => ({
       destination: sender,
       head: number,
       rest: undefined,

@@ -31,6 +31,8 @@ export interface LogicalMessage {
   readonly origin: DeployedInstance;
   /** The front through which the message has passed. */
   via?: DeployedInstance;
+  /** The step in which it was parked, if it then ran without its entry. */
+  parkedInVainAt?: number;
   /** The step in which the message was released. */
   readonly sentAt: number;
 }

@@ -70,8 +70,8 @@ function wasDrawn({ activations }: SimulatedRun, name: string | undefined): bool
 }
 
 /**
- * Checks a message that is still parked at quiescence. It counts as merely delayed if it has no effect when the
- * original consumes it last. Otherwise the state that it waits for has arrived, and its wake-up was lost.
+ * Checks a message that was parked in vain, or is still parked at quiescence. It must have no effect in the original.
+ * Otherwise its wait ended too early, or its wake-up was lost.
  */
 export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
   const sent = step.sent.map((message) => printMessage({ ...message, to: message.destination }));
@@ -80,9 +80,10 @@ export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: 
   const [first] = effects;
   if (first === undefined) return undefined;
   const description = describeActivation(run, activation);
+  const fate = activation.fragments.length > 0 ? "ran without its entry" : "is still parked at quiescence";
   return {
     kind: "lost wake-up",
-    summary: `${description} only in the original, which then ${first}; in the rewritten system the message is still parked at quiescence.`,
+    summary: `${description} only in the original, which then ${first}; in the rewritten system the message ${fate}.`,
     trace: [description, ...effects.map((effect) => `the original ${effect}`)],
   };
 }

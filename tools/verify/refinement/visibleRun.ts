@@ -36,6 +36,16 @@ function neverHappened(deployment: Deployment, activation: Activation): boolean 
   return ownFragments(deployment, fragments).every((one) => isVote(one) || hasNoEffect(one));
 }
 
+/**
+ * Returns the step in which an activation's message arrived, if it was parked in vain and then did nothing. The original
+ * consumes it in that step, and must do nothing either, whatever it reads.
+ */
+export function ignoredAt({ cause, fragments }: Activation): number | undefined {
+  if (cause.kind !== "message" || cause.message.parkedInVainAt === undefined) return undefined;
+  const isIgnored = fragments.every((fragment) => hasNoEffect({ ...fragment, failure: undefined }));
+  return isIgnored ? cause.message.parkedInVainAt : undefined;
+}
+
 function hasNoEffect({ accesses, sent, failure, durability: { wroteRecord, held } }: Fragment): boolean {
   const onlyReads = accesses.every(({ kind }) => kind === "read");
   return onlyReads && sent.length === 0 && !wroteRecord && held === 0 && failure === undefined;

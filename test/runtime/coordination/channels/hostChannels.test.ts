@@ -1,6 +1,5 @@
 import { PATIENCE_SECONDS } from "../../../../runtime/coordination/barriers/partitionGate.ts";
 import { BACKLOG_LIMIT } from "../../../../runtime/coordination/channels/hostChannels.ts";
-import { PARKING_LIMIT } from "../../../../runtime/coordination/channels/parking.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import type { HandlerRoute } from "../../../../runtime/kernel/routing/routingTable.ts";
 import { createHub } from "./hosts.ts";
@@ -205,16 +204,45 @@ describe("a message that needs an entry", () => {
     expect(rounds).toEqual([[], ['found {"id":"late","n":2}']]);
   });
 
-  it("is dropped and logged, oldest first, when too many are parked", () => {
+  it("is never dropped, and shares one request for a watermark with all others", () => {
     const { main, shelf } = createHub("repeatable");
-    for (let n = 0; n <= PARKING_LIMIT; n++) shelf.ask("fetch", { id: `key ${String(n)}` });
-    expect(shelf.host.counters).toMatchObject({ parked: PARKING_LIMIT + 1, parkedDropped: 1 });
-    expect(shelf.log).toEqual([
-      expect.stringMatching(/dropped message fetch, which was waiting for an entry of shelf/),
-    ]);
-    for (const id of ["key 0", "key 1"]) main.ask("put", { id, n: 1 });
+    for (let n = 0; n < 70_000; n++) shelf.ask("fetch", { id: String(n) });
+    const requests = shelf.channels.takeAcknowledgements();
+    expect([requests.length, shelf.channels.takeAcknowledgements()]).toEqual([1, []]);
+    main.ask("put", { id: "0", n: 1 });
+    main.acknowledge(requests);
+    shelf.acknowledge(main.channels.takeAcknowledgements());
     for (const forward of main.take().forwards) shelf.receive(forward);
-    expect(shelf.take().answers).toEqual(['found {"id":"key 1","n":1}']);
+    expect([shelf.take().answers, shelf.host.counters.parkedInVain]).toEqual([['found {"id":"0","n":1}'], 69_999]);
+  });
+
+  it.each(["repeatable", "ordered"] as const)("waits for a lost %s forward, but for no later one", (channel) => {
+    const { main, shelf, acknowledge } = createHub(channel);
+    for (const id of ["lost", "b"]) main.ask("put", { id, n: 1 });
+    for (const id of ["lost", "later"]) shelf.ask("fetch", { id });
+    for (const forward of main.take().forwards.slice(1)) shelf.receive(forward);
+    acknowledge();
+    shelf.acknowledge(main.channels.takeAcknowledgements());
+    expect(shelf.channels.parked.length).toBe(2);
+    main.ask("put", { id: "later", n: 2 });
+    for (const forward of main.channels.inFlight()) shelf.receive(forward);
+    expect([shelf.take().answers, shelf.channels.parked.length]).toEqual([['found {"id":"lost","n":1}'], 0]);
+  });
+
+  it("ignores a watermark that was requested before it arrived, and repeats a lost request", () => {
+    const { main, shelf, acknowledge } = createHub("ordered");
+    shelf.ask("fetch", { id: "a" });
+    acknowledge();
+    const stale = main.channels.takeAcknowledgements();
+    shelf.ask("fetch", { id: "b" });
+    shelf.acknowledge(stale);
+    expect(shelf.channels.takeAcknowledgements()).toHaveLength(1);
+    shelf.acknowledge(stale);
+    expect(shelf.channels.parked.length).toBe(1);
+    shelf.channels.takeOverdue();
+    acknowledge();
+    shelf.acknowledge(main.channels.takeAcknowledgements());
+    expect(shelf.channels.parked.length).toBe(0);
   });
 
   it("fails instead of parking when it is malformed", () => {
@@ -252,7 +280,11 @@ describe("a routing table", () => {
     ["put", { channel: "ordered" }, /Hub\.put has a channel, and is not internal/],
     ["put", { wakes: [] }, /Hub\.put wakes messages, and is not internal/],
     ["lift", { channel: "ordered" }, /Hub\.lift has a bound, and its channel is not acknowledged/],
-    ["store", { parks: { field: "shelf", key: () => 1 } }, /Hub\.store waits for an entry, and has a channel/],
+    [
+      "store",
+      { parks: { field: "shelf", key: () => 1, from: [] } },
+      /Hub\.store waits for an entry, and has a channel/,
+    ],
   ])("is rejected when inconsistent: %s", (handler, change, reason) => {
     expect(withRoute(change, handler)).toThrow(reason);
   });

@@ -7,6 +7,7 @@ import { deploy, type Deployment } from "../../../../runtime/kernel/system/deplo
 import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import type { Incoming, Outgoing } from "../../../../runtime/kernel/wire/message.ts";
 import type { InternalChannel } from "../../../../runtime/kernel/routing/routingTable.ts";
+import type { Acknowledgement } from "../../../../runtime/kernel/wire/stamp.ts";
 import { SimulatedStorage } from "../../../../tools/simulator/host/simulatedStorage.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 
@@ -42,6 +43,11 @@ export class HubComponent {
   /** Delivers a message as `NodeRuntime` does. */
   receive(incoming: Incoming): void {
     for (const message of this.channels.accept(incoming)) this.#deliver(message);
+  }
+
+  acknowledge(acknowledgements: readonly Acknowledgement[]): void {
+    for (const acknowledgement of acknowledgements) this.channels.acknowledge(acknowledgement);
+    for (const woken of this.channels.takeWoken()) this.#deliver(woken);
   }
 
   ask(handler: string, payload: unknown): void {

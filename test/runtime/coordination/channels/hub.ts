@@ -137,7 +137,7 @@ export function rewrittenHub(channel: InternalChannel | undefined, durable: read
             put: { component: "main" },
             raise: { component: "main" },
             greet: { component: "main" },
-            fetch: { component: "shelf", parks: { field: "shelf", key } },
+            fetch: { component: "shelf", parks: { field: "shelf", key, from: ["main"] } },
             tell: { component: "shelf" },
             store: { ...forward, wakes: [{ field: "shelf", key }] },
             lift: { ...forward, ...(channel === "acknowledged" && { above: (m: { n: number }) => m.n }) },

@@ -77,6 +77,15 @@ describe("over TCP", () => {
     expect(shelf.transport.counters.writes).toBeLessThan(100);
   });
 
+  it("ends the wait of messages whose entries no forward has created", async () => {
+    const { main, shelf, writers } = await connected(deploy(hub, { rewritten: rewrittenHub("ordered") }));
+    send(writers, shelf, "fetch", ...puts(30));
+    await until(() => shelf.runtime?.counters.parkedInVain === 30);
+    send(writers, main, "put", ...puts(30));
+    await until(() => shelf.runtime?.counters.activations === 60);
+    expect(shelf.runtime?.counters.sent).toBe(0);
+  });
+
   describe("closes a connection that sends", () => {
     const deployment = deploy(hub, { rewritten: rewrittenHub("ordered") });
     const [main = 0, shelf = 0, writer = 0] = [MAIN, SHELF, "Writer"].map(

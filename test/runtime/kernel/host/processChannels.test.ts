@@ -20,6 +20,7 @@ function processOf(part: HubComponent): Process {
     close: () => Promise.resolve(),
   };
   const channels = new ProcessChannels({
+    deliver: () => undefined,
     transport: () => transport,
     wake: () => started.turns++,
     log: (line) => log.push(line),

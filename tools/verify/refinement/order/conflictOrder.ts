@@ -10,6 +10,7 @@
 import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
+import { ignoredAt } from "../visibleRun.ts";
 import { broadcastOf, isAboveRoutingKey, isPartitionedState, isRound, logsForwards } from "../../replication.ts";
 
 /**
@@ -60,8 +61,17 @@ function addConflictsAt(
     graph.order(first.activation, second.activation, { kind: "conflict", first, second, seen });
     conflicting.add(first.activation.id).add(second.activation.id);
   };
-  if (isOneInstance(touches)) orderOnOneInstance(touches, add);
-  else orderAcrossInstances(touches, add, isLocalView);
+  const isIgnored = ({ activation }: ActivationAccess): boolean => ignoredAt(activation) !== undefined;
+  const effective = touches.filter((touch) => !isIgnored(touch));
+  if (isOneInstance(effective)) orderOnOneInstance(effective, add);
+  else orderAcrossInstances(effective, add, isLocalView);
+  // An ignored message takes effect before it has run, so it precedes the later writes, and follows no earlier one.
+  for (const first of touches.filter(isIgnored)) {
+    const { instance, sequence } = first.access;
+    const later = effective.filter(({ access }) => access.instance === instance && access.sequence > sequence);
+    for (const second of later.filter(({ access }) => access.kind !== "read"))
+      graph.order(first.activation, second.activation, { kind: "conflict", first, second, seen: true });
+  }
 }
 
 type AddEdge = (first: ActivationAccess, second: ActivationAccess, seen: boolean) => void;

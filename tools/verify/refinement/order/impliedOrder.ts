@@ -14,6 +14,7 @@ import {
   addStartOrder,
 } from "./messageOrder.ts";
 import type { ReplayAction } from "../replayOriginal.ts";
+import { ignoredAt } from "../visibleRun.ts";
 import { decisionOf, isLoan, replicationOf } from "../../replication.ts";
 
 export interface ImpliedOrder {
@@ -66,7 +67,7 @@ function timeOfActivation(activation: Activation, run: SimulatedRun, moment: Mom
     return Math.min(applied?.at ?? 0, crash ? crash.at : Infinity);
   }
   if (crash) return crash.at;
-  return fragments.at(moment === "first fragment" ? 0 : -1)?.at ?? 0;
+  return ignoredAt(activation) ?? fragments.at(moment === "first fragment" ? 0 : -1)?.at ?? 0;
 }
 
 /**
@@ -94,7 +95,13 @@ export function actionsInOrder(
   if (influences !== undefined) putReadersAfterWriters(successors, run, graph, influences);
   putInterruptedLast(successors, run, graph);
   const order = topologicalOrder(successors, (number) => times[number] ?? 0);
-  const vertices = order.flatMap((number) => graph.vertices[number] ?? []);
+  const vertices = order
+    .flatMap((number) => graph.vertices[number] ?? [])
+    .map((vertex): ReplayAction =>
+      vertex.kind === "activation" && ignoredAt(vertex.activation) !== undefined
+        ? { ...vertex, kind: "parked" }
+        : vertex,
+    );
   return [...vertices, ...run.parked.map((activation): ReplayAction => ({ kind: "parked", activation }))];
 }
 

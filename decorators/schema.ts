@@ -142,12 +142,23 @@ export interface WorkloadSpec {
   /** The literals in the protocol's source: the values that its code is most likely to treat specially. */
   readonly strings: readonly string[];
   readonly numbers: readonly number[];
+  readonly patterns?: readonly StringPattern[];
   /** The handlers, as `Role.handler`, that create an entry under a key that no client can choose. */
   readonly creators?: readonly string[];
   /** The requests, as `Role.handler`, that create an entry which other requests may fail without. */
   readonly openers?: readonly string[];
   /** The handlers, as `Role.handler`, that list, trim or configure what others use by key. A load seldom calls them. */
   readonly rare?: readonly string[];
+}
+
+/** A test of a string in the protocol's source, as a regular expression. */
+export interface StringPattern {
+  readonly source: string;
+  readonly flags: string;
+  /** The identifiers near the test and their parts, in lower case. They suggest the property that is tested. */
+  readonly words: readonly string[];
+  /** False if it stands for a test such as `startsWith("x")`. */
+  readonly isWritten: boolean;
 }
 
 /**

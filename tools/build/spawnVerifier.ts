@@ -21,10 +21,10 @@ const TIMED_OUT = `The verifier did not end within ${String(TIMEOUT_MINUTES)} mi
 /** A runaway allocation fills a small heap sooner. */
 const HEAP_MEGABYTES = 1536;
 /**
- * One fatal message ends two processes, one for the rewritten protocol and one for the original, in each of five
+ * One fatal message ends two processes, one for the rewritten protocol and one for the original, in each of six
  * passes.
  */
-const MAX_RESTARTS = 10;
+const MAX_RESTARTS = 12;
 
 /** Returns the report, or an error message if the process produced none. */
 export function spawnVerifier(job: VerificationJob): VerificationReport | string {

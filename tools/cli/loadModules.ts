@@ -1,9 +1,18 @@
 /** Loads the user's modules that commands run: `run.ts` or the roles themselves, and `rewritten/index.ts`. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { WorkloadSpec } from "../../decorators/schema.ts";
-import { roleOf, roleSchemaOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
+import {
+  roleOf,
+  roleSchemaOf,
+  temporaryDirectory,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../runtime/index.ts";
 import { compileCached } from "../build/compilation.ts";
+import { jobFor } from "../build/verifyOutput.ts";
+import { openProgram, type Program } from "../verify/worker/openProgram.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
@@ -105,6 +114,7 @@ export interface LoadedWorkloads {
   readonly rewritten: RewrittenSystem;
   /** Undefined when `run.ts` describes roles that are declared outside its folder. */
   readonly source: ProtocolSource | undefined;
+  readonly counter?: Program["counter"];
 }
 
 /** @param selected Restricts the result to one workload. */
@@ -131,6 +141,33 @@ export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadN
     `There is no ${String(selected)} workload in ${displayPath(folder, io.cwd)}.`,
     `Available workloads: ${all.map(({ name }) => name).join(", ")}. The declared workload needs a run.ts.`,
   );
+}
+
+/** Loads the workloads as a build does: with probes in their branches, and with modules for each simulated process. */
+export async function loadProbedWorkloads(folder: string, io: Io, selected?: WorkloadName): Promise<LoadedWorkloads> {
+  const loaded = await loadWorkloads(folder, io, selected);
+  const { source } = loaded;
+  if (source === undefined) return loaded;
+  const directory = temporaryDirectory("riven-modules-");
+  try {
+    const job = { ...jobFor(folder, source.spec, source.modules), overlay: {} };
+    const {
+      workloads,
+      loadRewritten: load,
+      counter,
+    } = await openProgram(job, join(directory.path, "modules.mjs"), (file) =>
+      /\.m?js$/.test(file) ? import(pathToFileURL(file).href) : io.importModule(file),
+    );
+    const [first, ...others] = workloads
+      .filter(({ name }) => selected === undefined || name === selected)
+      .map(({ name, system }) => ({ name, system: withModules(system, source) }));
+    return first === undefined ? loaded : { workloads: [first, ...others], rewritten: await load(), source, counter };
+  } catch (error) {
+    io.err(`warning: Branches are not counted, because the modules could not be loaded again: ${describe(error)}\n`);
+    return loaded;
+  } finally {
+    directory.release();
+  }
 }
 
 async function loadSystemFrom(

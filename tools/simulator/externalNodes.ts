@@ -39,6 +39,10 @@ export class ExternalNodes {
     return { issued: sum(({ issued }) => issued), completed: sum(({ completed }) => completed) };
   }
 
+  retire(): void {
+    for (const client of this.#options.clients) client.retire();
+  }
+
   clientAt(instance: DeployedInstance): SimulatedClient | undefined {
     return this.#options.clients.find((client) => client.instance === instance);
   }

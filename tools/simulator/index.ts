@@ -37,3 +37,4 @@ export type {
   SimulatedRun,
   StoredByInstance,
 } from "./trace/run.ts";
+export { codeOf, type LoadedCode } from "./loadedCode.ts";

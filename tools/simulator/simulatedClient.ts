@@ -8,7 +8,7 @@ export class SimulatedClient {
 
   constructor(
     readonly instance: DeployedInstance,
-    private readonly operations: number,
+    private operations: number,
     private readonly window: number,
   ) {}
 
@@ -19,6 +19,11 @@ export class SimulatedClient {
   /** True if the client has operations left and its window is full. */
   get isStuck(): boolean {
     return this.issued < this.operations && !this.mayIssue;
+  }
+
+  /** Issues no further operation. */
+  retire(): void {
+    this.operations = this.issued;
   }
 
   /** Starts the next operation and returns its number. */

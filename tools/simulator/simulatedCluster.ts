@@ -17,6 +17,7 @@ import {
 } from "../../runtime/index.ts";
 import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
 import { permute, permutableOrders } from "./keyOrders.ts";
+import { inOwnProcess } from "./loadedCode.ts";
 import { Recorder } from "./trace/recorder.ts";
 import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
 import { HostCallError } from "./host/hostCalls.ts";
@@ -339,7 +340,7 @@ export class SimulatedCluster<Owner> {
         parts: ALL_PARTS,
         inputs: this.#inputs,
         onCrash: ({ message }) => this.crashes.push(message),
-        deployment: simulatePort(this.#deployment, instance),
+        deployment: simulatePort(inOwnProcess(this.#deployment, instance), instance),
         instance,
         observer: this.#recorder.observerFor(instance),
         storage: () => storage,

@@ -51,6 +51,8 @@ const EXTERNAL_WORK: Work = { activation: undefined, fragment: undefined };
 
 /** Faults end after this many steps, because a scheduler that never repairs them could prevent termination. */
 const FAULTY_STEPS = 5_000;
+/** The clients of a long run stop after this many steps, because one operation of a replicated protocol takes dozens. */
+const LONG_STEPS = 1_800;
 
 /**
  * Runs a system in this process until it is quiescent, has taken `maxSteps` steps, or violates ownership.
@@ -172,6 +174,7 @@ class Simulation {
     for (; this.#now < this.#maxSteps && this.#cluster.violation === undefined; this.#now++) {
       this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.inspect(instance));
       if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
+      if (this.#now === LONG_STEPS && this.#deployment.system.generated?.style === "long") this.#external.retire();
       this.#injector?.inject(this.#now);
       const move = this.#moves.choose();
       if (move === undefined) return this.#summary(true);

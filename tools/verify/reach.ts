@@ -10,6 +10,7 @@ import {
   resumptionOf,
 } from "../../runtime/index.ts";
 import type { Activation, SimulatedRun } from "../simulator/index.ts";
+import type { Branches } from "./branches.ts";
 import { describeActivation } from "./describe.ts";
 
 /** Handlers and forwards are named `Role.handler`, partitions `Role/node#component.partition`. */
@@ -17,6 +18,8 @@ export interface Reach {
   readonly unreachedHandlers: readonly string[];
   readonly unreachedForwards: readonly string[];
   readonly unreachedPartitions: readonly string[];
+  /** Absent unless the loader has probed the modules. */
+  readonly branches?: Branches | undefined;
   /** Every handler that ran. */
   readonly handlers: readonly HandlerCount[];
   /** The messages that input validation rejected, and the first reason. Absent when there were none. */
@@ -133,7 +136,7 @@ export class ReachCounter {
  * ```
  */
 export function mergeReach(a: Reach, b: Reach): Reach {
-  const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected">): readonly string[] =>
+  const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected" | "branches">): readonly string[] =>
     a[key].filter((name) => b[key].includes(name));
   const handlers = new Map(a.handlers.map((count) => [count.handler, count]));
   for (const count of b.handlers) {

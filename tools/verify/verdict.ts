@@ -47,9 +47,10 @@ export interface Violation {
  * - `runaway`: an activation of the original does not end
  * - `host call`: a driver, or a role that runs as written, asked the host for the time or a random value
  * - `assumption`: generated clients led to messages that contradict a `@Determines`
+ * - `loading`: the modules cannot be loaded twice with the same result, so the processes shared one copy
  */
 export interface Caveat {
-  readonly kind: "runaway" | "assumption" | "host call";
+  readonly kind: "runaway" | "assumption" | "host call" | "loading";
   /** `Role.handler` */
   readonly handler: string;
   readonly seed: number;

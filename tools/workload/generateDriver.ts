@@ -17,6 +17,8 @@ import {
 } from "../../runtime/index.ts";
 import { determinesSender, satisfyAssumptions } from "./assumptions.ts";
 import { generateValue, pick, UninhabitedError, type ValueSource } from "./generateValue.ts";
+import { nextBurst, sizesOf, type Burst } from "./bursts.ts";
+import { matchPattern, pickPattern } from "./matchPattern.ts";
 import { withoutUndeclared } from "./withoutUndeclared.ts";
 import { choicesOf, scalars } from "./scalars.ts";
 
@@ -47,6 +49,7 @@ interface Profile {
 
 interface ClientState {
   profile?: Profile;
+  burst?: Burst | undefined;
   /** The number of requests that the client has answered. */
   answered: number;
   /** The operations that wait for a reply, oldest first. */
@@ -93,8 +96,10 @@ export function generateDriver(
   ): string | Promise<unknown> | undefined {
     const { rivenSelf, rivenOwnRole, rivenPeers, rivenState: state } = this;
     const fresh = `${rivenSelf.id}:${String(operation)}`;
-    const choose = scheduler ?? choicesOf(fresh);
-    const profile = (state.profile ??= style === "load" ? LOAD : scheduler ? drawProfile(choose, spec) : EXHAUSTIVE);
+    if (style === "long" && scheduler) state.burst = nextBurst(state.burst, operation, spec, scheduler);
+    const choose = state.burst ? choicesOf(state.burst.seed) : (scheduler ?? choicesOf(fresh));
+    const profile = (state.profile ??=
+      style === "load" ? LOAD : scheduler ? drawProfile(scheduler, spec, style) : EXHAUSTIVE);
     const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
     const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
     if (permitted.length === 0) return undefined;
@@ -131,7 +136,9 @@ export function generateDriver(
         createValidator(property.schema, definitions, "message")(value) === undefined;
       return isAccepted ? { value } : undefined;
     };
-    const payload = schema && generateValue(schema, { choose, definitions, recall, ...scalars(choose, options) });
+    const plain = { choose, definitions, recall, ...scalars(choose, options) };
+    const source = style === "load" ? plain : byProperty(plain, spec, { style, burst: state.burst, fresh, operation });
+    const payload = schema && generateValue(schema, source);
     if (schema !== undefined && dependencies.length > 0) {
       const payloadFor = (text: string, handlers: readonly string[]): unknown => {
         const first = roles[roleOf(role).name]?.handlers[handlers[0] ?? handler]?.payload ?? schema;
@@ -182,6 +189,32 @@ export function generateDriver(
   return GeneratedClient;
 }
 
+/** Adapts the values of each property to the patterns of the source and, in a long run, to its sizes. */
+function byProperty(
+  plain: ValueSource,
+  spec: WorkloadSpec,
+  {
+    style,
+    burst,
+    fresh,
+    operation,
+  }: Pick<ClientState, "burst"> & { style: ClientStyle; fresh: string; operation: number },
+): ValueSource {
+  const isRenewed = (property: string): boolean =>
+    burst !== undefined && choicesOf(burst.seed + property)(2) < burst.renews;
+  const recall: ValueSource["recall"] = (property) => (isRenewed(property.name) ? undefined : plain.recall?.(property));
+  const within = (property: string): ValueSource => {
+    const values = isRenewed(property) ? { ...plain, string: () => fresh, number: () => operation } : plain;
+    const string = (): string => {
+      const pattern = pickPattern(spec.patterns ?? [], property, plain.choose);
+      return pattern === undefined ? values.string() : matchPattern(pattern, values.string());
+    };
+    return { ...values, string, recall, within };
+  };
+  if (style !== "long" || burst !== undefined || plain.choose(6) !== 1) return { ...plain, recall, within };
+  return { ...plain, within: (property) => ({ ...within(property), size: pick(plain.choose, sizesOf(spec)) }) };
+}
+
 type Vocabulary = Pick<WorkloadSpec, "schema" | "strings" | "numbers">;
 
 /** Generates the reply that `text` determines. If `rejects` is set, it throws for some texts. */
@@ -230,7 +263,8 @@ function isInhabited(schema: Schema, spec: WorkloadSpec): boolean {
   }
 }
 
-function drawProfile(choose: Choose, { creators, openers }: WorkloadSpec): Profile {
+function drawProfile(choose: Choose, { creators, openers }: WorkloadSpec, style: ClientStyle): Profile {
+  if (style === "long") return { waits: true, keys: 2, variety: 1, memory: 16, follows: true };
   if (creators !== undefined && choose(3) < 2) return { waits: true, keys: 2, variety: 1, memory: 32, follows: true };
   if (openers !== undefined && choose(2) === 1) return { waits: true, keys: 3, variety: 1, memory: 16, follows: true };
   return { waits: choose(3) < 2, keys: pick(choose, [2, 1, 3, 2]), variety: pick(choose, [1, 3, 6, 9]), memory: 16 };

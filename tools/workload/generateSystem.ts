@@ -12,6 +12,7 @@ import {
   system,
   type SystemDefinition,
 } from "../../runtime/index.ts";
+import { operationsOfLongRun } from "./bursts.ts";
 import { generateDriver } from "./generateDriver.ts";
 import { generateValue, UninhabitedError, type ValueSource } from "./generateValue.ts";
 
@@ -51,7 +52,10 @@ export function generateSystem(
     roles,
     clients,
     schema: spec.schema,
-    simulation: { operations: OPERATIONS, faults: declared?.simulation?.faults ?? false },
+    simulation: {
+      operations: style === "long" ? operationsOfLongRun(spec) : OPERATIONS,
+      faults: style !== "long" && (declared?.simulation?.faults ?? false),
+    },
     generated: { spec, style },
   };
   // A protocol that only timers drive has no client that issues operations, which `system` would refuse.

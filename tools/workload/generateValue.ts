@@ -9,6 +9,10 @@ export interface ValueSource {
   readonly definitions: Definitions;
   readonly string: () => string;
   readonly number: () => number;
+  /** Returns the source for the value of a property. */
+  readonly within?: (property: string) => ValueSource;
+  /** The size of the outermost collection. */
+  readonly size?: number | undefined;
   /** Offers an earlier value for a property, which must match the property's schema. */
   readonly recall?: (property: NamedSchema) => { readonly value: unknown } | undefined;
 }
@@ -32,8 +36,12 @@ const DEEPEST = 24;
 export function generateValue(schema: Schema, source: ValueSource, depth = 0): unknown {
   if (depth > DEEPEST) throw new UninhabitedError("The type has no finite value.");
   const { choose } = source;
-  const inner = (child: Schema): unknown => generateValue(child, source, depth + 1);
-  const several = <T>(make: () => T): T[] => Array.from({ length: depth < SHALLOW ? pick(choose, SIZES) : 0 }, make);
+  const nested = source.size === undefined ? source : { ...source, size: undefined };
+  const inner = (child: Schema): unknown => generateValue(child, nested, depth + 1);
+  const ofProperty = (property: NamedSchema): unknown =>
+    generateValue(property.schema, source.within?.(property.name) ?? nested, depth + 1);
+  const several = <T>(make: () => T): T[] =>
+    Array.from({ length: depth < SHALLOW ? (source.size ?? pick(choose, SIZES)) : 0 }, make);
   const elements = (element: Schema): unknown[] => (isNever(element) ? [] : several(() => inner(element)));
   switch (schema.kind) {
     case "string":
@@ -94,8 +102,7 @@ export function generateValue(schema: Schema, source: ValueSource, depth = 0): u
           (property) => property.optional !== true || (!isNever(property.schema) && depth < SHALLOW && choose(2) === 1),
         )
         .map(
-          (property) =>
-            [property.name, (source.recall?.(property) ?? { value: inner(property.schema) }).value] as const,
+          (property) => [property.name, (source.recall?.(property) ?? { value: ofProperty(property) }).value] as const,
         );
       const others = indexed.filter(
         ([key]) => key !== "__proto__" && !schema.properties.some(({ name }) => name === key),

@@ -1,7 +1,7 @@
 /** Reads from the source what generated clients need besides the schema. */
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
-import type { ProtocolSchema, WorkloadSpec } from "../../../decorators/schema.ts";
+import type { ProtocolSchema, StringPattern, WorkloadSpec } from "../../../decorators/schema.ts";
 import { classRoles, type Handler, type Protocol } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
@@ -21,7 +21,9 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
     if (isReached(name, "peer")) return [[name, 1] as const];
     return external ? [] : [[name, isReached(name, "peers") ? PEERS : 1] as const];
   });
-  const literals = [...new Set(protocol.modules.flatMap(({ file, text }) => literalsIn(file, text)))];
+  const syntax = protocol.modules.flatMap(({ file, text }) => nodesIn(file, text));
+  const literals = [...new Set(syntax.flatMap(literalsOf))];
+  const patterns = syntax.flatMap((node) => patternOf(node) ?? []);
   const creators = protocol.roles.flatMap(({ name, handlers }) =>
     handlers.filter(createsKeys).map((handler) => `${name}.${messageOf(handler)}`),
   );
@@ -30,6 +32,7 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
   );
   const rare = protocol.roles.flatMap(({ name, handlers }) => rareAmong(handlers).map((one) => `${name}.${one.name}`));
   return {
+    ...(patterns.length > 0 && { patterns }),
     ...(rare.length > 0 && { rare }),
     ...(creators.length > 0 && { creators }),
     ...(openers.length > 0 && { openers }),
@@ -90,17 +93,53 @@ export function roleModules(root: string, protocol: Protocol): readonly string[]
   return [...new Set(classRoles(protocol).map(({ file }) => join(root, file)))];
 }
 
-function literalsIn(file: string, text: string): readonly (string | number)[] {
-  const found: (string | number)[] = [];
+function nodesIn(file: string, text: string): readonly ts.Node[] {
+  const found: ts.Node[] = [];
   const visit = (node: ts.Node): void => {
     // The schema already has the literals of types, and no handler sees a module specifier or a decorator's argument.
     if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isDecorator(node) || ts.isTypeNode(node))
       return;
-    if (ts.isStringLiteralLike(node)) found.push(node.text);
-    else if (ts.isNumericLiteral(node)) found.push(Number(node.text));
-    else if (ts.isRegularExpressionLiteral(node)) found.push(...(node.text.match(/(?<![\\\w])\w+(?=.*\/)/g) ?? []));
+    found.push(node);
     ts.forEachChild(node, visit);
   };
-  visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
+  visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true));
   return found;
+}
+
+function literalsOf(node: ts.Node): readonly (string | number)[] {
+  if (ts.isStringLiteralLike(node)) return [node.text];
+  if (ts.isNumericLiteral(node)) return [Number(node.text)];
+  return ts.isRegularExpressionLiteral(node) ? (node.text.match(/(?<![\\\w])\w+(?=.*\/)/g) ?? []) : [];
+}
+
+/** Goes by names alone, because a wrong guess costs only a few generated values. */
+function patternOf(node: ts.Node): StringPattern | undefined {
+  const create = (source: string, near: ts.Node, flags?: string): StringPattern => {
+    const names =
+      near
+        .getText()
+        .replace(flags === undefined ? "" : source, "")
+        .match(/\w+/g) ?? [];
+    const words = names
+      .flatMap((name) => [name, ...name.split(/_|(?<=[a-z])(?=[A-Z])/)])
+      .map((word) => word.toLowerCase());
+    return { source, flags: flags ?? "", words: [...new Set(words)], isWritten: flags !== undefined };
+  };
+  if (ts.isRegularExpressionLiteral(node)) {
+    const end = node.text.lastIndexOf("/");
+    return create(node.text.slice(1, end), node.parent.parent, node.text.slice(end + 1));
+  }
+  if (ts.isBinaryExpression(node) && ts.isPropertyAccessExpression(node.left) && ts.isNumericLiteral(node.right)) {
+    const isLimit = node.left.name.text === "length" && /^(?:[3-9]|\d{2,3})$/.test(node.right.text);
+    return isLimit ? create(`\\w{${node.right.text}}\\w?`, node.left.expression) : undefined;
+  }
+  if (!ts.isCallExpression(node) && !ts.isNewExpression(node)) return undefined;
+  const [callee, argument] = [node.expression, node.arguments?.[0]];
+  if (argument === undefined || !ts.isStringLiteralLike(argument)) return undefined;
+  if (!ts.isPropertyAccessExpression(callee))
+    return callee.getText() === "RegExp" ? create(argument.text, node.parent, "") : undefined;
+  const [text, free] = [argument.text.replaceAll(/\W/g, "\\$&"), "[a-z]+"];
+  if (callee.name.text === "startsWith") return create(text + free, callee.expression);
+  if (callee.name.text === "endsWith") return create(free + text, callee.expression);
+  return callee.name.text === "includes" ? create(free + text + free, callee.expression) : undefined;
 }

@@ -70,7 +70,7 @@ export class HostChannels implements Channels {
   }
 
   get backlog(): number {
-    return this.#sender.unacknowledged + (this.#options.gate?.weight ?? 0);
+    return this.#sender.unacknowledged + this.#parking.size + (this.#options.gate?.weight ?? 0);
   }
 
   get isFull(): boolean {

@@ -75,7 +75,7 @@ export interface Channels {
   /** The number of messages held until forwards are applied. */
   readonly held: number;
   readonly unacknowledged: number;
-  /** The unacknowledged forwards, and the messages queued at a barrier, of which large ones count as several. */
+  /** The unacknowledged forwards, the parked messages, and those at a barrier, where large ones count as several. */
   readonly backlog: number;
   /** True if a large backlog waits for a failed sibling. The instance then sheds messages, and fires no timers. */
   readonly isFull: boolean;

@@ -114,6 +114,26 @@ it("falls back to default nodes when run.ts is broken, and warns", async () => {
   expect(out).toMatch(/RVN435[^]*run\.ts could not be used: unfinished/);
 });
 
+it("passes in build and verify alike if only generated clients reach a second partition", async () => {
+  const { root, run } = project(RIGHT);
+  writeFileSync(
+    join(root, "run.ts"),
+    `import { peer } from "riven";
+    import { instances, system } from "riven/runtime";
+    import { Pages, Visitor } from "./protocol.ts";
+    class Regular extends Visitor {
+      private readonly pages = peer(() => Pages);
+      request(): string { this.pages.visit({ page: "home" }); return "visit"; }
+      counted(): string { return "visit"; }
+    }
+    export default system({ name: "pages", roles: [instances(Pages, 1)], clients: { driver: Regular } });`,
+  );
+  expect((await run("build")).out).toMatch(/^verified: /);
+  const { out, ...rest } = await run("verify", "--seeds", "20");
+  expect(rest).toEqual({ exitCode: 0, err: "" });
+  expect(out).toMatch(/^verified pages[^]*no run of the declared workload exercised[^]*under faults/);
+});
+
 it("verifies and runs without a run.ts", async () => {
   const { run } = project(RIGHT);
   await run("build", "--no-verify");
@@ -164,7 +184,7 @@ describeLong("a role that is not rewritten", () => {
         constructor(private readonly jobs: number[]) {}
         @On() next(_m: {}, from: Ref<Visitor>): void { from.counted({ n: this.jobs.pop() ?? 0 }); }
       }`);
-    const verification = { verdict: "verified", workloads: ["generated", "boundary"] };
+    const verification = { verdict: "verified", workloads: ["generated", "boundary", "long"] };
     expect(parse(built)).toMatchObject({ exitCode: 0, result: { verification } });
   });
 

@@ -19,7 +19,7 @@ import {
 } from "../../verify/index.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadWorkloads, type ProtocolSource } from "../loadModules.ts";
+import { loadProbedWorkloads, type ProtocolSource } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -37,7 +37,7 @@ interface VerifyCommandOptions extends OutputOptions {
   readonly clients?: number;
   readonly operations?: number;
   readonly partitions?: number;
-  readonly faults?: boolean;
+  readonly faults?: boolean | undefined;
   readonly scheduler?: SchedulerName;
   readonly exact?: true;
   readonly crashes?: number;
@@ -76,16 +76,11 @@ export function declare(command: Command, run: Run): void {
       "[folder]",
       "the protocol's folder (default: the working directory, or the folder that the --replay file names)",
     )
-    .option(
-      "--seeds <n>",
-      "number of runs of the first workload; each other workload gets a quarter as many",
-      wholeNumber(1),
-      1000,
-    )
+    .option("--seeds <n>", "number of runs of the first workload; the others get fewer", wholeNumber(1), 1000)
     .addOption(
       new Option(
         "--workload <name>",
-        "use only these clients: those of run.ts, generated ones, or generated ones with boundary values (default: all)",
+        "use only these clients: those of run.ts, or generated ones with ordinary values, boundary values or long runs (default: all)",
       ).choices(WORKLOADS),
     )
     .addOption(
@@ -158,21 +153,24 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   const { io, colours, progress } = context;
   checkOutputs(options, io.cwd);
   const path = existingFolder(folder, io.cwd);
-  const { workloads, source, rewritten } = await loadWorkloads(path, io, options.workload);
+  const { workloads, source, rewritten, counter } = await loadProbedWorkloads(path, io, options.workload);
   const [first, ...others] = workloads;
   const { seed, clients, operations, partitions, faults, scheduler } = options;
   const settings = { rewritten, clients, operations, partitions, faults, scheduler };
+  const verified: VerifiedWorkload[] = [];
   let reported = performance.now();
-  const verifyWith = ({ name, system }: Workload): Promise<VerifiedWorkload> =>
+  const verifyWith = ({ name, system }: Workload, withFaults = faults): Promise<VerifiedWorkload> =>
     withUsageErrors(() => ({
       name,
       system,
+      faults: withFaults,
       ...verifySystem({
         ...settings,
+        faults: withFaults,
         system,
-        ...(name !== first.name && { maxSteps: FURTHER_STEPS }),
+        ...(verified.length > 0 && { maxSteps: FURTHER_STEPS }),
         ...(seed === undefined
-          ? { seeds: name === first.name ? options.seeds : Math.ceil(options.seeds / 4) }
+          ? { seeds: Math.ceil(options.seeds * shareOf(name, verified.length === 0)) }
           : { seeds: 1, firstSeed: seed }),
         onProgress: ({ done, seeds }) => {
           if (done % PROGRESS_STEP !== 0 && performance.now() < reported + PROGRESS_MILLISECONDS) return;
@@ -183,21 +181,31 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
     }));
 
   const primary = await verifyWith(first);
-  const verified = [primary];
+  verified.push(primary);
   // A seed identifies one run of one workload.
-  for (const workload of seed === undefined ? others : []) {
-    if (verified.some(({ violations }) => violations.length > 0)) break;
-    verified.push(await verifyWith(workload));
-  }
+  const continues = (): boolean => seed === undefined && verified.every(({ violations }) => violations.length === 0);
+  for (const workload of others) if (continues()) verified.push(await verifyWith(workload));
+  // A build gives generated clients faults, whatever run.ts says.
+  const generated = workloads.find(({ name, system }) => name === "generated" && system.simulation?.faults === false);
+  if (generated !== undefined && faults === undefined && continues()) verified.push(await verifyWith(generated, true));
   const refuted = verified.find(({ violations }) => violations.length > 0);
-  const { verdict, violations, coverage, name: workload, system } = refuted ?? primary;
+  const exercising =
+    primary.verdict === "nothing exercised" ? verified.find((one) => one.verdict === "refines") : undefined;
+  const decisive = refuted ?? exercising ?? primary;
+  const { verdict, violations, coverage, name: workload, system } = decisive;
   const [violation] = violations;
   const report =
-    violation && explain(violation, { ...settings, system }, { ...options, folder: path, workload }, context);
+    violation &&
+    explain(
+      violation,
+      { ...settings, system, faults: decisive.faults },
+      { ...options, folder: path, workload },
+      context,
+    );
   const explained = violation && report ? [{ ...violation, ...withoutCycleTrace(report.problem) }] : violations;
   const unstable =
     refuted === undefined && seed === undefined ? checkRouting(path, source, rewritten, context) : undefined;
-  const reach = verified.map((one) => one.reach).reduce(mergeReach);
+  const reach = { ...verified.map((one) => one.reach).reduce(mergeReach), branches: counter?.branches };
   const caveats = verified
     .flatMap((one) => one.caveats)
     .filter(
@@ -205,8 +213,12 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
         all.findIndex(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler) === i,
     );
   const isUnchecked = verdict === "refines" && options.workload === undefined && skipsInvariants(workloads);
-  const command = commandFor(displayPath(path, io.cwd), { ...options, ...(workload !== first.name && { workload }) });
-  const further = verified.slice(1);
+  const command = commandFor(displayPath(path, io.cwd), {
+    ...options,
+    faults: decisive.faults,
+    ...(workload !== first.name && { workload }),
+  });
+  const further = verified.filter((one) => one !== decisive);
   const endedEarly = verified.some((one) => one.endedEarly);
   return {
     diagnostics: [],
@@ -237,7 +249,13 @@ async function verify(folder: string, options: VerifyCommandOptions, context: Co
   };
 }
 
-type VerifiedWorkload = Workload & Verification;
+type VerifiedWorkload = Workload & Verification & Pick<VerifyCommandOptions, "faults">;
+
+/** Returns the number of a workload's runs for each of `--seeds`. */
+function shareOf(name: WorkloadName, isFirst: boolean): number {
+  if (isFirst) return 1;
+  return name === "long" ? 1 / 100 : 1 / 4;
+}
 
 /** Shrinks a violation, renders it, and writes the files that the options ask for. */
 function explain(

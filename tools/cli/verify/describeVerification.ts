@@ -40,7 +40,7 @@ export function describeVerification(
     // The other caveats are diagnostics.
     ...renderReach(
       reach,
-      caveats.filter(({ kind }) => kind === "assumption"),
+      caveats.filter(({ kind }) => kind === "assumption" || kind === "loading"),
     ),
   ];
   return { text: lines.join("\n"), result: { verdict, cached, ...details } };

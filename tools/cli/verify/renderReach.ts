@@ -20,17 +20,18 @@ export function isPartial(passed: {
   return hasGaps(passed.reach) || passed.caveats.length > 0 || passed.unfinishedRuns > 0 || passed.endedEarly === true;
 }
 
-/** Tests whether a handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
+/** Tests whether a branch, handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */
 export function hasGaps({
   unreachedHandlers,
   unreachedForwards,
   unreachedPartitions,
   handlers,
   rejected,
+  branches,
 }: Reach): boolean {
   const unreached = unreachedHandlers.length + unreachedForwards.length + unreachedPartitions.length;
   return (
-    unreached > 0 ||
+    unreached + (branches?.unreached.length ?? 0) > 0 ||
     rejected !== undefined ||
     handlers.some(({ handler, activations, failures }) => failures === activations && !isDeadline(handler))
   );
@@ -63,7 +64,25 @@ export function renderReach(reach: Reach, caveats: readonly Caveat[]): readonly 
     ...failing,
     ...renderRejected(reach.rejected),
     ...caveats.map(renderCaveat),
-  ].map((item) => wrap(item, "  ", "    "));
+  ]
+    .map((item) => wrap(item, "  ", "    "))
+    .concat(renderBranches(reach));
+}
+
+function renderBranches({ branches }: Reach): readonly string[] {
+  if (branches === undefined || branches.total === 0) return [];
+  const { total, unreached } = branches;
+  const rest = unreached.length - MAX_NAMES;
+  return [
+    `  The runs reached ${String(total - unreached.length)} of ${count(total, "branch", "branches")}.${unreached.length > 0 ? " A client in run.ts may reach the others:" : ""}`,
+    ...unreached
+      .slice(0, MAX_NAMES)
+      .map(
+        ({ file, line, column, text, never }) =>
+          `    ${[file, line, column].join(":")}: \`${text}\` was never ${never}`,
+      ),
+    ...(rest > 0 ? [`    and ${String(rest)} more, which --json lists`] : []),
+  ];
 }
 
 /** Returns one item that lists `names`, if there are any. */
@@ -86,6 +105,8 @@ function renderCaveat({ kind, handler, summary }: Caveat): string {
       return `warning: ${handler} was too slow or did not end, in the original too. The watchdog stopped it after ${summary}.`;
     case "host call":
       return `warning: Runs were discarded, because ${summary}`;
+    case "loading":
+      return `warning: The simulated processes had to share one copy of the modules and run.ts. ${summary}`;
     case "assumption":
       return `Runs were discarded, because generated clients violated an assumption: ${summary}`;
   }

@@ -6,7 +6,11 @@ import { ENDED_EARLY, isPartial, renderReach } from "./renderReach.ts";
 
 interface Summary extends Omit<Verification, "seeds"> {
   /** The workloads after the first. `reach`, `caveats` and `endedEarly` include them, and `coverage` does not. */
-  readonly further: readonly { readonly name: WorkloadName; readonly coverage: Coverage }[];
+  readonly further: readonly {
+    readonly name: WorkloadName;
+    readonly coverage: Coverage;
+    readonly faults?: boolean | undefined;
+  }[];
 }
 
 /**
@@ -55,11 +59,11 @@ export function renderVerification(
   }
 }
 
-function renderFurther({ name, coverage }: Summary["further"][number]): string {
+function renderFurther({ name, coverage, faults }: Summary["further"][number]): string {
   const { unfinishedRuns, idleRuns } = coverage;
   const unfinished = unfinishedRuns === 0 ? "" : `; ${runs(unfinishedRuns)} did not become quiescent`;
   if (coverage.runs === idleRuns) return `  no run of the ${name} workload exercised the rewrite`;
-  return `  ${runs(coverage.runs - idleRuns - unfinishedRuns)} of the ${name} workload also matched the original${unfinished}`;
+  return `  ${runs(coverage.runs - idleRuns - unfinishedRuns)} of the ${name} workload also matched the original${faults === true ? " under faults" : ""}${unfinished}`;
 }
 
 export function renderUnstableRoute({ handler, summary }: UnstableRoute, colours: Colours): string {

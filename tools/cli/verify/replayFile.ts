@@ -5,7 +5,7 @@ import { parseCounterexampleFile, type CounterexampleFile } from "../../verify/c
 import { replay } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadWorkloads } from "../loadModules.ts";
+import { loadProbedWorkloads } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, readTextFile, type OutputOptions } from "./outputs.ts";
@@ -24,7 +24,7 @@ export async function replayFile(
   const saved = readCounterexample(file, io.cwd);
   const path = existingFolder(folder ?? resolve(io.cwd, dirname(file), saved.protocol), io.cwd);
   const { workload } = saved;
-  const { workloads, rewritten } = await loadWorkloads(path, io, workload);
+  const { workloads, rewritten } = await loadProbedWorkloads(path, io, workload);
   const [{ system }] = workloads;
   progress(`replaying ${file} ...`);
   const { setup, choices, problem } = saved;

@@ -25,6 +25,8 @@ export interface BundleOptions {
   readonly overlay?: { readonly [path: string]: string };
   /** Also bundles installed packages other than Riven. */
   readonly withPackages?: boolean;
+  /** Keeps Riven external even where it is TypeScript, as in its own repository. */
+  readonly sharesRiven?: boolean;
   /**
    * Bundles every package, including Riven, for use on another machine. The result does not refer to its source map,
    * and names modules only relative to this directory.
@@ -156,12 +158,12 @@ function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, 
  */
 const installedPackages = (
   inputs: Set<string>,
-  { withPackages = false, standaloneRoot, external = [], tsconfig }: BundleOptions,
+  { withPackages = false, sharesRiven = false, standaloneRoot, external = [], tsconfig }: BundleOptions,
 ): Plugin => ({
   name: "installed-packages",
   setup(builder) {
     builder.onResolve(
-      { filter: /^[^.]|\.[cm]?js$/ },
+      { filter: sharesRiven ? /./ : /^[^.]|\.[cm]?js$/ },
       async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
         if (pluginData === RESOLVING || kind === "entry-point") return undefined;
         if (namespace === COMMONJS) return { path, external: true };
@@ -170,6 +172,7 @@ const installedPackages = (
         if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))
           return { path, external: true };
         if (!isInstalledJavaScript(found.path)) {
+          if (sharesRiven && isRivenFile(found.path)) return { path: pathToFileURL(found.path).href, external: true };
           // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer
           // it.
           const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");

@@ -12,7 +12,7 @@ export interface Path<N extends Node = Node> {
 }
 
 /** Lists the nodes of a module, each before its children. Returns undefined for a module with a syntax error. */
-export function parseModule(code: string): readonly Path[] | undefined {
+export function parseModule(code: string, dialect: "jsx" | "typescript" = "jsx"): readonly Path[] | undefined {
   // Most programs that import the runtime never bind a module, and their bundles should not contain a parser.
   const require = createRequire(import.meta.url);
   const { parse } = require("@babel/parser") as typeof parser;
@@ -21,7 +21,7 @@ export function parseModule(code: string): readonly Path[] | undefined {
       sourceType: "unambiguous",
       attachComment: false,
       errorRecovery: true, // CommonJS allows a top-level `return`
-      plugins: ["jsx", "decorators", "decoratorAutoAccessors", "deprecatedImportAssert", "sourcePhaseImports"],
+      plugins: [dialect, "decorators", "decoratorAutoAccessors", "deprecatedImportAssert", "sourcePhaseImports"],
     });
     return descendants({ node: program, parent: undefined, key: "" });
   } catch {

@@ -105,6 +105,14 @@ export function restoringTraps<T>(work: () => T): T {
   }
 }
 
+/** Lets `work` use the host in the middle of a simulation. */
+export function withHostCalls<T>(work: () => T): T {
+  return restoringTraps(() => {
+    refuse = undefined;
+    return work();
+  });
+}
+
 interface Trap {
   readonly holder: object;
   readonly name: string;
@@ -192,11 +200,7 @@ function mute(holder: object, name: string): Trap {
 }
 
 function exempt(holder: object, name: string, original: HostCode): Trap {
-  const call = (...args: unknown[]): unknown =>
-    restoringTraps(() => {
-      refuse = undefined;
-      return original.apply(holder, args);
-    });
+  const call = (...args: unknown[]): unknown => withHostCalls(() => original.apply(holder, args));
   return { holder, name, descriptor: { ...constant(call), enumerable: true } };
 }
 

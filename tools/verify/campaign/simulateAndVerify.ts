@@ -1,6 +1,7 @@
 /** Simulates one run of the rewritten system under the watchdog, and compares it with the original. */
 import { allInvariants, type Deployment } from "../../../runtime/index.ts";
 import {
+  codeOf,
   HostCallError,
   isRunaway,
   simulate,
@@ -9,6 +10,7 @@ import {
   type SimulatedRun,
   type SimulationOptions,
 } from "../../simulator/index.ts";
+import { messageOf } from "./workloads.ts";
 import { isRewritten } from "./coverage.ts";
 import { describeActivation } from "../describe.ts";
 import type { Caveat, Problem } from "../verdict.ts";
@@ -44,6 +46,27 @@ export function simulateAndVerify(plan: () => SimulationOptions, original: Deplo
     }
     return { run: undefined, problem: { kind: "crash", summary: error.message, trace: [] }, ranAway: false };
   }
+}
+
+/**
+ * Like {@link simulateAndVerify}, but makes the processes share their modules from now on if separate copies fail or
+ * differ. After `const BOOT = Date.now()`, not even the original would match its own replay.
+ */
+export function verifyRepeatably(plan: () => SimulationOptions, original: Deployment): RunOutcome {
+  const code = codeOf(original);
+  const attempt = (): RunOutcome => simulateAndVerify(plan, original);
+  if (code?.reload === undefined) return attempt();
+  let summary = "Two loads behave differently, as they do after drawing a random value or reading the clock.";
+  try {
+    const first = attempt();
+    const isSame = ({ run, problem }: RunOutcome): boolean =>
+      run?.hash === first.run?.hash && problem?.summary === first.problem?.summary;
+    if (first.problem === undefined || (isSame(attempt()) && isSame(attempt()))) return first;
+  } catch (error) {
+    summary = messageOf(error);
+  }
+  code.reload = undefined;
+  return { run: undefined, problem: undefined, caveat: { kind: "loading", handler: "", summary }, ranAway: false };
 }
 
 function compare(run: SimulatedRun, original: Deployment): RunOutcome {

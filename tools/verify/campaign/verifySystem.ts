@@ -2,9 +2,9 @@
  * The verifier, which is independent of the static analysis. It simulates the rewritten system and, for each run,
  * either constructs a witness (a run of the original with the same history) or reports a violation.
  */
-import { withHostTraps } from "../../simulator/index.ts";
+import { codeOf, withHostTraps } from "../../simulator/index.ts";
 import { CoverageCounter, isIdle } from "./coverage.ts";
-import { simulateAndVerify } from "./simulateAndVerify.ts";
+import { verifyRepeatably } from "./simulateAndVerify.ts";
 import { planRuns } from "./plannedRun.ts";
 import { ReachCounter } from "../reach.ts";
 import type { Caveat, Coverage, SeedVerdict, Verification, Verdict, Violation } from "../verdict.ts";
@@ -14,6 +14,8 @@ import type { VerifyOptions } from "./verifyOptions.ts";
 const MAX_RUNAWAYS = 3;
 /** Constructing the nodes of a run costs about as much as this many steps, and counts against the budget. */
 const SETUP_STEPS = 10;
+/** Likewise for loading the modules of one process. */
+const LOADING_STEPS = 20;
 
 /**
  * Checks that a rewritten system refines the original in a series of simulated runs. This is what `riven verify` runs.
@@ -31,8 +33,7 @@ const SETUP_STEPS = 10;
 export function verifySystem(options: VerifyOptions): Verification {
   const count = options.seeds ?? 1000;
   const firstSeed = options.firstSeed ?? 1;
-  const plan = planRuns(options);
-  const { original } = plan;
+  let plan = planRuns(options);
   const counter = new CoverageCounter(plan.deployment);
   const reached = new ReachCounter(plan.deployment);
   const violations: Violation[] = [];
@@ -42,16 +43,21 @@ export function verifySystem(options: VerifyOptions): Verification {
 
   const verifySeed = (seed: number): SeedVerdict => {
     const scheduler = plan.schedulerOf(seed);
-    const outcome = simulateAndVerify(() => plan.planRun(seed), original);
+    const outcome = verifyRepeatably(() => plan.planRun(seed), plan.original);
     const { run, verdict, problem, caveat } = outcome;
     if (outcome.ranAway) runaways++;
     steps += SETUP_STEPS + (run?.steps ?? 0);
+    if (codeOf(options)?.reload !== undefined) steps += LOADING_STEPS * plan.deployment.instances.length;
     if (problem !== undefined) violations.push({ ...problem, seed, scheduler, runs: seeds.length + 1 });
     if (
       caveat !== undefined &&
       !caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler)
     )
       caveats.push({ ...caveat, seed });
+    if (caveat?.kind === "loading") {
+      plan = planRuns(options); // a node remembers the initial state of its first copy
+      return verifySeed(seed);
+    }
     if (run === undefined) return problem === undefined ? "idle" : "violated";
     if (!run.isQuiescent && run.violation === undefined) {
       counter.addUnfinished(run, scheduler);

@@ -5,7 +5,7 @@ import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from 
 import { generateSystem } from "../../workload/generateSystem.ts";
 
 /** `declared` has the clients of `run.ts`. The others have generated clients; see `ClientStyle`. */
-export const WORKLOADS = ["declared", "generated", "boundary"] as const;
+export const WORKLOADS = ["declared", "generated", "boundary", "long"] as const;
 export type WorkloadName = (typeof WORKLOADS)[number];
 
 export interface Workload {
@@ -59,7 +59,8 @@ export function generateWorkload(
 /** Constructs every node of a system, and returns the message of the error that this throws, if any. */
 export function findStartFailure(system: SystemDefinition, rewritten: RewrittenSystem | undefined): string | undefined {
   try {
-    const deployment = deploy(system, { rewritten, clients: system.simulation?.clients ?? 2 });
+    const shared = { ...system, code: undefined };
+    const deployment = deploy(shared, { rewritten, clients: system.simulation?.clients ?? 2 });
     withHostTraps(() =>
       withWatchdog(() => withoutHostCalls(() => new SimulatedCluster(deployment, deployment.instances))),
     );

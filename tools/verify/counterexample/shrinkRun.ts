@@ -24,6 +24,8 @@ export interface ShrunkRun {
 
 /** The same choices have a different effect in a smaller setup, so this many fresh seeds are tried as well. */
 const SEEDS_PER_SETUP = 24;
+/** A run with more operations is slow, so it gets only this share of the candidates. */
+const [MANY, SHARE_IF_MANY] = [20, 1 / 8];
 
 /** A candidate is abandoned after this multiple of the failing run's steps, plus `EXTRA_STEPS`. */
 const STEP_FACTOR = 2;
@@ -38,10 +40,12 @@ const MAX_RUNAWAYS = 2;
 export function shrinkRun(
   replayer: RunReplayer,
   failing: VerifiedRun,
-  { budget, onProgress }: ShrinkOptions,
+  { budget: offered, onProgress }: ShrinkOptions,
 ): ShrunkRun {
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
+  const share = failing.setup.operations > MANY ? SHARE_IF_MANY : 1;
+  const budget = Math.ceil(offered * share);
   let [tried, runaways] = [0, 0];
   let smallest = failing;
   const maxSteps = STEP_FACTOR * (failing.run?.steps ?? EXTRA_STEPS) + EXTRA_STEPS;
@@ -61,7 +65,7 @@ export function shrinkRun(
     if (tried >= budget) return undefined;
     const repeated = runCandidate(setup, smallest.choices);
     if (repeated !== undefined) return repeated;
-    for (let i = 0; i < SEEDS_PER_SETUP && tried < budget; i++) {
+    for (let i = 0; i < SEEDS_PER_SETUP * share && tried < budget; i++) {
       const found = runCandidate({ ...setup, seed: smallest.setup.seed + i });
       if (found !== undefined) return found;
     }
@@ -129,5 +133,6 @@ const fewerPartitions: SmallerSetups = (setup, replayer) =>
   below(replayer.maxPartitions(setup)).map((partitions) => ({ ...setup, partitions }));
 
 function below(n: number): readonly number[] {
+  if (n > MANY) return [1, 2, ...[1 / 4, 1 / 2, 3 / 4].map((share) => Math.ceil(n * share))];
   return Array.from({ length: n - 1 }, (_, i) => i + 1);
 }

@@ -20,7 +20,14 @@ export type Difference =
   /** The original sent messages that the rewritten system never sent, and nothing else differs. */
   | { readonly kind: "missing"; readonly messages: readonly string[] }
   | { readonly kind: "messages"; readonly missing: readonly string[]; readonly extra: readonly string[] }
-  | { readonly kind: "read"; readonly cell: string; readonly rewritten: string; readonly original: string };
+  | {
+      readonly kind: "read";
+      readonly cell: string;
+      readonly rewritten: string;
+      readonly original: string;
+      /** The values are those that the activation has left. */
+      readonly isFinal?: true;
+    };
 
 /**
  * Returns the first difference in failures, messages or reads.
@@ -170,16 +177,37 @@ function comparePartitionReads(
   original: Step,
   isUnspecified: IsUnspecified,
 ): Difference | undefined {
-  for (const { instance, accesses } of fragments) {
+  for (const { instance, accesses, incarnation } of fragments) {
     const isReplica = ({ cell }: Access): boolean => isReplicatedCell(deployment, instance, cell);
     const own = accesses.filter((access) => access.cell.aspect === "value" && !isReplica(access));
     const difference =
       firstVersionDifference(accesses.filter(isReplica), original.accesses.filter(isReplica), isUnspecified) ??
       firstDifference(readsBeforeChanges(own), readsBeforeChanges(original.accesses), isUnspecified) ??
-      lastReadDifference(own, original.accesses, isUnspecified);
+      lastReadDifference(own, original.accesses, isUnspecified) ??
+      // After a restart, a partition also discards what a repeated round has put into volatile state.
+      (incarnation === 0 ? extraWrite(deployment, own, original.accesses) : undefined);
     if (difference !== undefined) return difference;
   }
   return undefined;
+}
+
+/**
+ * Finds a cell that a partition has changed, and that the original has only read. A sweep of at most 100 entries would
+ * otherwise pass, unless a client happened to ask for the 101st before the next sweep.
+ */
+function extraWrite(
+  deployment: Deployment,
+  own: readonly Access[],
+  original: readonly Access[],
+): Difference | undefined {
+  const written = own.filter((access) => access.kind === "write" && !isAboveRoutingKey(deployment, access));
+  if (written.length === 0) return undefined;
+  const changed = new Set(changesOf(original).map(({ cell }) => cell.name));
+  const extra = written
+    .filter(({ cell }) => !isWithin(cell, changed))
+    .map(({ cell, value }) => [cell.name, value] as const);
+  const difference = firstDifference(new Map(extra), readsBeforeChanges(original), () => true);
+  return difference?.kind === "read" ? { ...difference, isFinal: true } : undefined;
 }
 
 /** Compares the reads that follow the same number of the activation's own writes. */

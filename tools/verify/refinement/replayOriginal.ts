@@ -49,6 +49,7 @@ import {
 } from "../../../runtime/index.ts";
 import {
   changesOf,
+  codeOf,
   SimulatedCluster,
   withoutHostCalls,
   withoutSinks,
@@ -73,7 +74,7 @@ export type ReplayAction =
   | { readonly kind: "activation"; readonly activation: Activation; readonly inputs?: readonly RecordedInput[] }
   | { readonly kind: "external"; readonly step: ExternalStep }
   | { readonly kind: "restart"; readonly restart: Restart }
-  /** Delivers a message that is still parked in the rewritten system at quiescence. */
+  /** Delivers a message that the rewritten system has parked in vain, or has not woken. */
   | { readonly kind: "parked"; readonly activation: Activation };
 
 /** Observes the state of the original's nodes during a replay. */
@@ -172,7 +173,8 @@ function perform(
       const inputs = ("inputs" in action ? action.inputs : undefined) ?? inputsOf(observer.rewritten, activation);
       const command = withOwnTimer(orderOf(activation, observer), cluster.pendingTimers(instance));
       const given = hasCuts(observer.rewritten, instance.role) ? inputs : inputs.map(({ named: _, ...rest }) => rest);
-      const whole = cluster.perform(instance, command, activation, given);
+      const activate = (): Step => cluster.perform(instance, command, activation, given);
+      const whole = codeOf(original)?.cover(activate) ?? activate();
       const accesses = withoutSinks(whole.accesses, observer.rewritten, { role: instance.role }, handler);
       const step = { ...whole, accesses };
       steps.set(activation, step);

@@ -154,7 +154,7 @@ function explainDifference(
     case "read":
       return {
         kind: "replay mismatch",
-        summary: `${description} and read ${difference.rewritten} in ${difference.cell}; the original reads ${difference.original}.`,
+        summary: `${description} and ${difference.isFinal ? "left" : "read"} ${difference.rewritten} in ${difference.cell}; the original reads ${difference.original}.`,
         trace: [...context, description],
       };
   }

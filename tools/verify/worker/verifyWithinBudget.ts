@@ -14,7 +14,10 @@ const SHARES = {
   declared: { healthy: 2, faulty: 1 },
   generated: { healthy: 4, faulty: 1 },
   boundary: { healthy: 3, faulty: 0 },
+  long: { healthy: 2, faulty: 0 },
 } as const;
+/** A smaller budget has no room for a long run. */
+const LONG_BUDGET = 5000;
 
 /** A run that is not quiescent after this many steps is cut off, so that it cannot use up the budget alone. */
 const MAX_STEPS = 6000;
@@ -35,8 +38,9 @@ export function verifyWithinBudget(
     skipped: [],
     ...(skipsInvariants(workloads) && { skipsInvariants: true }),
   };
-  const total = workloads.reduce((sum, { name }) => sum + SHARES[name].healthy + SHARES[name].faulty, 0);
-  for (const workload of workloads) {
+  const affordable = workloads.filter(({ name }) => name !== "long" || budget >= LONG_BUDGET);
+  const total = affordable.reduce((sum, { name }) => sum + SHARES[name].healthy + SHARES[name].faulty, 0);
+  for (const workload of affordable) {
     const { name, system } = workload;
     const inOriginal = findStartFailure(system, undefined);
     if (inOriginal !== undefined) {

@@ -118,7 +118,7 @@ function differencesIn({ accesses, sent, failure }: Fragment, difference: Differ
     case "read": {
       const { cell, rewritten } = difference;
       const hasRead = accesses.some((access) => access.cell.name === cell && access.value === rewritten);
-      return hasRead ? [{ text: `reads ${cell}: ${rewritten}`, mark }] : [];
+      return hasRead ? [{ text: `${difference.isFinal ? "leaves" : "reads"} ${cell}: ${rewritten}`, mark }] : [];
     }
   }
 }

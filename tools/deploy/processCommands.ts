@@ -120,7 +120,7 @@ function statusRow(process: ProcessStatus): readonly string[] {
       : disconnected.length > 0
         ? list("not connected to", disconnected)
         : "";
-  return [name, state, String(incarnation), String(nodeIncarnation), build, note];
+  return [name, state, String(incarnation), String(nodeIncarnation), build, process.suspension ?? note];
 }
 
 export async function init(options: AccessOptions): Promise<Result> {

@@ -69,6 +69,7 @@ export class FileLog implements Storage {
   readonly #identity: Omit<Manifest, "segments">;
   /** Set while the manifest lags behind. */
   #manifestTimer: NodeJS.Timeout | undefined;
+  #isManifestDue = false;
   #entries: Entry[] = [];
   #waiters: Waiter[] = [];
   #segment: OpenSegment | undefined;
@@ -136,6 +137,10 @@ export class FileLog implements Storage {
     this.#writing ??= Promise.resolve().then(() => this.#write());
   }
 
+  get isSyncing(): boolean {
+    return this.#writing !== undefined;
+  }
+
   /** Waits until the syncs that were requested have finished, or one has failed. */
   async idle(): Promise<void> {
     await this.#writing;
@@ -155,6 +160,12 @@ export class FileLog implements Storage {
     this.#segment = undefined;
     closeSync(segment.file);
     this.#updateManifest(segment);
+  }
+
+  /** Waits for a running sync, because on a stalled disk the update would block the process, which could not say why. */
+  #catchUpManifest(segment: OpenSegment): void {
+    if (this.isSyncing) this.#isManifestDue = true;
+    else this.#updateManifest(segment);
   }
 
   #updateManifest(segment: OpenSegment): void {
@@ -180,6 +191,7 @@ export class FileLog implements Storage {
   #cancelManifestTimer(): void {
     clearTimeout(this.#manifestTimer);
     this.#manifestTimer = undefined;
+    this.#isManifestDue = false;
   }
 
   #enqueue(entry: Entry): void {
@@ -197,6 +209,7 @@ export class FileLog implements Storage {
         // After a failed sync the disk's content is unknown, and a retry could falsely succeed. The instance must stop.
         this.#fail(error);
       }
+      if (this.#isManifestDue && this.#segment !== undefined) this.#updateManifest(this.#segment);
       if (this.#failed) return; // `#writing` stays set, which blocks further writes
       const waiting = this.#waiters.findIndex(({ sequence }) => sequence > this.#durable);
       const served = this.#waiters.splice(0, waiting < 0 ? this.#waiters.length : waiting);
@@ -242,7 +255,7 @@ export class FileLog implements Storage {
       diskFiles.syncDirectory(this.#directory);
       this.#writeManifest(segment);
     } else {
-      this.#manifestTimer ??= setTimeout(() => this.#updateManifest(segment), MANIFEST_LAG_MILLISECONDS).unref();
+      this.#manifestTimer ??= setTimeout(() => this.#catchUpManifest(segment), MANIFEST_LAG_MILLISECONDS).unref();
     }
     this.#durable += batch.length;
     this.counters.records += batch.length;

@@ -50,6 +50,11 @@ export class Mailbox {
     this.wake();
   }
 
+  /** Keeps the messages queued until {@link open}. */
+  pause(): void {
+    this.#open = false;
+  }
+
   /** Discards the queued messages and stops handling new ones. */
   close(): void {
     this.#open = false;

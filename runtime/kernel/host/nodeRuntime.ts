@@ -76,6 +76,8 @@ export class NodeRuntime implements Backlog {
   /** The time at which each frozen partition stopped, and the milliseconds of all earlier stops. */
   readonly #frozenSince = new Map<ComponentHost, number>();
   #frozenBefore = 0;
+  /** Defined while the process is suspended. It holds the periodic timers that have become due. */
+  #overdue: Set<() => void> | undefined;
   #incarnation = 0;
   #recovers: boolean | undefined;
   /** The number of lines of each kind in the current minute. */
@@ -137,11 +139,29 @@ export class NodeRuntime implements Backlog {
       for (const round of host.coordination?.repeats ?? []) host.coordination?.repeat?.(round);
       this.#unstarted.add(host);
       if (host.coordination?.isStopped !== true) this.#resume(host);
-      for (const { handler, milliseconds } of this.#options.replayed === undefined ? host.timers : [])
-        this.#timers.push(setLongInterval(() => this.tick(host, handler), milliseconds));
+      for (const { handler, milliseconds } of this.#options.replayed === undefined ? host.timers : []) {
+        const tick = (): unknown => this.#overdue?.add(tick) ?? this.tick(host, handler);
+        this.#timers.push(setLongInterval(tick, milliseconds));
+      }
     }
     this.#channels.start();
     this.#mailbox.open();
+  }
+
+  /** Stops or resumes all activations. As after a pause of the process, each overdue timer then fires once. */
+  suspend(isSuspended: boolean): void {
+    const overdue = this.#overdue;
+    this.#overdue = isSuspended ? (overdue ?? new Set()) : undefined;
+    this.#channels.stop();
+    if (isSuspended) return this.#mailbox.pause();
+    for (const clock of this.#clocks.values()) clock.catchUp();
+    for (const tick of overdue ?? []) tick();
+    this.#channels.start();
+    this.#mailbox.open();
+  }
+
+  get logs(): readonly OpenLog[] {
+    return this.#logs;
   }
 
   /** Fires a periodic timer, unless its instance cannot run now. */
@@ -234,7 +254,7 @@ export class NodeRuntime implements Backlog {
   #createHost(instance: DeployedInstance): ComponentHost {
     const { replayed } = this.#options;
     const expire = (handler: string, key: string | undefined): boolean => {
-      if (host.coordination?.isStopped === true) return false;
+      if (this.#overdue !== undefined || host.coordination?.isStopped === true) return false;
       if (host.channels?.isFull === true) clock.set(handler, key, TIMER_RETRY_MILLISECONDS);
       else {
         this.#countsOf(handler).activations++;

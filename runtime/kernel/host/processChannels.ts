@@ -72,6 +72,8 @@ export class ProcessChannels implements ChannelEvents {
     for (const { host, channels } of this.#endpoints) {
       for (const { times, messages } of channels.takeOverdue()) {
         if (times === STALLED_TIMES) this.#logStall(host, messages.length, nameOf(messages[0]));
+        // The link retains them, and copies would fill its queue during a long pause.
+        if (messages[0] && this.#options.transport().isDisconnected?.(messages[0].destination) === true) continue;
         this.#options.transport().send(messages.slice(0, RETRANSMIT_LIMIT));
         this.#options.wake();
       }

@@ -156,6 +156,7 @@ export interface LogEvents {
 /** A log on a disk. */
 export interface OpenLog extends Storage {
   readonly counters: { readonly syncs: number };
+  readonly isSyncing: boolean;
   /** Resolves when no sync is pending. */
   idle(): Promise<void>;
   close(): Promise<void>;

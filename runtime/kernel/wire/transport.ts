@@ -55,7 +55,7 @@ export interface Transport {
   acknowledge(acknowledgement: Acknowledgement): void;
   /** Tells an external node in another process that its message was rejected, at the next {@link flush}. */
   reject?(sender: LogicalAddress, rejection: string): void;
-  /** Tests whether an instance is in another process, to which this one has no connection. */
+  /** Tests whether an instance is in another process that is not connected, or whose disk is stalled. */
   isDisconnected?(instance: DeployedInstance): boolean;
   /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
   flush(backlog: Backlog): void;

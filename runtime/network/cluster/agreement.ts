@@ -16,12 +16,20 @@ export interface NodeShape {
   readonly processes: readonly string[];
   /** The processes whose crash loses state. */
   readonly volatile: readonly string[];
-  /** True if the whole node stops while one of its processes is silent, so that another node can take over. */
+  /** True if the whole node is suspended while one of its processes is silent, so that another can take over. */
   readonly stopsTogether: boolean;
 }
 
+/** The faults that a running process observes. They suspend processes, and never end a view. */
+export interface Trouble {
+  /** Its own disk makes no progress. */
+  readonly isStalled?: true;
+  /** A silent sibling for which the whole node must wait. */
+  readonly misses?: string;
+}
+
 /** What a process tells its siblings on connecting and after every change. */
-export interface Report {
+export interface Report extends Trouble {
   /**
    * The latest known incarnation of each volatile process, in the order of {@link NodeShape.volatile}; 0 if unknown.
    */
@@ -46,11 +54,11 @@ export interface Agreement {
   readonly recovers: boolean;
 }
 
-export type AgreementEvent =
-  /** A null report means that the connection has closed. */
-  | { readonly kind: "report"; readonly from: string; readonly report: Report | null }
-  /** A sibling has not been heard running for three seconds. */
-  | { readonly kind: "silence" };
+export interface AgreementEvent {
+  readonly from: string;
+  /** Null when the connection has closed. */
+  readonly report: Report | null;
+}
 
 /** Returns the state of a process that has just recovered from its log. */
 export function beginAgreement(node: NodeShape, self: string, incarnation: number, hasPast: boolean): Agreement {
@@ -61,10 +69,8 @@ export function beginAgreement(node: NodeShape, self: string, incarnation: numbe
 }
 
 /** Returns the next state, or `restart` if the process must discard its hosts and begin its next incarnation. */
-export function advance(state: Agreement, event: AgreementEvent): Agreement | "restart" {
+export function advance(state: Agreement, { from, report }: AgreementEvent): Agreement | "restart" {
   const { node, self, isRunning } = state;
-  if (event.kind === "silence") return isRunning && node.stopsTogether ? "restart" : state;
-  const { from, report } = event;
   const view = state.view.map((known, index) =>
     node.volatile[index] === self ? known : Math.max(known, report?.view[index] ?? 0),
   );

@@ -44,7 +44,15 @@ const METRICS: { readonly [name: string]: Metric } = {
   riven_node_incarnation: single("The node incarnation, or 0 while the process waits.", ({ agreement }) =>
     agreement.isRunning ? nodeIncarnation(agreement) : 0,
   ),
-  riven_running: single("1 while the process handles messages.", ({ isStarted }) => Number(isStarted)),
+  riven_running: single("1 while the process handles messages.", ({ isStarted, silence }) =>
+    Number(isStarted && silence.suspension === undefined),
+  ),
+  riven_suspended: single("1 while a silent sibling or a stalled disk suspends the process.", ({ silence }) =>
+    Number(silence.suspension !== undefined),
+  ),
+  riven_disk_stalled: single("1 while a sync has taken over three seconds.", ({ silence }) =>
+    Number(silence.trouble.isStalled === true),
+  ),
   riven_activations_total: perHandler("Activations.", "activations"),
   riven_activation_failures_total: perHandler("Activations that threw or met a fault.", "failures"),
   riven_rejected_messages_total: single(
@@ -99,6 +107,10 @@ const METRICS: { readonly [name: string]: Metric } = {
   ),
 };
 
+function whyNotReady({ suspension }: NodeProcess): string {
+  return suspension === undefined ? "not ready\n" : `not ready: suspended, because ${suspension}\n`;
+}
+
 /** @throws Error when the port is unavailable. */
 export async function startMonitor(address: Address, security: Security, process: () => NodeProcess): Promise<Monitor> {
   const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics, register } = await import("prom-client"); // clients never load it
@@ -130,7 +142,7 @@ export async function startMonitor(address: Address, security: Security, process
     const path = url?.split("?")[0];
     if (path === "/livez") response.end("live\n");
     else if (path === "/readyz" && process().isRunning) response.end("ready\n");
-    else if (path === "/readyz") response.writeHead(503).end("not ready\n");
+    else if (path === "/readyz") response.writeHead(503).end(whyNotReady(process()));
     else if (path !== "/metrics") response.writeHead(404).end();
     else {
       // The protocol's sinks may register metrics at any time.

@@ -18,10 +18,11 @@ import { NodeClock } from "../cluster/nodeClock.ts";
 import { startingValuesOf } from "../cluster/startingValues.ts";
 import { ComponentHost } from "../../kernel/host/componentHost.ts";
 import type { Parts } from "../../kernel/parts/parts.ts";
+import { SilenceWatch, type SiblingState } from "./silence.ts";
 import { createTcpRuntime, type TcpRuntime } from "./tcpRuntime.ts";
 import { listen, type Address, type Connection, type Listener } from "../transport/connection.ts";
 import { readGreeting } from "../transport/handshake.ts";
-import { SILENCE_TICKS, TICK_MILLISECONDS } from "../transport/link.ts";
+import { MAX_QUEUE_BYTES, TICK_MILLISECONDS } from "../transport/link.ts";
 import type { Endpoint, TcpTransportOptions } from "../transport/tcpTransport.ts";
 import type { DeployedInstance, DeployedNode } from "../../kernel/wire/address.ts";
 
@@ -70,12 +71,13 @@ export interface Incarnation extends TcpRuntime {
   agreement: Agreement;
   /** True once the hosts handle messages. */
   isStarted: boolean;
-  /** The consecutive ticks in which some sibling was not running. */
-  unsettledTicks: number;
+  readonly silence: SilenceWatch;
 }
 
 /** The longest that shutdown waits for queued work and for acknowledgements. */
 const DRAIN_MILLISECONDS = 2000;
+/** Half of the backlog at which an instance sheds messages. */
+const MAX_HELD = 32_768;
 
 /**
  * Constructs a host without storage, to learn what state an instance has.
@@ -144,9 +146,14 @@ export class NodeProcess {
     return this.#current;
   }
 
-  /** True while the process runs in a node incarnation. It does not depend on other nodes. */
+  /** True while the process runs in a node incarnation, and is not suspended. It does not depend on other nodes. */
   get isRunning(): boolean {
-    return this.#current?.isStarted === true && this.#stopping === undefined;
+    return this.#current?.isStarted === true && this.suspension === undefined && this.#stopping === undefined;
+  }
+
+  /** See {@link SilenceWatch.suspension}. */
+  get suspension(): string | undefined {
+    return this.#current?.silence.suspension;
   }
 
   /**
@@ -175,7 +182,7 @@ export class NodeProcess {
    */
   run(store: ProcessStore): Promise<void> {
     this.#store = store;
-    this.#ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
+    this.#ticker = setInterval(() => this.#watch(1 / (this.#options.slowdown ?? 1)), TICK_MILLISECONDS);
     const begun = this.#begin();
     this.#changing = begun.catch(() => undefined);
     return begun;
@@ -239,14 +246,15 @@ export class NodeProcess {
       ],
       onStorageFailure: onFailure,
       siblings: {
-        report: () => reportOf(incarnation.agreement),
+        report: () => ({ ...reportOf(incarnation.agreement), ...incarnation.silence.trouble }),
         runsWith: (sibling) => runsWith(incarnation.agreement, sibling),
-        onReport: (from, report) => this.#advance(incarnation, { kind: "report", from, report }),
+        onReport: (from, report) => this.#advance(incarnation, { from, report }),
       },
     });
     const hasPast = store.isNew !== true && created.runtime.hosts.some(({ recovered }) => recovered);
     const agreement = beginAgreement(this.shape, name, number, hasPast);
-    const incarnation: Incarnation = { ...created, nodeClock, number, agreement, isStarted: false, unsettledTicks: 0 };
+    const silence = new SilenceWatch(this.shape.stopsTogether);
+    const incarnation: Incarnation = { ...created, nodeClock, number, agreement, isStarted: false, silence };
     try {
       await store.recordLogs();
       // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
@@ -268,11 +276,7 @@ export class NodeProcess {
     const before = incarnation.agreement;
     const after = advance(before, event);
     if (after === "restart") {
-      const cause =
-        event.kind === "report"
-          ? "a sibling has lost its volatile state"
-          : "a sibling has been silent for three seconds";
-      this.#restart(incarnation, cause);
+      this.#restart(incarnation);
       return;
     }
     try {
@@ -284,6 +288,7 @@ export class NodeProcess {
     incarnation.agreement = after;
     if (JSON.stringify(reportOf(before)) !== JSON.stringify(reportOf(after))) incarnation.transport.announce();
     if (after.isRunning && !before.isRunning) this.#startHosts(incarnation);
+    if (incarnation.silence.suspension !== undefined) this.#watch(0);
   }
 
   /**
@@ -308,8 +313,8 @@ export class NodeProcess {
   }
 
   /** Discards the hosts without exiting, because orchestrators penalize exits with back-off. */
-  #restart({ runtime, transport }: Incarnation, cause: string): void {
-    this.#options.log(`Discarding the volatile state, because ${cause}.`);
+  #restart({ runtime, transport }: Incarnation): void {
+    this.#options.log("Discarding the volatile state, because a sibling has lost its volatile state.");
     this.#current = undefined;
     transport.abort();
     this.#changing = runtime
@@ -318,13 +323,30 @@ export class NodeProcess {
       .catch((error: unknown) => this.#options.onFailure(error as Error));
   }
 
-  #tick(): void {
+  /** Suspends or resumes the hosts, and tells the siblings what this process observes. */
+  #watch(ticks: number): void {
     const current = this.#current;
-    if (current?.agreement.isRunning !== true) return;
-    const siblings = [...current.transport.links].filter(({ peer }) => peer.kind === "sibling");
-    const isSettled = siblings.every(({ peer }) => runsWith(current.agreement, peer.name));
-    current.unsettledTicks = isSettled ? 0 : current.unsettledTicks + 1;
-    const ticks = Math.max(current.unsettledTicks, ...siblings.map(({ silentTicks }) => silentTicks));
-    if (ticks >= SILENCE_TICKS) this.#advance(current, { kind: "silence" });
+    if (current?.isStarted !== true) return;
+    const { silence, runtime, transport } = current;
+    const { suspension: before, trouble } = silence;
+    silence.observe(ticks, siblingsOf(current), runtime.logs);
+    const { suspension } = silence;
+    if (suspension === before && trouble.misses === silence.trouble.misses) return;
+    const { log, onChange } = this.#options;
+    if (suspension === undefined) log("Resumed with its state.", "info");
+    else if (suspension !== before) log(`Suspended, because ${suspension}. No state is lost.`);
+    transport.suspend(suspension !== undefined);
+    runtime.suspend(suspension !== undefined);
+    onChange?.();
   }
+}
+
+function siblingsOf({ agreement, runtime, transport }: Incarnation): readonly SiblingState[] {
+  const links = transport.neighbours.map(({ link }) => link).filter(({ peer }) => peer.kind === "sibling");
+  return links.map(({ peer: { name }, status, silentTicks, queuedBytes }) => ({
+    name,
+    report: runsWith(agreement, name) ? status?.report : undefined,
+    silentTicks,
+    isBacklogged: queuedBytes >= MAX_QUEUE_BYTES || runtime.held >= MAX_HELD,
+  }));
 }

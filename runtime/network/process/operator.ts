@@ -17,7 +17,9 @@ export type Command =
 export interface ProcessReport {
   readonly name: string;
   /** `empty` and `formatted` precede `riven cluster init`. A process is `waiting` for its siblings. */
-  readonly state: "empty" | "formatted" | "waiting" | "running";
+  readonly state: "empty" | "formatted" | "waiting" | "running" | "suspended";
+  /** The reason why the process is suspended. */
+  readonly suspension?: string | undefined;
   readonly incarnation: number;
   /** Present while the process is running. */
   readonly nodeIncarnation?: number | undefined;
@@ -106,7 +108,7 @@ function requireAnswers(statuses: readonly ProcessStatus[], consequence: string)
 }
 
 function hasServed({ state }: ProcessStatus): boolean {
-  return state === "waiting" || state === "running";
+  return state === "waiting" || state === "running" || state === "suspended";
 }
 
 /** Asks every process for its state, in the order of the cluster file. */

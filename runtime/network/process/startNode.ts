@@ -110,7 +110,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
 
   const report = (): ProcessReport => {
     const { record } = directory;
-    const { current, isRunning } = process;
+    const { current, isRunning, suspension } = process;
+    const idle = suspension === undefined ? "waiting" : "suspended";
     const neighbours = current?.transport.neighbours ?? [];
     const inView = process.shape.volatile.map((other, index) => [other, current?.agreement.view[index] ?? 0] as const);
     const seen = new Map(neighbours.map(({ placement, link }) => [placement.name, link.incarnation]));
@@ -121,7 +122,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
       seen.set(other, Math.max(incarnation, seen.get(other) ?? 0));
     return {
       name,
-      state: record === undefined ? "empty" : !record.admitted ? "formatted" : isRunning ? "running" : "waiting",
+      state: record === undefined ? "empty" : !record.admitted ? "formatted" : isRunning ? "running" : idle,
+      suspension,
       incarnation: record?.incarnation ?? 0,
       nodeIncarnation: isRunning && current ? nodeIncarnation(current.agreement) : undefined,
       generation: record?.generation,

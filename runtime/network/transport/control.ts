@@ -13,7 +13,7 @@ export interface Status {
   readonly received: number;
   /** The offset up to which the messages have been handled. */
   readonly handled: number;
-  /** False until the process runs. Its peers send no messages until then. */
+  /** False until the process runs, and while it is suspended. Its peers then send no messages. */
   readonly serving: boolean;
   /** The total number of messages that a client may have sent on this link. */
   readonly credit: number;
@@ -57,7 +57,13 @@ const CONTROL = {
       serving: { kind: "boolean" },
       credit: NUMBER,
       pressure: NUMBER,
-      "report?": objectOf({ view: { kind: "array", element: NUMBER }, phase: STRING, recovers: { kind: "boolean" } }),
+      "report?": objectOf({
+        view: { kind: "array", element: NUMBER },
+        phase: STRING,
+        recovers: { kind: "boolean" },
+        "isStalled?": { kind: "literal", value: true },
+        "misses?": STRING,
+      }),
     }),
     objectOf({ kind: kind("name"), slot: NUMBER, role: STRING, id: STRING }),
     objectOf({ kind: kind("trace"), trace: STRING }),

@@ -106,6 +106,8 @@ export class Link {
   #ticksWithoutProgress = 0;
   #isDropping = false;
   #saidGoodbye = false;
+  /** Messages may be on their way when this end is suspended. */
+  #hasServed = false;
 
   constructor(peer: Peer, owner: LinkOwner) {
     this.peer = peer;
@@ -151,7 +153,7 @@ export class Link {
   send(message: Outgoing): void {
     const waiting = this.#awaitingCredit;
     if (this.#isFull() || waiting.size >= MAX_AWAITING_CREDIT) {
-      if (message.stamp === undefined) this.#drop(); // a forward is retransmitted by its channel
+      this.#drop();
     } else if (!this.#owner.isClient) {
       this.#append(message);
     } else if (waiting.size === 0 && this.#hasCredit()) {
@@ -285,6 +287,7 @@ export class Link {
     if (status !== undefined && socket.writableLength < MAX_QUEUE_BYTES) {
       socket.write(frameOf(status));
       [this.#sent, this.#ticksSinceSent] = [status, 0];
+      this.#hasServed ||= status.serving;
     }
     if (hasData && socket.writableLength < MAX_UNSENT_BYTES) {
       this.#owner.counters.writes++;
@@ -311,6 +314,7 @@ export class Link {
 
   /** A burst to a peer that is reading is in memory already, and is never cut. */
   #isFull(): boolean {
+    if (this.peer.kind === "sibling") return false; // the node is suspended instead, so that no forward is lost
     return this.#ticksWithoutProgress > STALLED_TICKS && this.queuedBytes >= this.#owner.maxQueueBytes;
   }
 
@@ -341,8 +345,7 @@ export class Link {
       return;
     }
     const isAllowed = this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name);
-    if (this.#sent?.serving !== true || !isAllowed)
-      throw new FrameError("a message before this process could accept it");
+    if (!this.#hasServed || !isAllowed) throw new FrameError("a message before this process could accept it");
     if (frame.kind === "message") {
       if (this.peer.kind === "client" && streams.receivedMessages >= streams.granted)
         throw new FrameError("a message without credit");

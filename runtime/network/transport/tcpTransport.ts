@@ -142,6 +142,7 @@ export class TcpTransport implements Transport {
   readonly #ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
   #recheck: NodeJS.Timeout | undefined;
   #phase: "waiting" | "serving" | "draining" | "closed" = "waiting";
+  #isSuspended = false;
 
   constructor(options: TcpTransportOptions) {
     const { deployment, instances, siblings, wake } = options;
@@ -192,7 +193,8 @@ export class TcpTransport implements Transport {
   }
 
   isDisconnected(instance: DeployedInstance): boolean {
-    return this.#linkTo(instance)?.isConnected === false;
+    const link = this.#linkTo(instance);
+    return link?.isConnected === false || link?.status?.report?.isStalled === true;
   }
 
   get neighbours(): readonly Readonly<Neighbour>[] {
@@ -231,6 +233,12 @@ export class TcpTransport implements Transport {
   /** Begins to accept messages. */
   serve(): void {
     if (this.#phase === "waiting") this.#phase = "serving";
+    this.announce();
+  }
+
+  /** Tells the peers to keep their messages, or to send them again. */
+  suspend(isSuspended: boolean): void {
+    this.#isSuspended = isSuspended;
     this.announce();
   }
 
@@ -364,7 +372,8 @@ export class TcpTransport implements Transport {
     }
     const { received, handled } = streams;
     const report = peer.kind === "sibling" ? this.#options.siblings?.report() : undefined;
-    link.flush({ kind: "status", received, handled, serving: this.#phase !== "waiting", credit, pressure, report });
+    const serving = this.#phase !== "waiting" && !this.#isSuspended;
+    link.flush({ kind: "status", received, handled, serving, credit, pressure, report });
   }
 
   #tick(): void {

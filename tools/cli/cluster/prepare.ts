@@ -111,7 +111,7 @@ function describeRestart(process: string, nodes: readonly RestartGroup[]): strin
   ) as RestartGroup;
   if (processes.length > 1 && volatile.includes(process)) return `all of ${node} restarts`;
   return processes.length > 1 && stopsTogether
-    ? `restarts alone; ${node} stops if that takes over 3 s`
+    ? `restarts alone; ${node} pauses if that takes over 3 s`
     : "restarts alone";
 }
 

@@ -18,7 +18,7 @@ interface Model {
   readonly node: NodeShape;
   /** Begins in the state that the first start reaches, which leaves the search's budget to the faults. */
   readonly isAgreed?: boolean;
-  /** The process that may suspect a sibling, at any moment and without cause. */
+  /** The process that may lose its connections and regain them, at any moment. */
   readonly suspects?: string;
   readonly step?: typeof advance;
 }
@@ -69,8 +69,8 @@ class Sibling {
     const [known = 0, before, { incarnation }] = [this.links[index], JSON.stringify(this.report), this];
     if (m.from < known) return;
     this.links[index] = m.from;
-    if (m.from > known) this.apply({ kind: "report", from: from.id, report: null });
-    if (m.to === incarnation) this.apply({ kind: "report", from: from.id, report: m.report });
+    if (m.from > known) this.apply({ from: from.id, report: null });
+    if (m.to === incarnation) this.apply({ from: from.id, report: m.report });
     if (this.incarnation !== incarnation) return;
     const isChanged = JSON.stringify(this.report) !== before;
     for (const sibling of this.siblings.others) {
@@ -80,7 +80,10 @@ class Sibling {
   }
 
   @Every(3000) suspect(): void {
-    if (model.suspects === this.self.id) this.apply({ kind: "silence" });
+    if (model.suspects !== this.self.id) return;
+    const { node, reports } = copy(this.state as Agreement);
+    for (const from of node.processes) this.apply({ from, report: null });
+    for (const [index, from] of node.processes.entries()) this.apply({ from, report: reports[index] ?? null });
   }
 
   get report(): Report {
@@ -215,9 +218,8 @@ describe("the restart agreement", () => {
     expect(check({ node: shape("ab", "ab", false), step }, { faults: { crashes: 1 } }).verdict).toBe("violated");
   });
 
-  it("lets the other partitions of a single node continue during a silence, but not those of a replicated node", () => {
-    const running = (node: NodeShape): Agreement => ({ ...beginAgreement(node, "a", 1, false), isRunning: true });
-    expect(advance(running(shape("ab", "ab", false)), { kind: "silence" })).toMatchObject({ isRunning: true });
-    expect(advance(running(shape("ab", "", true)), { kind: "silence" })).toBe("restart");
+  it.each([false, true])("keeps a process in its view when a connection closes (stopsTogether: %s)", (together) => {
+    const running = { ...beginAgreement(shape("ab", "ab", together), "a", 1, false), isRunning: true };
+    expect(advance(running, { from: "b", report: null })).toEqual(running);
   });
 });

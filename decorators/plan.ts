@@ -112,6 +112,13 @@ export interface ComponentStep<R = object> {
    * @defaultValue The compiler must prove the partitioning.
    */
   readonly checked?: "at run time";
+  /**
+   * Lets each partition restart while the others keep their state and serve. This changes what clients can observe: a
+   * crash may lose the volatile state of only some keys. The partitions must share nothing.
+   *
+   * @defaultValue A crash that loses volatile state restarts the whole node.
+   */
+  readonly restart?: "alone";
 }
 
 /** The components of one role. */

@@ -1,4 +1,5 @@
 /** Describes the components that a plan produces, and their proofs, as plain JSON. */
+import { list } from "../analysis/quote.ts";
 import {
   rotates,
   runEverywhere,
@@ -10,7 +11,12 @@ import {
 import { printKeySegment } from "../model/printKeySegment.ts";
 import { printLoan } from "../model/printLoan.ts";
 
-export type PlannedRole = { readonly role: string; readonly components: readonly PlannedComponent[] };
+export type PlannedRole = {
+  readonly role: string;
+  readonly components: readonly PlannedComponent[];
+  /** A sentence that says which instances restart together. */
+  readonly restarts: string;
+};
 
 export type PlannedComponent = {
   readonly name: string;
@@ -33,7 +39,22 @@ export type PlannedComponent = {
 export function describePlan(rewrite: Rewrite): readonly PlannedRole[] {
   return rewrite.roles
     .filter(({ components }) => components.some(isPlanned))
-    .map(({ role, components }) => ({ role, components: components.map(describeComponent) }));
+    .map(({ role, components }) => ({
+      role,
+      components: components.map(describeComponent),
+      restarts: describeRestarts(role, components),
+    }));
+}
+
+function describeRestarts(role: string, components: readonly Component[]): string {
+  if (components.some(({ restartsAlone }) => restartsAlone))
+    return `Each partition of ${role} restarts alone: a crash loses the volatile state of its keys only.`;
+  const parts = components.flatMap(({ name, partitioning }) => [
+    partitioning === undefined ? name : `all partitions of ${name}`,
+    ...(partitioning?.replication === undefined ? [] : [partitioning.replication.coordinator]),
+  ]);
+  const option = parts.length === 1 ? ' If they share nothing, `restart: "alone"` separates them.' : "";
+  return `When a crash loses volatile state of ${role}, ${list(parts)} restart together.${option}`;
 }
 
 function isPlanned({ name, partitioning }: Component): boolean {

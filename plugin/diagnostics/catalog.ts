@@ -907,6 +907,13 @@ const entries = {
     label: "any of these messages may need all partitions",
     help: 'if the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
   },
+  RVN385: {
+    name: "cannot-restart-alone",
+    severity: "error",
+    group: "partitioning",
+    label: "the partitions share this",
+    help: 'remove `restart: "alone"`, so that the node restarts as a whole.',
+  },
   RVN390: {
     name: "clock-readings-meet",
     severity: "hint",

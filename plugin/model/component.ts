@@ -263,6 +263,8 @@ export interface Component {
    * their calls of `functions`. An empty key takes its partitions in turn.
    */
   readonly ahead?: { readonly functions: readonly string[]; readonly handlers: readonly string[] };
+  /** The plan allows a crash to lose the volatile state of only one partition. */
+  readonly restartsAlone?: true;
   readonly proofs: readonly Proof[];
   /** The plan declares that the protocol tolerates reordering. */
   readonly isUnordered?: true;

@@ -41,6 +41,8 @@ export interface RequestedComponent {
   readonly order?: Span | undefined;
   /** Set by `checked: "at run time"`. */
   readonly isChecked?: true | undefined;
+  /** The place of `restart: "alone"`. */
+  readonly restart?: Span | undefined;
 }
 
 export interface RequestedPlan {

@@ -128,6 +128,7 @@ function applyPlan(
     return {
       ...component,
       ...(Object.keys(parks).length === 0 ? {} : { parks }),
+      ...(draft.request?.restart && { restartsAlone: true }),
       proofs: [...proofs, ...partitioned.proofs],
       ...(plan.isUnordered && { isUnordered: true }),
     };

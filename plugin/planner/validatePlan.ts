@@ -32,6 +32,12 @@ export function validateComponent(
     const message = `\`${name}\` has a key but no number of partitions`;
     diagnostics.push(createDiagnostic("RVN455", message, by.span, { label: "this key has no effect without `into`" }));
   }
+  if (component.restart !== undefined && (into === undefined || component.ahead !== undefined)) {
+    const details = { label: "this has no effect", help: "remove `restart`, or move it to a partitioned component." };
+    diagnostics.push(
+      createDiagnostic("RVN450", `\`${name}\` has no partitions with state`, component.restart, details),
+    );
+  }
   for (const { text, span } of component.borrows || []) {
     if (handlersNamed(role, text).length > 0) continue;
     const details = { label: "this names an unknown handler", help: `remove \`"${text}"\` from \`borrows\`.` };

@@ -28,8 +28,9 @@ export class Activations {
   }
 
   /** Creates an activation without adding it to the run. */
-  create(id: number, { node }: DeployedInstance, handler: string, cause: Cause): Activation {
-    const incarnation = this.#incarnations.incarnationOf(node);
+  create(id: number, instance: DeployedInstance, handler: string, cause: Cause): Activation {
+    const { node } = instance;
+    const incarnation = this.#incarnations.incarnationOf(this.#incarnations.shards.get(instance) ?? node);
     const ran = { fragments: [], undone: [], redone: [] };
     return { id, node, incarnation, handler, cause, ...ran, lostForwards: 0, isInterrupted: false, missed: [] };
   }
@@ -39,7 +40,7 @@ export class Activations {
     const { node, role } = instance;
     const name = `${String(node.number)} ${String(this.#incarnations.incarnationOf(node))} ${handler}`;
     const known = this.#starting.get(name);
-    if (known !== undefined) return known;
+    if (known !== undefined && !this.#incarnations.shards.has(instance)) return known;
     const kind =
       this.#deployment.roles.get(role)?.timers.get(handler)?.trigger.kind === "recover" ? "recover" : "start";
     const activation = this.begin(this.nextId(), instance, handler, { kind });
@@ -50,12 +51,15 @@ export class Activations {
   /** Applies the effects of crashes to the activations of a finished run, and returns them. */
   settle(): readonly Activation[] {
     for (const activation of this.#all) {
+      const [first] = activation.fragments;
+      const shard = first && this.#incarnations.shards.get(first.instance);
       const route = this.#deployment.roles.get(activation.node.role)?.handlers.get(activation.handler);
       settle(activation, route?.replicated?.repeats !== false);
       const { fragments, undone } = activation;
       if (fragments.length > 0 && undone.some(({ instance }) => this.#incarnations.isFullyLogged(instance)))
         activation.isInterrupted = true;
-      if (this.#wasInterrupted(activation)) activation.lostForwards++;
+      if (shard !== undefined) activation.node = shard;
+      else if (this.#wasInterrupted(activation)) activation.lostForwards++;
     }
     return this.#all;
   }

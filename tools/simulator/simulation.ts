@@ -194,6 +194,7 @@ class Simulation {
       stopped: this.#deployment.instances.filter((instance) => this.#cluster.isStopped(instance)),
       external: this.#external.history,
       restarts: this.#injector?.restarts ?? [],
+      shards: this.#incarnations.shards,
       operations: this.#external.operations,
       faults: this.#injector?.counts ?? NO_FAULTS,
       forwards: once + repeatable + ordered + acknowledged,
@@ -216,7 +217,8 @@ class Simulation {
     const gathered = new Map<DeployedNode, readonly T[]>();
     for (const instance of this.#deployment.instances) {
       const found = itemsOf(instance);
-      if (found.length > 0) gathered.set(instance.node, [...(gathered.get(instance.node) ?? []), ...found]);
+      const node = this.#incarnations.shards.get(instance) ?? instance.node;
+      if (found.length > 0) gathered.set(node, [...(gathered.get(node) ?? []), ...found]);
     }
     return gathered;
   }

@@ -183,6 +183,7 @@ function printComponent(
     ...(fields.length > 0 && (role.observesRestart ?? partitioning?.isChecked) !== undefined
       ? ["observesRestart: true"]
       : []),
+    ...(component.restartsAlone ? ['restart: "alone"'] : []),
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
     ...printReplication(role, partitioning?.replication),

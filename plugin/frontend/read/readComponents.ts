@@ -3,6 +3,7 @@ import { Node, type CallExpression, type Expression } from "ts-morph";
 import { names } from "../../analysis/quote.ts";
 import { nearestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
+import type { Span } from "../../model/span.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
 import type { OpenProject } from "../project/project.ts";
 import { readBy } from "./readKeys.ts";
@@ -16,7 +17,7 @@ const EMPTY_PLAN = {
   help: "add a component, or remove the plan.",
 };
 
-const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "checked"];
+const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "checked", "restart"];
 
 /** A component's name becomes part of a file name and of a class name. */
 const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
@@ -58,6 +59,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
   let into: RequestedComponent["into"];
   let borrows: RequestedComponent["borrows"];
   let order: RequestedComponent["order"];
+  let restart: RequestedComponent["restart"];
   let hold: RequestedComponent["hold"];
   const properties = propertiesOf(value, `component \`${name}\``, report) ?? [];
   for (const property of properties) {
@@ -72,7 +74,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
         by = readBy(property.value, open, report);
         break;
       case "checked":
-        isChecked = readChecked(property.value, report);
+        isChecked = readChoice(property, "at run time", root, report) && true;
         break;
       case "into":
         into = readInto(property.value, root, report);
@@ -81,7 +83,10 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
         borrows = readBorrows(property.value, root, report);
         break;
       case "order":
-        order = readOrder(property.value, root, report);
+        order = readChoice(property, "any", root, report);
+        break;
+      case "restart":
+        restart = readChoice(property, "alone", root, report);
         break;
       case "hold":
         hold = readHold(property.value, root, report);
@@ -99,7 +104,8 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
     }
   }
   const span = spanOf(withoutAssertions(value), root);
-  return { name, nameSpan: spanOf(nameNode, root), span, moves, ahead, by, hold, into, borrows, order, isChecked };
+  const nameSpan = spanOf(nameNode, root);
+  return { name, nameSpan, span, moves, ahead, by, hold, into, borrows, order, isChecked, restart };
 }
 
 function readMoves(value: Expression, component: string, root: string, report: Report): readonly RequestedMove[] {
@@ -138,12 +144,13 @@ function readMoves(value: Expression, component: string, root: string, report: R
   });
 }
 
-function readChecked(value: Expression, report: Report): true | undefined {
+/** Reads an option that has one possible value, and returns its place. */
+function readChoice({ name, value }: NamedValue, only: string, root: string, report: Report): Span | undefined {
   const literal = literalOf(value);
-  if (literal.kind === "literal" && literal.value === "at run time") return true;
-  report("RVN410", '`checked` must be `"at run time"`', value, {
+  if (literal.kind === "literal" && literal.value === only) return spanOf(value, root);
+  report("RVN410", `\`${name}\` must be \`"${only}"\``, value, {
     label: "not a valid value",
-    help: 'write `checked: "at run time"`, or remove `checked`.',
+    help: `write \`${name}: "${only}"\`, or remove \`${name}\`.`,
   });
   return undefined;
 }
@@ -204,16 +211,6 @@ function readBorrows(value: Expression, root: string, report: Report): Requested
   report("RVN410", "`borrows` must be a list of handlers, or `false`", value, {
     label: "expected string literals in an array",
     help: 'write a list such as `["transfer"]`.',
-  });
-  return undefined;
-}
-
-function readOrder(value: Expression, root: string, report: Report): RequestedComponent["order"] {
-  const literal = literalOf(value);
-  if (literal.kind === "literal" && literal.value === "any") return spanOf(value, root);
-  report("RVN410", '`order` must be `"any"`', value, {
-    label: "unknown order",
-    help: 'write `order: "any"`, or remove `order`.',
   });
   return undefined;
 }

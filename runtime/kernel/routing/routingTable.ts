@@ -178,6 +178,8 @@ export interface ComponentRoute {
   readonly durable?: readonly string[];
   /** Marks a component whose code can tell a restored object from the stored one. Its crash restarts the whole node. */
   readonly observesRestart?: true;
+  /** Weakens the specification: the original may crash for the keys of one partition only. */
+  readonly restart?: "alone";
   /**
    * Marks a component that has start or recovery handlers but no durable fields, in a node that has durable state. It
    * must record that it has started in order to choose between those handlers.

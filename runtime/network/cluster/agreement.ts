@@ -18,6 +18,8 @@ export interface NodeShape {
   readonly volatile: readonly string[];
   /** True if the whole node is suspended while one of its processes is silent, so that another can take over. */
   readonly stopsTogether: boolean;
+  /** True if the plan lets each process lose its state separately. None then counts as volatile. */
+  readonly restartsAlone?: boolean;
 }
 
 /** The faults that a running process observes. They suspend processes, and never end a view. */
@@ -64,7 +66,7 @@ export interface AgreementEvent {
 export function beginAgreement(node: NodeShape, self: string, incarnation: number, hasPast: boolean): Agreement {
   const view = node.volatile.map((name) => (name === self ? incarnation : 0));
   // Any other process may restart within a view, and would then give another answer.
-  const recovers = hasPast && node.volatile.includes(self);
+  const recovers = hasPast && (node.restartsAlone === true || node.volatile.includes(self));
   return runIfAgreed({ node, self, view, reports: node.processes.map(() => null), isRunning: false, recovers });
 }
 
@@ -108,10 +110,14 @@ function runIfAgreed(state: Agreement): Agreement {
   if (isRunning) return state;
   const siblings = siblingsOf(state);
   // A volatile sibling that runs in this view proves that all have reported it, and that no later view is in use.
+  // Where all restart alone, any running sibling proves that this process has the build and arguments of all that run.
+  const { restartsAlone = false, volatile } = node;
   const isProven = siblings.some(
-    ({ name, report }) => node.volatile.includes(name) && report?.phase === "running" && agrees(state, report),
+    ({ name, report }) =>
+      (restartsAlone || volatile.includes(name)) && report?.phase === "running" && agrees(state, report),
   );
-  const mayRunAlone = !node.stopsTogether && (node.volatile.length === 0 || isProven);
+  const isStateless = volatile.length === 0 && !restartsAlone;
+  const mayRunAlone = !node.stopsTogether && (isStateless || isProven);
   const agreeing = siblings.filter(({ report }) => agrees(state, report));
   if (!mayRunAlone && agreeing.length < siblings.length) return state;
   const recovers = state.recovers || agreeing.some(({ report }) => report?.recovers === true);

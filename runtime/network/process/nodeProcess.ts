@@ -50,7 +50,7 @@ export interface NodeProcessOptions
   readonly address: Address;
   /** All server processes, including this one. */
   readonly placements: readonly Placement[];
-  /** See {@link NodeShape.stopsTogether}. @defaultValue true for a role with several nodes */
+  /** See {@link NodeShape.stopsTogether}. @defaultValue true for a role with several nodes that restart as a whole */
   readonly stopsTogether?: boolean | undefined;
   /** Called when the process cannot continue, because its storage has failed or its hosts cannot be recovered. */
   readonly onFailure: (error: Error) => void;
@@ -107,17 +107,21 @@ export function probeHost(
 export function nodeShapeOf(
   { deployment, parts, placements }: Pick<NodeProcessOptions, "deployment" | "parts" | "placements">,
   node: DeployedNode,
-  stopsTogether = (deployment.roles.get(node.role)?.nodes.length ?? 0) > 1,
+  stopsTogether?: boolean,
 ): NodeShape {
+  const role = deployment.roles.get(node.role);
+  const isDeclared = role?.components.some(({ route }) => route.restart === "alone") === true;
   const isVolatile = (instance: DeployedInstance): boolean => probeHost({ deployment, parts }, instance).isVolatile;
   const firsts = deployment.instances.filter((instance) => instance.node === node && instance.partition === 0);
   const components = new Set(firsts.filter(isVolatile).map(({ component }) => component));
   const siblings = placements.filter(({ instances }) => instances.some((instance) => instance.node === node));
   const namesOf = (some: readonly Placement[]): readonly string[] => some.map(({ name }) => name).sort();
+  const volatile = siblings.filter(({ instances }) => instances.some(({ component }) => components.has(component)));
   return {
     processes: namesOf(siblings),
-    volatile: namesOf(siblings.filter(({ instances }) => instances.some(({ component }) => components.has(component)))),
-    stopsTogether,
+    volatile: isDeclared ? [] : namesOf(volatile),
+    stopsTogether: stopsTogether ?? (!isDeclared && (role?.nodes.length ?? 0) > 1),
+    ...(isDeclared && volatile.length > 0 && { restartsAlone: true }),
   };
 }
 

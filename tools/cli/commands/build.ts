@@ -5,6 +5,7 @@ import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
   compareEmitted,
   type CompileResult,
+  describePlan,
   type Difference,
   type EmittedFile,
   ForeignFileError,
@@ -13,7 +14,7 @@ import {
   writeEmitted,
   type WriteReport,
 } from "../../../plugin/internal.ts";
-import { count } from "../../../plugin/diagnostics/index.ts";
+import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
@@ -66,10 +67,13 @@ function verifyAndWrite(path: string, compiled: CompileResult, options: BuildOpt
   const outcome = writeOrCompare(path, { ...compiled, diagnostics }, options.check === true, context);
   const isRewritten = compiled.plans.length > 0 && compiled.files.length > 0;
   const { text, result } = describeVerification(verified, context);
+  const isBuilt = isRewritten && diagnostics.every(({ severity }) => severity !== "error");
+  const restarts = isBuilt ? describePlan(compiled.rewrite).map((role) => role.restarts) : [];
+  const parts = [isRewritten ? text : "", restarts.map((line) => wrap(line, "")).join("\n"), outcome.text];
   return {
     ...outcome,
-    text: [isRewritten ? text : "", outcome.text].filter((part) => part !== "").join("\n\n"),
-    result: { ...outcome.result, verification: isRewritten ? result : null },
+    text: parts.filter((part) => part !== "").join("\n\n"),
+    result: { ...outcome.result, verification: isRewritten ? result : null, restarts },
   };
 }
 

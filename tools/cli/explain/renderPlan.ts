@@ -4,10 +4,12 @@ import type { PlannedComponent, PlannedRole } from "../../../plugin/internal.ts"
 
 export function renderPlan(roles: readonly PlannedRole[], colours: Colours): string {
   return roles
-    .map(({ role, components }) =>
-      [`Plan for ${colours.bold(role)}`, ...components.map((component) => renderComponent(component, colours))].join(
-        "\n",
-      ),
+    .map(({ role, components, restarts }) =>
+      [
+        `Plan for ${colours.bold(role)}`,
+        ...components.map((component) => renderComponent(component, colours)),
+        wrap(restarts, "  "),
+      ].join("\n"),
     )
     .join("\n\n");
 }

@@ -123,7 +123,7 @@ export class FaultInjector {
     if (this.#slowDisks.release()) return true;
     if (faults.endPeriod()) network.clearDelays();
     this.#networkFaults.clear();
-    for (const { node } of incarnations.dead) this.#restartNode(node, now);
+    for (const instance of incarnations.dead) this.#repair(instance, now);
     return true;
   }
 
@@ -188,8 +188,19 @@ export class FaultInjector {
   }
 
   #repair(broken: DeployedInstance | NetworkFault, now: number): void {
-    if ("node" in broken) this.#restartNode(broken.node, now);
-    else this.#networkFaults.remove(broken);
+    if (!("node" in broken)) this.#networkFaults.remove(broken);
+    else if (this.#options.incarnations.losesStateAlone(broken)) this.#restartPartition(broken, now);
+    else this.#restartNode(broken.node, now);
+  }
+
+  #restartPartition(partition: DeployedInstance, now: number): void {
+    const { incarnations } = this.#options;
+    if (incarnations.isUp(partition)) return;
+    const node = incarnations.separate(partition);
+    this.restarts.push({ node, partition, ended: incarnations.incarnationOf(node), at: now });
+    incarnations.advance(node);
+    this.#replace(partition);
+    incarnations.noteStart(partition);
   }
 
   /**
@@ -199,7 +210,9 @@ export class FaultInjector {
   #restartNode(node: DeployedNode, now: number): void {
     const { incarnations, onRestart } = this.#options;
     const instances = incarnations.instancesOf(node);
-    const dead = instances.filter((instance) => !incarnations.isUp(instance));
+    const dead = instances.filter(
+      (instance) => !incarnations.isUp(instance) && !incarnations.losesStateAlone(instance),
+    );
     if (dead.length === 0) return;
     if (dead.every((instance) => incarnations.restartsAlone(instance))) {
       this.#replacements += dead.length;
@@ -216,7 +229,7 @@ export class FaultInjector {
 
   #replace(instance: DeployedInstance): void {
     const { cluster, incarnations, faults } = this.#options;
-    const incarnation = incarnations.incarnationOf(instance.node);
+    const incarnation = incarnations.incarnationOf(incarnations.shards.get(instance) ?? instance.node);
     for (let attempts = 0; attempts < MAX_RECOVERY_CRASHES && faults.crashesInRecovery(); attempts++) {
       cluster.beginRestart(instance, incarnation);
       this.#tear(cluster.storageOf(instance));

@@ -7,6 +7,8 @@ export interface Processes {
 }
 
 export class Incarnations {
+  /** See `SimulatedRun.shards`. */
+  readonly shards = new Map<DeployedInstance, DeployedNode>();
   readonly #deployment: Deployment;
   readonly #processes: Processes;
   readonly #dead = new Set<DeployedInstance>();
@@ -44,6 +46,21 @@ export class Incarnations {
    */
   restartsAlone(instance: DeployedInstance): boolean {
     return !this.#restartingNode.has(instance);
+  }
+
+  /** Tests whether the plan lets an instance lose its volatile state while the rest of its node keeps running. */
+  losesStateAlone(instance: DeployedInstance): boolean {
+    const route = this.#deployment.table.roles[instance.role]?.components[instance.component];
+    return route?.restart === "alone" && !this.restartsAlone(instance);
+  }
+
+  /** Returns the node that stands for a partition that has lost its state alone. */
+  separate(instance: DeployedInstance): DeployedNode {
+    const partitions = this.#deployment.instances.filter(
+      (one) => one.role === instance.role && this.losesStateAlone(one),
+    );
+    for (const one of partitions) if (!this.shards.has(one)) this.shards.set(one, { ...one.node });
+    return this.shards.get(instance) ?? instance.node;
   }
 
   instancesOf(node: DeployedNode): readonly DeployedInstance[] {

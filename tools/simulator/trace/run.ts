@@ -56,7 +56,8 @@ export type Cause =
 export interface Activation {
   /** The id of the consumed message. Other activations take their ids from the same sequence. */
   readonly id: number;
-  readonly node: DeployedNode;
+  /** At the end of the run, this becomes the partition's entry in {@link SimulatedRun.shards}, if it has one. */
+  node: DeployedNode;
   /** The node's incarnation when the activation began. */
   readonly incarnation: number;
   readonly handler: string;
@@ -144,6 +145,8 @@ export interface ExternalStep {
 /** A logical node lost its volatile state and recovered from stable storage. */
 export interface Restart {
   readonly node: DeployedNode;
+  /** Present if only this partition has restarted. `node` is then its entry in {@link SimulatedRun.shards}. */
+  readonly partition?: DeployedInstance;
   /** The incarnation that ended. */
   readonly ended: number;
   /** The step in which the node restarted. */
@@ -267,6 +270,11 @@ export interface SimulatedRun {
   readonly external: readonly ExternalStep[];
   /** In real-time order. */
   readonly restarts: readonly Restart[];
+  /**
+   * Once a partition has lost its state alone, each partition of its role counts as a node with its own incarnations.
+   * That node has the address of the whole one.
+   */
+  readonly shards: ReadonlyMap<DeployedInstance, DeployedNode>;
   readonly operations: OperationCounts;
   readonly faults: FaultCounts;
   /** The number of messages between components of one node. */

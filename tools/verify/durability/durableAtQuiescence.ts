@@ -18,6 +18,7 @@ import {
 } from "../../../runtime/index.ts";
 import type { DurableFields, SimulatedRun, StoredByInstance } from "../../simulator/index.ts";
 import { describeInstance } from "../describe.ts";
+import { counterpartOf } from "../partialCrashes.ts";
 import { isReplicatedField, routeOf } from "../replication.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -33,7 +34,7 @@ export function compareDurableAtQuiescence(
   storedBy: (node: DeployedNode) => StoredByOriginal,
 ): Problem | undefined {
   for (const node of original.nodes.filter(({ role }) => original.roles.get(role)?.external !== true)) {
-    const counterpart = run.deployment.nodes.find(({ role, id }) => role === node.role && id === node.id);
+    const counterpart = counterpartOf(run, node);
     const instances = (counterpart && run.durable.get(counterpart)) ?? [];
     const { now, initially } = storedBy(node);
     for (const [field, value] of now) {

@@ -197,6 +197,11 @@ function deploySystems(
 ): Systems {
   const { clients, operations, salt } = configuration;
   const deployed = deploy(system, { clients, partitions, rewritten: rewritten && saltRouting(rewritten, salt) });
+  const components = [...deployed.roles.values()].flatMap((role) => role.components);
+  if (crashes > 0 && components.some(({ route }) => route.restart === "alone"))
+    throw new Error(
+      'The search crashes only whole nodes, so it cannot check `restart: "alone"`. Omit --crashes, or --exact.',
+    );
   const stateSpace = { operations, window: window ?? operations, firings, faults: { crashes } };
   const isKnown = before?.configuration.clients === clients && before.configuration.operations === operations;
   const explored = (): PossibleStates => {

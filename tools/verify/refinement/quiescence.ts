@@ -5,6 +5,7 @@ import { describeActivation } from "../describe.ts";
 import { compareDurableAtQuiescence } from "../durability/durableAtQuiescence.ts";
 import { compareTimers } from "../durability/durableHistory.ts";
 import { printMessage } from "./inFlight.ts";
+import { counterpartOf } from "../partialCrashes.ts";
 import { hasCuts, isSameCallback, type QuiescentOriginal } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
 
@@ -40,7 +41,7 @@ function compareTimersAtQuiescence(
 ): Problem | undefined {
   const internal = original.nodes.filter(({ role }) => original.roles.get(role)?.external !== true);
   for (const node of internal) {
-    const counterpart = run.deployment.nodes.find(({ role, id }) => role === node.role && id === node.id);
+    const counterpart = counterpartOf(run, node);
     const pending = (counterpart && run.pendingTimers.get(counterpart)) ?? [];
     // The original starts the timers of a tail whose forward was lost, under names that the run never drew.
     const hasLostTail =

@@ -36,7 +36,7 @@
  * **A process that restarts alone** has no counterpart in the original. All of its state was durable, so it loses
  * exactly the writes that were not yet stable. The activations that wrote or read them are undone and released nothing,
  * so in the original their inputs were lost. Messages that were logged but not yet sent count as lost by the network.
- * Afterwards the process has the same state as the original.
+ * Afterwards the process has the same state as the original. partialCrashes.ts covers `restart: "alone"`.
  */
 import {
   decodePayload,
@@ -193,7 +193,9 @@ function perform(
       const surviving = observer.onCrash(action.restart, cluster.storageOf(instance).ownersFrom(0));
       if (surviving === undefined) return false;
       cluster.crash(instance, surviving, action.restart.ended + 1);
-      starts.begin(instance, cluster.startHandlers(instance));
+      // A node that stores nothing starts afresh, but only the first of its copies lists the start handlers.
+      const first = instanceOf(original, { role: instance.role, id: instance.id });
+      starts.begin(instance, cluster.startHandlers(cluster.storageOf(instance).length > 0 ? instance : first));
       watch?.after(action, instance);
       return true;
     }
@@ -255,9 +257,11 @@ function orderOf({ cause, handler }: Activation, observer: ReplayObserver): Comm
   }
 }
 
-/** Returns the only instance of a node of the original. */
-function instanceOf(original: Deployment, { role, id }: LogicalAddress): DeployedInstance {
-  const instance = original.roles.get(role)?.instances.get(id)?.[0]?.[0];
+/** Returns the only instance of a node of the original, or the copy that stands for one of its partitions. */
+function instanceOf({ instances }: Deployment, node: LogicalAddress): DeployedInstance {
+  const { role, id } = node;
+  const instance =
+    instances.find((one) => one.node === node) ?? instances.find((one) => one.role === role && one.id === id);
   if (instance === undefined) throw new Error(`The original has no ${role} named ${id}.`);
   return instance;
 }

@@ -16,6 +16,7 @@ import { explainShortestCycle } from "./explainCycle.ts";
 import { findWitness } from "./findWitness.ts";
 import { actionsInOrder, impliedOrder } from "./order/impliedOrder.ts";
 import { findViolatedAssumption } from "./assumptions.ts";
+import { findSharedActivation, withShards } from "../partialCrashes.ts";
 import { replayStrictly, type StrictReplay } from "./replayStrictly.ts";
 import type { Problem } from "../verdict.ts";
 import { findLeakedLostWrite, visibleRun } from "./visibleRun.ts";
@@ -49,7 +50,7 @@ export function verifyRun(
     invariants.filter((one) => "holds" in one),
     run.external.map(({ event }) => event),
   );
-  const verdict = checkRefinement(run, original, invariants, attempts);
+  const verdict = checkRefinement(run, withShards(original, run), invariants, attempts);
   const { problem } = verdict;
   if (problem === undefined) return { ...verdict, problem: blameProtocol(violated) };
   if (problem.kind === "invariant" || violated === undefined) return verdict;
@@ -68,9 +69,14 @@ function checkRefinement(
   invariants: readonly (Invariant | SnapshotInvariant)[],
   attempts: Evidence[],
 ): RunVerdict {
-  const snapshotInvariants = invariants.filter((one) => "always" in one);
+  // No single object holds the state of a node that has crashed for only some keys.
+  const snapshotInvariants = run.shards.size > 0 ? [] : invariants.filter((one) => "always" in one);
   const early =
-    findRuntimeProblem(run) ?? findDuplicateDelivery(run) ?? findViolatedAssumption(run) ?? explainLeakedLostWrite(run);
+    findRuntimeProblem(run) ??
+    findDuplicateDelivery(run) ??
+    findViolatedAssumption(run) ??
+    explainLeakedLostWrite(run) ??
+    findSharedActivation(run);
   if (early !== undefined) return { problem: early, conflictingActivations: 0, neededWitness: false };
   const visible = visibleRun(run);
   const { graph, conflictingActivations } = impliedOrder(visible);

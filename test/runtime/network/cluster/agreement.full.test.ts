@@ -218,6 +218,17 @@ describe("the restart agreement", () => {
     expect(check({ node: shape("ab", "ab", false), step }, { faults: { crashes: 1 } }).verdict).toBe("violated");
   });
 
+  it("lets a process that restarts alone run beside one running sibling, but not by itself", () => {
+    const waiting = beginAgreement({ ...shape("abc", "", false), restartsAlone: true }, "a", 2, true);
+    const hearing = (phase: Report["phase"]) =>
+      advance(waiting, { from: "b", report: { view: [], phase, recovers: false } });
+    expect([waiting, hearing("waiting"), hearing("running")]).toMatchObject([
+      { isRunning: false },
+      { isRunning: false },
+      { isRunning: true, recovers: true },
+    ]);
+  });
+
   it.each([false, true])("keeps a process in its view when a connection closes (stopsTogether: %s)", (together) => {
     const running = { ...beginAgreement(shape("ab", "ab", together), "a", 1, false), isRunning: true };
     expect(advance(running, { from: "b", report: null })).toEqual(running);

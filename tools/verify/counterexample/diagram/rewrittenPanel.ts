@@ -30,9 +30,9 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
   const { run } = options;
   const arrived = arrivedMessages(run);
   const timed: Timed[] = [
-    ...run.restarts.map(({ node, at }): Timed => ({
+    ...run.restarts.map(({ node, partition, at }): Timed => ({
       time: at,
-      panelEvent: crashEvent(firstInstanceOf(run.deployment, node)),
+      panelEvent: crashEvent(partition ?? firstInstanceOf(run.deployment, node)),
     })),
     ...run.external.flatMap((step): Timed[] => {
       const { message, at, event } = step;

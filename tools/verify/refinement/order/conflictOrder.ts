@@ -32,6 +32,8 @@ export function addConflictOrder(
   const isLocalView = (touch: ActivationAccess): boolean =>
     ofBroadcasts.has(touch.access) ||
     touch.access.mayBeLogged === true ||
+    // A partition that has restarted alone recovers only its own keys.
+    (touch.activation.cause.kind === "recover" && run.shards.has(touch.access.instance)) ||
     // The replay finds a promise that two instances should have shared.
     touch.access.cell.field === INITIAL_PROMISES ||
     isAboveRoutingKey(run.deployment, touch.access) ||

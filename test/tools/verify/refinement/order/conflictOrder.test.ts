@@ -107,6 +107,7 @@ function buildGraph(list: readonly Sketch[]): Scene {
     parked: [],
     external: [],
     restarts: [],
+    shards: new Map(),
     operations: { issued: 0, completed: 0 },
     faults: NO_FAULTS,
     forwards: 0,

@@ -3,10 +3,8 @@ import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { uniformInt } from "pure-rand/distribution/uniformInt";
-import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
 import { connect } from "riven/runtime";
-import { nodeOfProcess, requireProcess } from "../../runtime/network/cluster/clusterFile.ts";
+import { nodeOfProcess, requireProcess, type ClusterProcess } from "../../runtime/network/cluster/clusterFile.ts";
 import { readJournal } from "../../runtime/durable/durability/readJournal.ts";
 import { initCluster, queryCluster, type ProcessStatus } from "../../runtime/network/process/operator.ts";
 import { historyInvariants } from "../../runtime/kernel/system/invariants.ts";
@@ -14,32 +12,15 @@ import type { LogRecord } from "../../samples/twopc/protocol.ts";
 import { createBundle } from "../../tools/deploy/bundle.ts";
 import { issueCertificates } from "../../tools/deploy/issueCertificates.ts";
 import { planCluster } from "../../tools/deploy/planCluster.ts";
+import { CRASHES, drawSchedule, type Fault, type Injection, type Round, type ScheduleOptions } from "./schedule.ts";
 import { hostOf, Testbed } from "./testbed.ts";
 import { runWorker, Session, WORKLOADS, type SampleName, type Workload } from "./workloads.ts";
 
-export const FAULTS = [
-  "kill",
-  "terminate",
-  "stop",
-  "isolate",
-  "deafen",
-  "mute",
-  "cut",
-  "reset",
-  "full disk",
-  "lost disk",
-  "upgrade",
-] as const;
-export type Fault = (typeof FAULTS)[number];
-
-export interface CampaignOptions {
+export interface CampaignOptions extends ScheduleOptions {
   readonly sample: SampleName;
-  readonly seed: number;
-  readonly faults: number;
+  readonly version: "original" | "rewritten";
   /** An empty directory. */
   readonly root: string;
-  /** Restricts the faults and their victims, to reach a planted bug quickly. */
-  readonly only?: { readonly fault: Fault; readonly victims: RegExp };
   /** Changes the text of the bundle. */
   readonly plant?: (bundle: string) => string;
   readonly report: (line: string) => void;
@@ -60,9 +41,14 @@ const LAYOUTS = {
   twopc: { partitions: 2, processes: 3 },
   "lock-server": { partitions: 2, processes: 3 },
   ledger: { partitions: 2, processes: 3 },
+  leases: { partitions: 2, processes: 3 },
 };
 /** The nodes without any one of which the sample must make progress. */
-const DISPENSABLE = { paxos: /./, twopc: /^$/, "lock-server": /^Directory\//, ledger: /^$/ };
+const DISPENSABLE = { paxos: /./, twopc: /^$/, "lock-server": /^Directory\//, ledger: /^$/, leases: /^$/ };
+/** The samples that answer every call unless a process crashes. In the others, a failover or a timeout may discard one. */
+const LOSSLESS: readonly SampleName[] = ["twopc", "ledger", "leases"];
+/** A clock only jumps ahead, because one that goes back would break the invariants of the original too. */
+const SKEW_MILLISECONDS = 5000;
 const PATIENCE_SECONDS = 30;
 const WORKERS = 3;
 
@@ -70,7 +56,9 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   const { sample, root } = options;
   const workload: Workload = WORKLOADS[sample];
   const { program, folder = join("samples", sample) } = workload;
-  const planned = planCluster(program, { target: "local", ...LAYOUTS[sample] });
+  const rewritten = planCluster(program, { target: "local", ...LAYOUTS[sample] });
+  const original = { system: { ...program.system, schema: program.rewritten?.schema } };
+  const planned = options.version === "rewritten" ? rewritten : planCluster(original, { target: "local" });
   const file = {
     ...planned,
     processes: planned.processes.map((one, index) => ({ ...one, address: `${hostOf(index)}:7400` })),
@@ -90,7 +78,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
   await testbed.create();
   const campaign = new Campaign(options, testbed);
   try {
-    return await campaign.run(workload);
+    return await campaign.run(workload, drawSchedule(rewritten, options));
   } finally {
     await campaign.close();
     await testbed.destroy();
@@ -102,7 +90,6 @@ class Campaign {
   readonly #testbed: Testbed;
   readonly #session = new Session();
   readonly #operator;
-  readonly #generator;
   readonly #closers: (() => Promise<void>)[] = [];
   readonly #injected = new Map<Fault, number>();
   readonly #upgraded = new Set<string>();
@@ -112,11 +99,10 @@ class Campaign {
     this.#options = options;
     this.#testbed = testbed;
     this.#operator = { cluster: testbed.file, tls: join(options.root, "certs/operator") };
-    this.#generator = xoroshiro128plus(100 * options.seed + options.sample.length);
   }
 
-  async run(workload: Workload): Promise<CampaignResult> {
-    const [testbed, session, { root, faults }] = [this.#testbed, this.#session, this.#options];
+  async run(workload: Workload, rounds: readonly Round[]): Promise<CampaignResult> {
+    const [testbed, session, { root }] = [this.#testbed, this.#session, this.#options];
     for (const name of testbed.names) testbed.start(name);
     await this.#eventually("the processes listen", () => initCluster(this.#operator).then(Boolean, () => false));
     await this.#recovered();
@@ -133,7 +119,7 @@ class Campaign {
       workers.push(runWorker(workload, client, session));
     }
     await this.#progress("at the start");
-    for (let n = 1; n <= faults; n++) await this.#round(n);
+    for (const [index, round] of rounds.entries()) await this.#round(index + 1, round);
     session.isOver = true;
     let isDone = false;
     void Promise.all(workers).then(() => (isDone = true));
@@ -147,8 +133,10 @@ class Campaign {
     await Promise.all(this.#closers.map((close) => close()));
   }
 
-  #pick<T>(choices: readonly T[]): T {
-    return choices[uniformInt(this.#generator, 0, choices.length - 1)] as T;
+  /** Returns the process that stands for one of the rewritten system. */
+  #nameOf(process: ClusterProcess): string {
+    if (this.#options.version === "rewritten") return process.name;
+    return this.#testbed.names.find((name) => this.#nodeOf(name) === nodeOfProcess(process)) as string;
   }
 
   #nodeOf(name: string): string {
@@ -156,36 +144,35 @@ class Campaign {
   }
 
   /** Injects one fault, or two at once, and heals them. */
-  async #round(number: number): Promise<void> {
-    const { only, sample, report } = this.#options;
-    const { names } = this.#testbed;
-    const fault = only?.fault ?? this.#pick(FAULTS);
-    const victim = this.#pick(names.filter((name) => only?.victims.test(name) ?? true));
-    const other = this.#pick(names.filter((name) => this.#nodeOf(name) !== this.#nodeOf(victim)));
-    const isSingle = only !== undefined || fault === "reset" || this.#pick([true, true, true, false]);
-    const second = isSingle ? undefined : this.#pick(["kill", "stop", "isolate"] as const);
-    // The longest outlasts the three seconds after which connections close and siblings stop.
-    const milliseconds = only === undefined ? this.#pick([0, 200, 1200, 3600]) : 3600;
-    const what = `${fault} ${victim}${second === undefined ? "" : ` and ${second} ${other}`} for ${String(milliseconds)} ms`;
+  async #round(number: number, { injections, milliseconds }: Round): Promise<void> {
+    const { sample, report } = this.#options;
+    const [{ fault, victim }, second] = injections;
+    const faults = injections.map((one) => `${one.fault} ${this.#nameOf(one.victim)}`);
+    const what = `${faults.join(" and ")} for ${String(milliseconds)} ms`;
     report(`${String(number)}: ${what}`);
-    if (fault === "reset") await this.#bePatient();
-    const heals = [
-      await this.#inject(fault, victim),
-      ...(second === undefined ? [] : [await this.#inject(second, other)]),
-    ];
-    await elapse(fault === "reset" ? 0 : milliseconds);
-    if (isSingle && milliseconds > 1000 && DISPENSABLE[sample].test(this.#nodeOf(victim))) {
+    const crashed = injections.filter((one) => CRASHES.some((crash) => crash === one.fault));
+    const isLossless = fault === "reset" || (crashed.length === 0 && LOSSLESS.includes(sample));
+    if (isLossless) await this.#bePatient();
+    for (const one of crashed) this.#session.recoveredAt.set(nodeOfProcess(one.victim), Infinity);
+    const heals = [];
+    for (const injection of injections) heals.push(await this.#inject(injection));
+    await elapse(milliseconds);
+    if (second === undefined && milliseconds > 1000 && DISPENSABLE[sample].test(nodeOfProcess(victim))) {
       await this.#progress(`during ${what}`);
       this.#survived++;
     }
     for (const heal of heals) await heal();
     await this.#recovered();
+    for (const one of crashed) this.#session.recoveredAt.set(nodeOfProcess(one.victim), performance.now());
     await this.#progress(`after ${what}`);
-    if (fault === "reset") await this.#requireNoLoss(what);
+    const { broken } = this.#session;
+    if (broken !== undefined) throw new Violation(`After ${what}, this did not hold: ${broken}.`);
+    if (isLossless) await this.#requireNoLoss(what);
   }
 
   /** Returns the function that heals the fault. */
-  async #inject(fault: Fault, name: string): Promise<() => unknown> {
+  async #inject({ fault, victim, peer }: Injection): Promise<() => unknown> {
+    const name = this.#nameOf(victim);
     const testbed = this.#testbed;
     const siblings = testbed.names.filter((one) => this.#nodeOf(one) === this.#nodeOf(name));
     const terminate = async (one: string): Promise<void> => {
@@ -212,11 +199,16 @@ class Campaign {
           fault === "isolate" ? ["input", "output"] : [fault === "deafen" ? "input" : "output"],
         );
         return () => testbed.unblock(name);
-      case "cut": {
-        const others = (siblings.length > 1 ? siblings : testbed.names).filter((one) => one !== name);
-        await testbed.block(name, ["input", "output"], [this.#pick(others)]);
+      case "cut":
+        // The original has no link between siblings, so blocking its own address does nothing.
+        await testbed.block(name, ["input", "output"], [this.#nameOf(peer)]);
         return () => testbed.unblock(name);
-      }
+      case "stalled disk":
+        testbed.machineOf(name).stallDisk(true);
+        return () => testbed.machineOf(name).stallDisk(false);
+      case "skewed clock":
+        testbed.machineOf(name).advanceClock(SKEW_MILLISECONDS);
+        return () => undefined;
       case "reset":
         // Packets are dropped first, so that the connections hold undelivered data.
         await testbed.block(name, ["input"]);
@@ -257,7 +249,7 @@ class Campaign {
   /** Makes the workers wait for every answer without sending again, so that a lost message shows. */
   async #bePatient(): Promise<void> {
     await elapse(1000); // the clients reconnect after an earlier fault
-    await this.#progress("before a reset");
+    await this.#progress("before a fault");
     this.#session.isPatient = true;
     await elapse(100);
   }
@@ -314,6 +306,7 @@ class Campaign {
     if (broken !== undefined) throw new Violation(`This did not hold: ${broken}.`);
     await Promise.all(this.#testbed.names.map((name) => this.#testbed.end(name, "SIGKILL")));
     if (this.#options.sample !== "twopc") return;
+    const component = this.#options.version === "rewritten" ? "acker" : "main";
     const decided = history.filter(({ kind, message }) => kind === "received" && message === "decided");
     const commits = decided
       .map(({ payload }) => payload as { id: string; committed: boolean })
@@ -321,7 +314,7 @@ class Campaign {
     for (const id of this.#testbed.file.roles["Participant"]?.nodes ?? []) {
       const records = this.#testbed.file.processes.flatMap(({ name }) =>
         [0, 1].flatMap((partition) =>
-          readJournal(this.#testbed.dataOf(name), { role: "Participant", id, component: "acker", partition }, "log"),
+          readJournal(this.#testbed.dataOf(name), { role: "Participant", id, component, partition }, "log"),
         ),
       ) as LogRecord[];
       const logged = (state: string): ReadonlySet<string> =>

@@ -1,7 +1,7 @@
 /**
- * `npm run test:faults`: runs the samples as real processes in network namespaces, injects faults, and then checks that
- * the same tests catch planted bugs. It needs root, iproute2 and nftables, and leaves nothing behind but the logs of a
- * failed run.
+ * `npm run test:faults`: runs the original and the rewrite of each sample as real processes in network namespaces, under
+ * the same faults, and then checks that the same tests catch planted bugs. It needs root, iproute2 and nftables, and
+ * leaves nothing behind but the logs of a failed run.
  */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -11,9 +11,15 @@ import { parseArgs } from "node:util";
 import { runCampaign, Violation, type CampaignOptions } from "./campaign.ts";
 import { WORKLOADS, type SampleName } from "./workloads.ts";
 
-const USAGE = `Usage: npm run test:faults -- [paxos] [twopc] [lock-server] [ledger] [planted] [--rounds <n>] [--seed <n>] [--verbose]
+const USAGE = `Usage: npm run test:faults -- [paxos] [twopc] [lock-server] [ledger] [leases] [planted]
+         [--bug <part of a name>] [--rounds <n>] [--seed <n>] [--verbose]
 
-Without names, runs everything. Each round injects one or two faults; the default is 90 rounds for each sample.`;
+Without names, runs everything. Each round injects one or two faults; the default is 90 rounds for each sample.
+The original and the rewritten system suffer the same faults, and must keep the same invariants.
+
+Examples:
+  npm run test:faults -- leases --rounds 13
+  npm run test:faults -- planted --bug "silence discards"`;
 
 /** Replaces text that must occur in the bundle. */
 const replacing = (pattern: RegExp, replacement: string) => (bundle: string) => {
@@ -25,11 +31,28 @@ const PLANTED: Record<
   string,
   Pick<CampaignOptions, "sample" | "faults" | "only" | "plant"> & { readonly symptom: RegExp }
 > = {
-  "no step 3 after silence": {
+  "silence discards state": {
+    sample: "leases",
+    faults: 1,
+    only: { fault: "stop", victims: /east/ },
+    plant: replacing(
+      /const \{ suspension \} = silence;/,
+      "$& if (silence.trouble.misses) return this.#restart(current);",
+    ),
+    symptom: /only a crash frees a lease early.*The original keeps/,
+  },
+  "each process reads its own clock": {
+    sample: "leases",
+    faults: 1,
+    only: { fault: "skewed clock", victims: /^stopwatch-coordinator/ },
+    plant: replacing(/this\.#advanceTo\(reading\d*\.time\);/, ""),
+    symptom: /a node measures no negative time.*The original keeps/,
+  },
+  "silence suspends nothing": {
     sample: "paxos",
     faults: 6,
     only: { fault: "stop", victims: /^proposer-\d-collector/ },
-    plant: replacing(/isRunning && node\.stopsTogether \? "restart" : state/, "state"),
+    plant: replacing(/this\.#stopsTogether \|\| isBacklogged/, "false"),
     symptom: /operations complete during stop/,
   },
   "no resumption": {
@@ -68,6 +91,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     rounds: { type: "string", default: "90" },
+    bug: { type: "string", default: "" },
     seed: { type: "string", default: "1" },
     verbose: { type: "boolean", default: false },
     help: { type: "boolean", default: false },
@@ -95,7 +119,7 @@ async function attempt(
     const counts = [...injected].sort().map(([fault, count]) => `${String(count)} ${fault}`);
     const total = [...injected.values()].reduce((sum, count) => sum + count, 0);
     console.log(
-      `${options.sample}: ${String(total)} faults (${counts.join(", ")}), ${String(operations)} operations, progress during ${String(survived)} faults`,
+      `${options.sample}, ${options.version}: ${String(total)} faults (${counts.join(", ")}), ${String(operations)} operations, progress during ${String(survived)} faults`,
     );
     rmSync(root, { recursive: true });
     return undefined;
@@ -107,22 +131,33 @@ async function attempt(
   }
 }
 
+/** Runs both systems, and describes the first violation. One of the original fails too: it would hide the rewrite's. */
+async function compare(
+  options: Omit<CampaignOptions, "root" | "seed" | "report" | "version">,
+  keepsLogs: boolean,
+): Promise<string | undefined> {
+  const original = await attempt({ ...options, version: "original" }, keepsLogs);
+  const rewritten = await attempt({ ...options, version: "rewritten" }, keepsLogs);
+  if (original === undefined) return rewritten && `${rewritten.message} The original keeps this under the same faults.`;
+  return `${rewritten?.message ?? "The rewrite passes."} The original fails: ${original.message}`;
+}
+
 async function runInsideNamespaces(): Promise<boolean> {
   spawnSync("sh", ["-ec", "mount -t tmpfs tmpfs /run; ip link set lo up"], { stdio: "inherit" });
   const results: boolean[] = [];
   for (const sample of selected.filter((name): name is SampleName => name !== "planted")) {
-    const violation = await attempt({ sample, faults: Number(values.rounds) }, true);
-    console.log(
-      violation === undefined ? `PASS ${sample}` : `FAIL ${sample}, seed ${values.seed}: ${violation.message}`,
-    );
+    const violation = await compare({ sample, faults: Number(values.rounds) }, true);
+    console.log(violation === undefined ? `PASS ${sample}` : `FAIL ${sample}, seed ${values.seed}: ${violation}`);
     results.push(violation === undefined);
   }
   for (const [name, bug] of selected.includes("planted") ? Object.entries(PLANTED) : []) {
-    const { message = "it was not caught" } = (await attempt(bug, false)) ?? {};
-    results.push(bug.symptom.test(message));
-    console.log(`${bug.symptom.test(message) ? "PASS" : "FAIL"} planted bug, ${name}: ${message}`);
+    if (!name.includes(values.bug)) continue;
+    const message = (await compare(bug, false)) ?? "it was not caught";
+    const isCaught = bug.symptom.test(message.replace(/The original fails.*/s, ""));
+    results.push(isCaught);
+    console.log(`${isCaught ? "PASS" : "FAIL"} planted bug, ${name}: ${message}`);
   }
-  return results.every(Boolean);
+  return results.length > 0 && results.every(Boolean);
 }
 
 if (values.help || !selected.every((name) => known.includes(name))) {

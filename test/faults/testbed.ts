@@ -5,6 +5,7 @@ import { appendFileSync, cpSync, mkdirSync, openSync, readdirSync, rmSync, write
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { nodeOfProcess, requireProcess, type ClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
+import { Machine } from "./machine.ts";
 
 const execute = promisify(execFile);
 
@@ -25,6 +26,7 @@ export class Testbed {
   readonly #bundles = new Map<string, string>();
   /** The processes that may exit, because a fault has been injected. */
   readonly #doomed = new Set<string>();
+  readonly #machines = new Map<string, Machine>();
   readonly unexpectedExits: string[] = [];
 
   /** @param root Holds `riven.cluster.json`, `certs` and `bundle.mjs`, and receives `logs` and `data`. */
@@ -39,6 +41,12 @@ export class Testbed {
 
   dataOf(name: string): string {
     return join(this.#root, "data", name);
+  }
+
+  machineOf(name: string): Machine {
+    const machine = this.#machines.get(name) ?? new Machine(join(this.#root, `${name}.machine`));
+    this.#machines.set(name, machine);
+    return machine;
   }
 
   async create(): Promise<void> {
@@ -74,6 +82,7 @@ export class Testbed {
       "exec",
       name,
       process.execPath,
+      ...this.machineOf(name).nodeOptions,
       bundle,
       "start",
       name,

@@ -11,6 +11,9 @@ import paxosSystem from "../../samples/paxos/run.ts";
 import * as twopc from "../../samples/twopc/protocol.ts";
 import twopcRewrite from "../../samples/twopc/rewritten/index.ts";
 import twopcSystem from "../../samples/twopc/run.ts";
+import * as leases from "./leases/protocol.ts";
+import leasesRewrite from "./leases/rewritten/index.ts";
+import leasesSystem from "./leases/run.ts";
 import * as ledger from "./ledger/protocol.ts";
 import ledgerRewrite from "./ledger/rewritten/index.ts";
 import ledgerSystem from "./ledger/run.ts";
@@ -30,6 +33,8 @@ export class Session {
   broken: string | undefined;
   /** For each ledger, the deposits that were sent, and the lower bounds that its replies have established. */
   readonly ledgers = ["ledger-1", "ledger-2"].map((id) => ({ id, sent: 0, deposits: 0, transfers: 0, epoch: 0 }));
+  /** For each `Role/id` that has crashed, the time at which it had recovered, or infinity until then. */
+  readonly recoveredAt = new Map<string, number>();
 
   require(property: string, holds: boolean): void {
     if (!holds) this.broken ??= property;
@@ -201,6 +206,50 @@ async function ledgerWorker(client: Client<ledger.Client>, session: Session): Pr
   }
 }
 
+const LEASE_TABLES = [
+  [leases.Leases, "east"],
+  [leases.Leases, "west"],
+  [leases.Seats, "seats"],
+] as const;
+/** A long lease outlasts the campaign. The short ones keep the disks and the timers busy. */
+const LEASES = ACCOUNTS.flatMap((name) => [10, 86_400_000].map((ttl) => ({ name: `${name}-${String(ttl)}`, ttl })));
+
+async function leasesWorker(client: Client<leases.Client>, session: Session): Promise<void> {
+  const grants = new Map<string, { readonly token: number; readonly askedAt: number }>();
+  const take = async (
+    [role, id]: (typeof LEASE_TABLES)[number],
+    lease: (typeof LEASES)[number],
+    deadline: number,
+  ): Promise<true> => {
+    const [name, askedAt] = [`${client.id} ${id} ${lease.name}`, performance.now()];
+    const token = await client.ask(role, id, "take", { ...lease, name }, { deadline });
+    const before = grants.get(name);
+    if (token > 0) grants.set(name, { token, askedAt });
+    if (token === 0 || before === undefined) return true;
+    const hasCrashed = before.askedAt < (session.recoveredAt.get(`${role.name}/${id}`) ?? 0);
+    const hasExpired = performance.now() - before.askedAt >= lease.ttl;
+    session.require("only a crash frees a lease early", hasCrashed || hasExpired);
+    session.require("the tokens of a lease rise", token > before.token);
+    return true;
+  };
+  const time = async (name: string, deadline: number): Promise<true> => {
+    const stopwatch = client.at(leases.Stopwatch, "stopwatch", { deadline });
+    await stopwatch.reset();
+    session.require("a node measures no negative time", (await stopwatch.lap({ name })) >= 0);
+    return true;
+  };
+  for (let n = 0; !session.isOver; n++) {
+    const outcomes = await Promise.all([
+      ...LEASE_TABLES.flatMap((table) =>
+        LEASES.map((lease) => session.attempt(({ deadline }) => take(table, lease, deadline))),
+      ),
+      session.attempt(({ deadline }) => time(ACCOUNTS[n % ACCOUNTS.length] ?? "", deadline)),
+    ]);
+    if (outcomes.every(Boolean)) session.completed++;
+    await elapse(4 * PAUSE_MILLISECONDS);
+  }
+}
+
 export const WORKLOADS = {
   paxos: { program: { system: paxosSystem, rewritten: paxosRewrite }, role: paxos.Client, work: paxosWorker },
   twopc: { program: { system: twopcSystem, rewritten: twopcRewrite }, role: twopc.Client, work: twopcWorker },
@@ -210,6 +259,12 @@ export const WORKLOADS = {
     folder: "test/faults/ledger",
     role: ledger.Client,
     work: ledgerWorker,
+  },
+  leases: {
+    program: { system: leasesSystem, rewritten: leasesRewrite },
+    folder: "test/faults/leases",
+    role: leases.Client,
+    work: leasesWorker,
   },
 } as const satisfies Record<string, Workload>;
 

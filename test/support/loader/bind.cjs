@@ -11,7 +11,8 @@ const others = ["decorators/ambient.ts", "tools/loader/sourceMaps.ts"].map((name
 const source = [file, ...parts, ...others].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */
-const BOUND = /^samples[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/](invariants|debugging)-|\.bound(\.\w+)*\.ts$/;
+const BOUND =
+  /^samples[\\/]|^test[\\/]faults[\\/]leases[\\/]|^bench[\\/]rset[\\/]|^test[\\/]\.tmp[\\/](invariants|debugging)-|\.bound(\.\w+)*\.ts$/;
 
 let loader;
 

@@ -54,6 +54,7 @@ function openOperator(options: AccessOptions): Access {
 /**
  * Sends a command to a process, and returns its answer.
  *
+ * @param attach Computes a second frame, which may exceed the limit of the first.
  * @throws Error when the process is unreachable, or refuses the command.
  */
 export function sendCommand(
@@ -61,11 +62,13 @@ export function sendCommand(
   process: ClusterProcess,
   command: object,
   signal?: AbortSignal,
+  attach?: (connection: Connection) => object,
 ): Promise<object> {
   return dial(parseAddress(process.address), security, signal, async (connection) => {
     if (!isCertifiedFor(connection, process))
       throw new Error(`its certificate is not that of ${nodeOfProcess(process)}`);
     connection.writeJson({ ...greetingOf(file.id), command: { ...command, process: process.name } });
+    if (attach !== undefined) connection.writeJson(attach(connection));
     const answer = await connection.readJson();
     connection.close("answered");
     if ("refused" in answer) throw new Error(String(answer.refused));

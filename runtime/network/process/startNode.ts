@@ -3,6 +3,7 @@ import { awaitedSiblings, nodeIncarnation } from "../cluster/agreement.ts";
 import { nodeOfProcess, parseAddress, requireProcess, placeProcesses, type Placement } from "../cluster/clusterFile.ts";
 import { contractOf } from "../cluster/contract.ts";
 import { settingsOf, siblingDigest } from "../cluster/siblings.ts";
+import { startingValuesOf } from "../cluster/startingValues.ts";
 import { topologyOf } from "../cluster/topology.ts";
 import { configurationOf } from "../../kernel/system/system.ts";
 import { loadParts } from "../../loading/loadParts.ts";
@@ -20,6 +21,7 @@ import { printInstance, printLogical, type DeployedInstance } from "../../kernel
 import { startMonitor, type Monitor } from "./monitor.ts";
 import { NodeProcess, probeHost } from "./nodeProcess.ts";
 import type { Command, ProcessReport } from "./operator.ts";
+import { SiblingGate } from "./siblingGate.ts";
 import { PeerWitness } from "./peerWitness.ts";
 import { ProcessDirectory } from "./processDirectory.ts";
 
@@ -96,6 +98,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     (stopping ??= (async () => {
       unwatch();
       witness.close();
+      gate.close();
       if (failure !== undefined) process.current?.transport.abort();
       // A log that has failed never completes its sync, so nothing is drained.
       await process.stop(failure === undefined);
@@ -107,6 +110,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   let storageFailure: Error | undefined;
   const fail = (error: Error): void => void stop((storageFailure ??= error));
   const witness: PeerWitness = new PeerWitness({ access, name, directory, log, onFailure: fail });
+  const gate = new SiblingGate({ access, self: described, log });
+  const settings = settingsOf(file, node.role, ownNode);
 
   const report = (): ProcessReport => {
     const { record } = directory;
@@ -154,6 +159,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
   let commands = Promise.resolve();
   const onCommand = async (connection: Connection, json: unknown): Promise<void> => {
     const command = Object(json) as Command & { readonly process?: unknown };
+    if ("compares" in command) return gate.answer(connection);
     // Two starting processes ask each other, so this cannot wait for the other commands.
     if (command.process === name && "testimony" in command) {
       witness.answer(connection, command);
@@ -177,7 +183,8 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     ...{ deployment, contract, security, name, instances, log, address, placements, onCommand, witness },
     cluster: file.id,
     topology: () => topologyOf(deployment, witness.file),
-    startingValues: settingsOf(file, node.role, ownNode),
+    startingValues: settings,
+    gate: gate.opened,
     stopsTogether: file.roles[node.role]?.stopsTogether,
     onFailure: fail,
     onSync: (milliseconds) => monitor?.onSync(milliseconds),
@@ -185,6 +192,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
 
   const open = async (): Promise<void> => {
     await process.listen();
+    gate.compare([...settings, ...startingValuesOf(deployment, node)], process.shape);
     if (described.monitor !== undefined)
       monitor = await startMonitor({ ...address, port: described.monitor }, security, () => process);
     await directory.open();

@@ -126,7 +126,7 @@ it("refuses other key code in every process without a change, until the data is 
   const release = (one: Program) => ({ ...describeVersion(one, cluster.file, ""), file: cluster.file });
   expect(compareVersions(release({ system, rewritten }), release(program))).toEqual({
     verdict: "stop everything",
-    reasons: [expect.stringContaining("the routing"), expect.stringContaining("needs riven repartition")],
+    reasons: [expect.stringContaining("key functions"), expect.stringContaining("needs riven repartition")],
   });
   await gather(cluster.file, at("data"), at("gathered"));
   // The nodes come from the cluster file, and not from the system.

@@ -80,6 +80,24 @@ describe("a secret argument", () => {
   });
 });
 
+it("keeps a durable partition with a rotated secret from serving beside a sibling with the old one", async () => {
+  const [old, next] = ["old", "next"].map((secret) => {
+    process.env["STORE_SECRET"] = secret;
+    return release({
+      "@Role() export": 'const SECRET = process.env["STORE_SECRET"] ?? ""; @Role() export',
+      "// members": "@Ask() check(m: { key: string }): boolean { return this.counts.has(m.key) || m.key === SECRET; }",
+    }).program();
+  }) as [Program, Program];
+  cluster = await LocalCluster.plan(old);
+  await cluster.up();
+  await cluster.stop(SECOND);
+  await cluster.start(SECOND, next);
+  await until(async () => (await status(cluster.operator)).text.includes("differ in SECRET"));
+  expect([...cluster.nodes.values()].map(({ isReady }) => isReady)).toEqual([true, false]);
+  await cluster.stop(FIRST);
+  await until(() => cluster.nodes.get(SECOND)?.isReady);
+});
+
 describe("a certificate", () => {
   const program = gate.program(1, "");
 

@@ -45,7 +45,7 @@ import type { Handler, Protocol, Role } from "./model/protocol.ts";
 import { contains } from "./model/span.ts";
 import type { RequestedPlan } from "./model/requestedPlan.ts";
 import { applyWrittenPlans } from "./planner/applyPlans.ts";
-import { warnOfLostTimers, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
+import { warnOfLostTimers, warnOfSplitWrites, warnOfUnreachableRecovery } from "./rules/restartWarnings.ts";
 import { relianceOf } from "./rules/reliance.ts";
 import { reviewPlans } from "./planner/reviewPlans.ts";
 import { warnOfReordering } from "./warnOfReordering.ts";
@@ -250,6 +250,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...language,
         ...checkSenders(open, protocol),
         ...warnOfLostTimers(protocol),
+        ...warnOfSplitWrites(protocol),
         ...warnOfUnreachableRecovery(protocol),
         ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, requested.plans),
         ...hintAtClockSkew(protocol, applied.rewrite),

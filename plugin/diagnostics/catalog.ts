@@ -245,6 +245,13 @@ const entries = {
     label: "this runs only in a role with durable state",
     help: "mark the state that must survive with `@Durable()`, or use `@OnStart()`, which then runs after each restart too.",
   },
+  RVN167: {
+    name: "update-split-by-await",
+    severity: "warning",
+    group: "language",
+    label: "no `@OnRecover()` handler finishes the update",
+    help: "finish or undo it in an `@OnRecover()` handler, or make all writes on one side of the `await`.",
+  },
   RVN170: {
     name: "sender-not-accepted",
     severity: "error",

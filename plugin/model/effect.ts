@@ -569,6 +569,8 @@ export interface HandlerBody {
   readonly onlyStoresFunctions?: true;
   /** The writes in the callbacks of `setTimeout` and its relatives, with the call that starts the timer. */
   readonly timedWrites?: readonly { readonly timer: Span; readonly write: Span }[];
+  /** The first wait with durable writes on both sides. */
+  readonly splitWrite?: { readonly before: Span; readonly wait: Span; readonly after: Span };
   readonly entryLoops?: EntryLoops;
   readonly opaque: readonly OpaqueConstruct[];
   /**

@@ -36,3 +36,19 @@ export function warnOfUnreachableRecovery({ roles }: Protocol): readonly Diagnos
       }),
     );
 }
+
+/** Reports RVN167: a crash ends a suspended handler, and keeps the durable writes that it has made so far. */
+export function warnOfSplitWrites({ roles }: Protocol): readonly Diagnostic[] {
+  const splits = roles
+    .filter(({ handlers }) => !handlers.some(({ trigger }) => trigger.kind === "recover"))
+    .flatMap(({ handlers }) => handlers.flatMap(({ body }) => body?.splitWrite ?? []));
+  return [...new Map(splits.map((one) => [JSON.stringify(one.wait), one])).values()].map(({ before, wait, after }) =>
+    createDiagnostic("RVN167", "a crash during this wait leaves a durable update half done", wait, {
+      related: [
+        { message: "this write survives the crash", span: before },
+        { message: "this write then never happens", span: after },
+      ],
+      scenario: ["a restarted node has its durable state, but does not resume its handlers."],
+    }),
+  );
+}

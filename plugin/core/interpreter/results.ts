@@ -20,6 +20,7 @@ import { iterationsOf, type Activation } from "../memory/activation.ts";
 import { operandsOf, type Event, type Sequential } from "../memory/events.ts";
 import type { Trace, TraceEvent } from "../trace.ts";
 import { noteZones } from "./inertStatements.ts";
+import { findSplitWrite } from "./warnings/splitWrites.ts";
 import { findStaleCheck, mayHideStaleCheck, type StaleCheck } from "./warnings/staleChecks.ts";
 import { isWritten, reachable } from "../domain/heap.ts";
 
@@ -35,6 +36,7 @@ export function resultsOf(run: Activation): Analysed {
   if (run.budget.left < 0) run.inexact("more loops and lookups than the analysis can follow exactly", events[0]?.span);
   noteZones(run);
   const staleCheck = findStaleCheck(run);
+  const splitWrite = findSplitWrite(run);
   const conditions = new Map<Conjunct, readonly Condition[]>();
   const guardOf = ({ conjuncts }: Guard): readonly Condition[] =>
     conjuncts.flatMap((conjunct) => {
@@ -106,6 +108,7 @@ export function resultsOf(run: Activation): Analysed {
     ...(continues && events.every((one) => one.kind !== "continues" || one.stored) && { onlyStoresFunctions: true }),
     ...(run.entryLoops && run.budget.left >= 0 && { entryLoops: run.entryLoops }),
     ...(defers(events) && { defers: true }),
+    ...(splitWrite && { splitWrite }),
     ...(staleCheck && { staleCheck }),
     ...(run.isSummary && mayHideStaleCheck(run) && { mayHideWarning: true }),
     ...(untracked.length > 0 && { untracked }),

@@ -1,11 +1,11 @@
 /** Connects the continuations of a host with its promises, its held state and its requests. */
-import type { AsyncPart, Scheduler } from "../kernel/parts/asyncPart.ts";
+import type { AsyncPart, AwaitedEvent, Scheduler } from "../kernel/parts/asyncPart.ts";
 import type { ContainerLog } from "../kernel/parts/durablePart.ts";
 import type { StateTracker } from "../kernel/state/membraneTracker.ts";
 import type { DeployedAsk } from "../kernel/system/deployment.ts";
 import { OutcomeUnknown, readReply, type Outcome } from "../kernel/system/replies.ts";
 import { printLogical, type LogicalAddress } from "../kernel/wire/address.ts";
-import type { Incoming } from "../kernel/wire/message.ts";
+import type { Incoming, Outgoing } from "../kernel/wire/message.ts";
 import { deadlineHandler } from "../kernel/wire/reservedHandlers.ts";
 import { Continuations, type Alarm } from "./continuations.ts";
 import { HeldState } from "./heldState.ts";
@@ -15,7 +15,7 @@ import { bindPort, openPorts } from "./ports.ts";
 import { Waits } from "./waits.ts";
 
 /** The deadline of a request that waits for its reply. */
-interface Pending extends Alarm {
+interface Pending extends Alarm, Pick<AwaitedEvent, "destination" | "explain"> {
   readonly ask: DeployedAsk;
   readonly asked: LogicalAddress;
   readonly settle: (outcome: Outcome) => void;
@@ -36,21 +36,47 @@ class HostScheduler extends Continuations implements Scheduler {
     return HostedPromise.stateOf(promise) === "rejected";
   }
 
+  follow(result: HostedPromise): void {
+    const hasEnded = (): boolean => HostedPromise.stateOf(result) !== "pending";
+    if (!hasEnded()) this.openUntil(hasEnded);
+  }
+
+  *awaited(): Iterable<AwaitedEvent> {
+    for (const alarm of this.alarms) {
+      const isOfOpenHandler = alarm.origin.hasEnded?.() === false;
+      if (isOfOpenHandler || "ask" in alarm) yield { ...alarm, isOfOpenHandler };
+    }
+  }
+
   beginRequest(
     ask: DeployedAsk,
     asked: LogicalAddress,
-    payload?: Uint8Array,
+    request?: Outgoing,
   ): readonly [id: string, reply: HostedPromise] {
     const { promise, resolve, reject } = HostedPromise.withResolvers();
     const { deadline: milliseconds, message } = ask;
+    const { payload, destination } = request ?? {};
+    let cause: string | undefined;
+    const explain = (reason: string): void => void (cause = `before ${reason}`);
     const ring = (): void => {
       const subject = `${message} to ${printLogical(asked)}`;
-      reject(new OutcomeUnknown(`${subject} was not answered within ${String(milliseconds)} ms.`));
+      reject(new OutcomeUnknown(`${subject} was not answered ${cause ?? `within ${String(milliseconds)} ms`}.`));
     };
     const settle = (outcome: Outcome): void => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value));
     const handler = deadlineHandler(message);
     const key = this.inputs.name("name", [asked.id, message, payload]);
-    const pending: Pending = { handler, key, origin: this.origin, milliseconds, ring, ask, asked, settle };
+    const pending: Pending = {
+      handler,
+      key,
+      origin: this.origin,
+      milliseconds,
+      ring,
+      ask,
+      asked,
+      settle,
+      destination,
+      explain,
+    };
     this.arm(pending);
     return [key, promise];
   }

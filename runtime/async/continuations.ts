@@ -25,6 +25,8 @@ export class Origin implements Holder {
   followers: Holder["followers"];
   isInitial = false;
   storesCode = false;
+  /** Defined from the start of the handler of a message until its result has settled. */
+  hasEnded: (() => boolean) | undefined;
   /** True for the origin of a timer that holds nothing. It never runs, because each firing gets a fork. */
   isTemplate = false;
   /** Assigned once a later activation can reach the origin. */
@@ -207,6 +209,15 @@ export class Continuations {
     this.#clockChanges.push((clock) => clock.clear(handler, key));
   }
 
+  get alarms(): Iterable<Alarm> {
+    return this.#alarms.values();
+  }
+
+  /** Counts the running handler as open until `hasEnded` holds. */
+  openUntil(hasEnded: () => boolean): void {
+    if (this.#origin !== undefined && this.#options.open !== undefined) this.#origin.hasEnded = hasEnded;
+  }
+
   find(key: string): Alarm | undefined {
     return this.#alarms.get(key);
   }
@@ -240,6 +251,7 @@ export class Continuations {
   commit(): readonly unknown[] {
     for (const origin of this.#ran) origin.pending--;
     if (this.#ran.length > 0) this.held?.keepFor(this.#ran);
+    for (const origin of this.#ran) this.#noteIfOpen(origin);
     this.#warnIfSlow();
     if (this.#clockChanges.length > 0) this.postponeTimers()();
     for (const check of this.#checks) check();
@@ -275,6 +287,15 @@ export class Continuations {
     origin.pending--;
     origin.timers--;
     alarm.origin = origin.fork(true);
+  }
+
+  #noteIfOpen(origin: Origin): void {
+    if (origin.hasEnded === undefined) return;
+    const isNew = origin.bornIn === this.#scope.activation;
+    if (origin.hasEnded()) {
+      origin.hasEnded = undefined;
+      if (!isNew) this.#options.open?.delete(origin);
+    } else if (isNew) this.#options.open?.add(origin, origin.handler);
   }
 
   #warnIfSlow(): void {

@@ -59,10 +59,11 @@ export class Waits implements HostWaits {
         if (!this.#host.hasResumed) throw new Error("It has not suspended, although the rewrite relies on that.");
         return encodePayload(flattenOutcome(outcome, errors), shapes.writing);
       });
-    HostedPromise.resolve(promise).then(
+    const served = HostedPromise.resolve(promise).then(
       (value: unknown) => end({ value }),
       (error: unknown) => end({ error }),
     );
+    this.#host.openUntil(() => HostedPromise.stateOf(served) !== "pending");
   }
 
   end(id: string, payload: Uint8Array): void {

@@ -36,8 +36,12 @@ export interface EmbeddedSystem {
    * @throws Error when the role is not external, or the id is not admitted or is in use.
    */
   connect<C extends object>(role: RoleClass<C>, options?: { readonly id?: string }): Client<C>;
-  /** Closes the clients, stops the timers, disposes of the ports, and syncs and seals the logs. */
-  stop(): Promise<void>;
+  /**
+   * Closes the clients, stops the timers, disposes of the ports, and syncs and seals the logs.
+   *
+   * @param options.drain First lets the open requests finish, for up to twenty seconds.
+   */
+  stop(options?: { readonly drain?: boolean }): Promise<void>;
 }
 
 /**
@@ -137,8 +141,9 @@ export async function start(options: StartOptions): Promise<EmbeddedSystem> {
       });
       return client;
     },
-    stop: () =>
+    stop: ({ drain = false } = {}) =>
       (stopping ??= (async () => {
+        if (drain) await servers.finish();
         await Promise.all([...clients.values()].map((client) => client.close()));
         await servers.settle();
         await servers.stop();

@@ -74,7 +74,12 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
   );
   const relay = new Relay(clients.deployment);
   const backPressure = new BackPressure((): boolean => opened.transport.awaitsCredit);
-  const hooks = { parts: ALL_PARTS, onRefused: relay.onRefused, onChange: () => backPressure.relieve() };
+  const hooks = {
+    parts: ALL_PARTS,
+    onRefused: relay.onRefused,
+    onReset: relay.onReset,
+    onChange: () => backPressure.relieve(),
+  };
   const open = (): ReturnType<Clients["open"]> => clients.open({ ...hooks, deployment: relay.deployment }, reopen);
   const reopen = (): void => relay.move(clients.deployment, () => (opened = open()).runtime.hosts);
   let opened = open();
@@ -85,6 +90,8 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     const range = ids.length === 1 ? `the id ${ids.join()}` : `the ids ${String(ids[0])} to ${String(ids.at(-1))}`;
     options.log(`The relay is listening on 127.0.0.1:${String(port)}, for ${range}.`);
     await interrupted;
+    relay.isStopping = true;
+    await opened.runtime.finish();
     return { text: "Stopped the relay.", result: { port, processes: [] }, failed: false };
   } finally {
     relay.close();

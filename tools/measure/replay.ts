@@ -195,6 +195,11 @@ class PlayedTransport extends TcpTransport {
     this.#advance = advance;
   }
 
+  /** The recording fixes the order. */
+  override postpones(): boolean {
+    return false;
+  }
+
   override flush(backlog: Backlog): void {
     this.#advance();
     super.flush({ depth: backlog.depth + this.#player.backlog, held: backlog.held });

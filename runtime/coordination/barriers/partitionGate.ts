@@ -83,7 +83,7 @@ export class PartitionGate<M> {
 
   /** See {@link Queue.weight}. */
   get weight(): number {
-    return this.#messages.weight + this.#rounds.size;
+    return this.#messages.weight + this.#rounds.weight;
   }
 
   /**

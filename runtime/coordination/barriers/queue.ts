@@ -1,3 +1,5 @@
+import { MESSAGE_OVERHEAD_BYTES } from "../../kernel/wire/message.ts";
+
 /** A queue that may grow long. `Array.shift` copies a large array, so draining 150,000 elements would take seconds. */
 export class Queue<T> {
   /** The total of `bytesOf` over the elements. */
@@ -14,9 +16,9 @@ export class Queue<T> {
     return this.#elements.length - this.#head;
   }
 
-  /** The size for back-pressure, to which a large message adds one for every 4 KiB. */
+  /** The bytes that the elements take from the budget. */
   get weight(): number {
-    return this.size + Math.floor(this.bytes / 4096);
+    return this.size * MESSAGE_OVERHEAD_BYTES + this.bytes;
   }
 
   at(index: number): T | undefined {

@@ -6,7 +6,7 @@
  */
 import type { Overdue } from "../../kernel/parts/coordinationPart.ts";
 import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
-import type { Outgoing, Emit } from "../../kernel/wire/message.ts";
+import { weigh, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
 import { copyBound } from "./bound.ts";
 import { SendingStream, type Unacknowledged } from "./sendingStream.ts";
@@ -27,6 +27,8 @@ interface Held {
 }
 
 export class ChannelSender {
+  /** The weight of the held messages and of the unacknowledged forwards. */
+  bytes = 0;
   readonly #sender: number;
   readonly #emit: Emit;
   readonly #onAcknowledged: (forward: Outgoing) => void;
@@ -89,6 +91,7 @@ export class ChannelSender {
     if (this.#pending.length === 0) return;
     for (const { stream, forward } of this.#pending) {
       forward.activation = activation;
+      this.bytes += weigh(forward.message);
       if (stream.channel === "acknowledged" && activation < this.#oldest) this.#oldest = activation;
     }
     this.#pending = [];
@@ -109,6 +112,7 @@ export class ChannelSender {
     const waiting = messages.filter((message) => !isAcknowledgedForward(message));
     this.#held.push({ messages: waiting, activation });
     this.#heldMessages += waiting.length;
+    for (const message of waiting) this.bytes += weigh(message);
   }
 
   /**
@@ -131,7 +135,10 @@ export class ChannelSender {
   acknowledge({ receiver, channel, sequence }: Acknowledgement): void {
     const done = this.#streamTo(receiver, channel).acknowledge(sequence);
     this.#unacknowledged -= done.length;
-    for (const { message } of done) this.#onAcknowledged(message);
+    for (const { message } of done) {
+      this.bytes -= weigh(message);
+      this.#onAcknowledged(message);
+    }
     if (channel !== "acknowledged") return;
     this.#oldest = this.#findOldest();
     // The log passes activations out of order. A message that stayed behind a later one could be overtaken by its
@@ -141,6 +148,7 @@ export class ChannelSender {
     if (released.length > 0) this.#held = held.filter(({ activation }) => activation >= this.#oldest);
     for (const { messages, activation, call } of released) {
       this.#heldMessages -= messages.length;
+      for (const message of messages) this.bytes -= weigh(message);
       if (messages.length > 0) this.#transmit(messages, activation);
       call?.();
     }

@@ -6,7 +6,7 @@ import { PATIENCE_SECONDS, type PartitionGate } from "../barriers/partitionGate.
 import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
 import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
-import type { Incoming, Outgoing, Emit } from "../../kernel/wire/message.ts";
+import { MESSAGE_OVERHEAD_BYTES, type Incoming, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 import { printInstance } from "../../kernel/wire/address.ts";
 import type { KeyFunction, KeyValue } from "../../kernel/routing/routingTable.ts";
 import { ChannelReceiver } from "./channelReceiver.ts";
@@ -17,10 +17,10 @@ import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { Outbox } from "../barriers/outbox.ts";
 
 /**
- * The backlog at which an instance that waits for a failed sibling sheds its input, which is equivalent to network
+ * The bytes at which an instance that waits for a failed sibling sheds its input, which is equivalent to network
  * loss. It cannot drop forwards, because each is a state change that the downstream component must make.
  */
-export const BACKLOG_LIMIT = 65_536;
+export const BACKLOG_LIMIT = 256 * 1024 * 1024;
 
 interface HostChannelsOptions extends ChannelsOptions {
   /** Queues messages during a barrier. Present on partitions that have a coordinator. */
@@ -70,7 +70,7 @@ export class HostChannels implements Channels {
   }
 
   get backlog(): number {
-    return this.#sender.unacknowledged + this.#parking.size + (this.#options.gate?.weight ?? 0);
+    return this.#sender.bytes + this.#parking.size * MESSAGE_OVERHEAD_BYTES + (this.#options.gate?.weight ?? 0);
   }
 
   get isFull(): boolean {
@@ -129,7 +129,7 @@ export class HostChannels implements Channels {
     const { instance, counters, onDrop } = this.#options;
     counters.shed++;
     onDrop(
-      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.backlog)} messages wait for a sibling that makes no progress.`,
+      `${printInstance(instance)}: dropped message ${handler}, because ${String(this.backlog)} bytes wait for a sibling that makes no progress.`,
     );
     return [];
   }

@@ -62,7 +62,7 @@ export class Durability implements ActivationLog {
   }
 
   get held(): number {
-    return this.#gate.depth;
+    return this.#gate.bytes;
   }
 
   recover(trim?: (field: string, initial: unknown) => boolean, thaws = false): boolean {

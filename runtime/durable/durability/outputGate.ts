@@ -1,5 +1,5 @@
 import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
-import type { Outgoing, Emit } from "../../kernel/wire/message.ts";
+import { weigh, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 
 interface Held {
   readonly position: number;
@@ -20,6 +20,8 @@ interface Callback {
  * destination.
  */
 export class OutputGate {
+  /** The weight of the held messages. */
+  bytes = 0;
   readonly #emit: Emit;
   /**
    * Entries before {@link #released} have been sent. They are removed in bulk, to avoid shifting the array at every
@@ -120,6 +122,7 @@ export class OutputGate {
     for (const message of messages) {
       const path = pathOf(message);
       this.#destinations[path] = (this.#destinations[path] ?? 0) + by;
+      this.bytes += by * weigh(message);
     }
   }
 }

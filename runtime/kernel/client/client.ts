@@ -7,9 +7,10 @@ import type { NodeRuntime } from "../host/nodeRuntime.ts";
 import { ProcessClock, LONGEST_TIMEOUT } from "../host/processClock.ts";
 import { roleOf } from "../routing/roleHandlers.ts";
 import type { DeployedAsk, Deployment } from "../system/deployment.ts";
-import { printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
+import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { encodePayload } from "../wire/codec/payloadEncoder.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
+import { describeReset, type Reset } from "../wire/transport.ts";
 import { ClientOutbox } from "./clientOutbox.ts";
 import { PendingCall, type Completion } from "./pendingCall.ts";
 import { deployProxies } from "./proxyDriver.ts";
@@ -159,6 +160,15 @@ export interface Client<C> {
   ): Promise<void>;
   /** Calls `listener` for every message of one kind, including answers to calls. Returns a function that removes it. */
   on<A extends HandlerOf<C>>(kind: A, listener: (payload: PayloadOf<C, A>, from: LogicalAddress) => void): () => void;
+  /**
+   * Calls `listener` when the client has reconnected to a process, and may have missed messages. Either the process has
+   * `restarted` without its volatile state, or it had `disconnected` this client for being slow or absent. Returns a
+   * function that removes the listener.
+   *
+   * @example
+   * client.onReset(({ id }) => void client.send(Feed, id, "subscribe", { topic }).catch(console.error));
+   */
+  onReset(listener: (node: LogicalAddress, reason: "restarted" | "disconnected") => void): () => void;
   /** Rejects the pending calls, and disconnects. */
   close(): Promise<void>;
 }
@@ -186,6 +196,7 @@ export interface CarrierHooks {
   readonly onRefused: (message: Outgoing, reason: string) => void;
   /** Must be called when a message can no longer be withdrawn. */
   readonly onAdmitted: (message: Outgoing) => void;
+  readonly onReset: (reset: Reset) => void;
 }
 
 interface Received {
@@ -195,6 +206,7 @@ interface Received {
 }
 
 type Listener = (payload: never, from: LogicalAddress) => unknown;
+type ResetListener = Parameters<Client<object>["onReset"]>[0];
 type AnyOptions = SendOptions & Partial<CallOptions<string, PropertyKey>>;
 /** The calls that wait for one kind of answer, by the values of the properties `by`. */
 type CallTable = { readonly by: readonly PropertyKey[]; readonly calls: Map<string, PendingCall> };
@@ -216,6 +228,7 @@ export class ApplicationClient<C> implements Client<C> {
   #carrier!: Carrier;
   #outbox!: ClientOutbox;
   readonly #listeners = new Map<string, Set<Listener>>();
+  readonly #resetListeners = new Set<ResetListener>();
   readonly #repliers = new Map<string, Listener>();
   /** Begins the id of each call. A reply may still be on its way to an earlier client with this client's id. */
   readonly #prefix = randomBytes(6).toString("base64url");
@@ -255,6 +268,7 @@ export class ApplicationClient<C> implements Client<C> {
       onAdmitted: (message) => {
         if (message instanceof PendingCall) this.#admit(message);
       },
+      onReset: (reset) => this.#reset(reset),
     });
     this.#carrier.runtime.onAsk = (message) => {
       if (resumptionOf(message.handler) === undefined) void this.#reply(message);
@@ -321,6 +335,11 @@ export class ApplicationClient<C> implements Client<C> {
     return () => void listeners.delete(listener);
   }
 
+  onReset(listener: ResetListener): () => void {
+    this.#resetListeners.add(listener);
+    return () => void this.#resetListeners.delete(listener);
+  }
+
   close(): Promise<void> {
     this.#closing ??= Promise.resolve().then(() => this.#carrier.close());
     for (const call of this.#pending.values()) this.#fail(call, "the client was closed");
@@ -384,6 +403,7 @@ export class ApplicationClient<C> implements Client<C> {
       call.onSettled(() => calls.delete(key));
     }
     if (resend === undefined) return;
+    call.repeats = true;
     const repeater = setInterval(() => this.#transmit(call), Math.min(resend, LONGEST_TIMEOUT));
     call.onSettled(() => clearInterval(repeater));
   }
@@ -402,6 +422,17 @@ export class ApplicationClient<C> implements Client<C> {
     call.awaitsCredit = false;
     call.hasLeft = true;
     if (call.completion === "credit") this.#settle(call, { value: undefined });
+  }
+
+  #reset(reset: Reset): void {
+    const lost = new Set(reset.instances.map(printInstance));
+    for (const call of this.#pending.values())
+      if (call.hasLeft && !call.repeats && lost.has(printInstance(call.destination)))
+        this.#fail(call, describeReset(reset));
+    const { role, id } = reset.instances[0] as DeployedInstance;
+    // The transport is in the middle of a handshake.
+    for (const listener of this.#resetListeners)
+      void Promise.resolve().then(() => listener({ role, id }, reset.reason));
   }
 
   /** Ignores a late reply, and one from a node that was not asked. */

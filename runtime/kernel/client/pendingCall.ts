@@ -20,12 +20,15 @@ export class PendingCall implements Outgoing {
   readonly internal = false;
   readonly ask: ReplyAddress | undefined;
   readonly trace: string | undefined;
+  readonly expires: number | undefined;
 
   route: DeployedHandler;
   /** True while the transport holds the message back. */
   awaitsCredit = false;
   /** True once any copy of the message has received credit. */
   hasLeft = false;
+  /** True if the message is sent again at an interval, so that the call can outlast a restart. */
+  repeats = false;
   /** Holds the stack of the caller, if the client has recorded it. */
   site: { readonly stack?: string } | undefined;
   readonly #span: Span;
@@ -47,6 +50,7 @@ export class PendingCall implements Outgoing {
     this.payload = payload;
     this.route = handler;
     this.ask = completion === "reply" ? { component: 0, partition: 0, id } : undefined;
+    this.expires = completion === "credit" || handler.isOrdered === true ? undefined : performance.now() + deadline;
     this.#span = trace.getTracer("riven").startSpan(`${destination.role}.${handler.message}`, CLIENT_SPAN);
     this.trace = traceOf(this.#span);
   }

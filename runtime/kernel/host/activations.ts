@@ -227,6 +227,7 @@ export class Activations {
       if (this.#parts.continuations?.isHosted(result) === true) {
         if (request !== undefined) this.#replyLater(request, result);
         else if (!isServer) result.then((id: unknown) => typeof id === "string" && this.#completed.push(id));
+        if (from !== undefined) this.#parts.continuations.follow(result);
         return undefined;
       }
       if (isPromise(result)) throw new TypeError(NATIVE_PROMISE);

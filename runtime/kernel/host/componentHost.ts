@@ -5,7 +5,7 @@
 import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
-import type { Scheduler } from "../parts/asyncPart.ts";
+import type { AwaitedEvent, Scheduler } from "../parts/asyncPart.ts";
 import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
 import { missingPart, requirePart } from "../parts/parts.ts";
@@ -339,7 +339,12 @@ export class ComponentHost {
     };
   }
 
-  /** The number of activations whose messages wait for a sync. */
+  /** See {@link Scheduler.awaited}. */
+  get awaited(): Iterable<AwaitedEvent> {
+    return this.#continuations?.awaited() ?? [];
+  }
+
+  /** The bytes of the messages that wait for a sync. */
   get held(): number {
     return this.#durability?.held ?? 0;
   }
@@ -466,6 +471,7 @@ export class ComponentHost {
       },
       onContinue: () => this.#durability?.continued(),
       onSlow: this.#options.onSlow,
+      open: this.#options.open,
       onStray: (error) => this.#activations.fail("a continuation", error, false),
     });
   }

@@ -1,5 +1,5 @@
 /** The options, callbacks and counters of a component host. */
-import type { TimerClock } from "../parts/asyncPart.ts";
+import type { OpenHandlers, TimerClock } from "../parts/asyncPart.ts";
 import type { AheadCounters, ChannelCounters, ChannelsOptions } from "../parts/coordinationPart.ts";
 import type { Parts } from "../parts/parts.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -48,6 +48,7 @@ export interface ComponentHostOptions {
   readonly onDeadLetter: (letter: DeadLetter) => void;
   /** Receives a warning for a handler that keeps comparing much held state. */
   readonly onSlow?: ((line: string) => void) | undefined;
+  readonly open?: OpenHandlers | undefined;
   /**
    * Is called once, when the instance stops because a handler touched state that it does not own.
    *

@@ -124,7 +124,7 @@ export class HostOutbox implements Outbox {
     if (ask === undefined || handler.internal) return undefined;
     // A request that was dropped counts as lost, and meets its deadline.
     const request = this.#messages?.[sent];
-    const [id, reply] = this.#requireScheduler().beginRequest(ask, target, request?.payload);
+    const [id, reply] = this.#requireScheduler().beginRequest(ask, target, request);
     if (request !== undefined) this.#messages?.splice(sent, 1, { ...request, ask: this.#addressOf(id) });
     return reply;
   }
@@ -185,13 +185,13 @@ export class HostOutbox implements Outbox {
   }
 
   /** Sends a message from a front to the instance that handles it, with its sender and the address of its reply. */
-  passOn({ payload: original, ask }: Incoming, onward: DeployedHandler, payload: Uint8Array): void {
+  passOn({ payload: original, ask, expires }: Incoming, onward: DeployedHandler, payload: Uint8Array): void {
     const { sender: from } = this;
     const node = { instances: this.#role.instances.get(this.#instance.id) ?? [] };
     const destination = this.#router.destinationOf(node, onward, onward.key && decodePayload(original), from);
     this.#messages?.splice(0); // a predictor is not trusted, so nothing that it has sent may leave
     if (destination !== undefined)
-      this.#messages?.push({ destination, handler: onward.name, from, payload, internal: true, ask });
+      this.#messages?.push({ destination, handler: onward.name, from, payload, internal: true, ask, expires });
   }
 
   /** Sends a message of the coordination protocol. */

@@ -1,5 +1,5 @@
 /** Runs the instances of one process, connecting their hosts to a transport, timers and storage. */
-import type { PortCalls } from "../parts/asyncPart.ts";
+import type { AwaitedEvent, PortCalls } from "../parts/asyncPart.ts";
 import type { Fences } from "../parts/coordinationPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
@@ -12,12 +12,21 @@ import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
 import { printInstance, printLogical, type DeployedInstance, type LogicalAddress } from "../wire/address.ts";
 import { printRejection } from "../schema/inputRules.ts";
-import type { Backlog, ChannelEvents, Delivery, Log, Transport } from "../wire/transport.ts";
+import {
+  describeReset,
+  type Backlog,
+  type ChannelEvents,
+  type Delivery,
+  type Log,
+  type Reset,
+  type Transport,
+} from "../wire/transport.ts";
 import { ComponentHost, type ActivationFailure, type DeadLetter, type HostCounters } from "./componentHost.ts";
 import { findArrivalProblem } from "./validateArrival.ts";
 import { createCounters } from "./hostOptions.ts";
 import { FragmentSpans } from "./fragmentSpans.ts";
 import { Mailbox } from "./mailbox.ts";
+import { DRAIN_MILLISECONDS, isAbandoned, OpenRequests } from "./openRequests.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
 
@@ -69,6 +78,9 @@ export class NodeRuntime implements Backlog {
   /** The messages for coordinators that wait for a connection to every partition. */
   readonly #deferred = new Map<ComponentHost, Delivery[]>();
   readonly #spans = new FragmentSpans();
+  readonly open = new OpenRequests();
+  /** The number of requests that were skipped, because no caller waited for them any more. */
+  expired = 0;
   /** The activations and failures of each handler. Start and recovery handlers count only when they fail. */
   readonly handled = new Map<string, { activations: number; failures: number }>();
   /** Takes the requests and replies for a client that handles them itself. */
@@ -94,9 +106,13 @@ export class NodeRuntime implements Backlog {
     const roles = [...options.deployment.roles.values()];
     this.#externalRoles = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
     this.#localNodes = new Set(options.instances.map(({ node }) => node));
+    const handle = (delivery: Delivery): void => this.#handle(delivery);
     this.#mailbox = new Mailbox(
-      (delivery) => this.#handle(delivery),
+      (delivery) => {
+        if (this.transport.postpones?.(delivery, this) !== true) handle(delivery);
+      },
       () => {
+        this.transport.resume?.(handle, this);
         this.#retryDeferred();
         this.#channels.acknowledge();
         this.fences?.flush();
@@ -209,6 +225,39 @@ export class NodeRuntime implements Backlog {
     this.#mailbox.wake();
   }
 
+  /**
+   * Tests whether a caller waits for a suspended handler, or a reply or a timer is likely to resume some code during
+   * a drain. A leader's heartbeats to a dead follower do not count.
+   */
+  hasOpenRequests(): boolean {
+    const isNear = ({ destination, milliseconds, isOfOpenHandler }: AwaitedEvent): boolean =>
+      (isOfOpenHandler && milliseconds <= DRAIN_MILLISECONDS) ||
+      (destination !== undefined && this.transport.isDisconnected?.(destination) !== true);
+    return this.open.count() > 0 || this.hosts.some((host) => [...host.awaited].some(isNear));
+  }
+
+  /** Waits, for a limited time, until no request is open and no message is queued. */
+  async finish(): Promise<void> {
+    const end = performance.now() + DRAIN_MILLISECONDS;
+    do await elapse(10);
+    while ((this.depth + this.held > 0 || this.hasOpenRequests()) && performance.now() < end);
+    await elapse(0); // the clients of this process receive the last replies
+  }
+
+  /** Brings forward the deadlines of the requests that were sent on a link that has ended. */
+  failRequests(reset: Reset): void {
+    const lost = new Set(reset.instances.map(printInstance));
+    for (const [host, clock] of this.#clocks) {
+      for (const { handler, key, destination, explain } of Array.from(host.awaited)) {
+        if (destination === undefined || reset.unsent.has(key) || !lost.has(printInstance(destination))) continue;
+        explain?.(describeReset(reset));
+        // After resharding, a relay discards its hosts before any timer could fire.
+        if (this.#externalRoles.has(host.instance.role)) clock.expireNow(handler, key);
+        else clock.set(handler, key, 0);
+      }
+    }
+  }
+
   /** Schedules a turn, which ends by flushing the transport. */
   wake(): void {
     this.#mailbox.wake();
@@ -288,6 +337,7 @@ export class NodeRuntime implements Backlog {
       storage: () => this.#openLog(instance),
       clock,
       inputs: replayed?.inputs ?? machineInputs(this.#options.nodeClock),
+      open: this.open,
       channels: {
         onDue: () => this.#mailbox.wake(),
         onDrop: (line) => this.#logProblem(line),
@@ -385,6 +435,12 @@ export class NodeRuntime implements Backlog {
 
   #deliverTo(host: ComponentHost, message: Incoming): void {
     if (message.handler === FENCE) return this.fences?.answer(host.instance, host.coordination, message);
+    if (isAbandoned(message) && this.#options.replayed === undefined) {
+      this.expired++;
+      const subject = `${printInstance(host.instance)}: skipped ${message.handler}`;
+      return this.#logProblem(`${subject}, because ${printLogical(message.from)} no longer waits.`, "expired requests");
+    }
+    this.open.current = message;
     this.#countsOf(message.handler).activations++;
     const result =
       message.trace === undefined ? host.deliver(message) : this.#spans.deliver(host, message, message.trace);

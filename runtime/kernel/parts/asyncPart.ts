@@ -47,6 +47,25 @@ export interface HostWaits {
   end(id: string, payload: Uint8Array): void;
 }
 
+/** A reply or a timer. The clock knows it by `handler` and `key`. */
+export interface AwaitedEvent {
+  readonly handler: string;
+  readonly key: string;
+  readonly milliseconds: number;
+  /** True if the handler of a message has started it, and has not ended. */
+  readonly isOfOpenHandler: boolean;
+  /** The receiver of a request. */
+  readonly destination?: DeployedInstance | undefined;
+  /** Gives the reason why the deadline of a request will come early. */
+  readonly explain?: ((reason: string) => void) | undefined;
+}
+
+/** Learns which handlers of messages are suspended. */
+export interface OpenHandlers {
+  add(handler: object, name: string): void;
+  delete(handler: object): void;
+}
+
 /** Runs the continuations of one host. */
 export interface Scheduler {
   readonly waits: HostWaits;
@@ -84,8 +103,12 @@ export interface Scheduler {
   isHosted(value: unknown): value is Thenable;
   /** Tests a promise without handling it. */
   isRejected(promise: Thenable): boolean;
+  /** Counts the running handler as open until its result settles. Unlike `then`, this does not handle the promise. */
+  follow(result: Thenable): void;
+  /** Lists the unanswered requests of this host, and the timers of its open handlers. */
+  awaited(): Iterable<AwaitedEvent>;
   /** Registers a request of the running activation, and returns its id with the promise of its reply. */
-  beginRequest(ask: DeployedAsk, asked: LogicalAddress, payload?: Uint8Array): readonly [id: string, reply: Thenable];
+  beginRequest(ask: DeployedAsk, asked: LogicalAddress, request?: Outgoing): readonly [id: string, reply: Thenable];
   /**
    * Settles the promise that waits for a reply. A late reply is dropped, as is one from a node that was not asked.
    *
@@ -98,6 +121,7 @@ export interface SchedulerOptions {
   readonly scope: HostScope;
   readonly clock: TimerClock | undefined;
   readonly observer: StateObserver | undefined;
+  readonly open?: OpenHandlers | undefined;
   /** Returns a function that makes the host treat the running code as that of the current activation again. */
   readonly save: () => () => void;
   /** Called when an activation leaves a continuation behind, or touches one. */

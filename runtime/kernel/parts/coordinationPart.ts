@@ -26,7 +26,7 @@ export interface CoordinationPart {
 
 /** Keeps the order of the messages that the instances of one process send to a node with a coordinator. */
 export interface Fences {
-  /** The number of messages that wait for a receiver which makes progress. Large ones count as several. */
+  /** The weight, in bytes, of the messages that wait for a receiver which makes progress. */
   readonly held: number;
   /** Returns true if a message may leave now. Otherwise a later {@link flush} sends it. */
   pass(sender: DeployedInstance, message: Outgoing): boolean;
@@ -75,7 +75,7 @@ export interface Channels {
   /** The number of messages held until forwards are applied. */
   readonly held: number;
   readonly unacknowledged: number;
-  /** The unacknowledged forwards, the parked messages, and those at a barrier, where large ones count as several. */
+  /** The weight, in bytes, of the unacknowledged forwards, the held output, and the parked or stopped messages. */
   readonly backlog: number;
   /** True if a large backlog waits for a failed sibling. The instance then sheds messages, and fires no timers. */
   readonly isFull: boolean;

@@ -30,7 +30,7 @@ export interface DurablePart {
 export interface ActivationLog {
   readonly state: DurableFields;
   readonly dependencies: FieldDependencies;
-  /** The number of activations whose messages are held back. */
+  /** The bytes of the messages that are held back. */
   readonly held: number;
   /** The activations that wait for a sync. */
   readonly activations: readonly number[];

@@ -119,6 +119,8 @@ export interface DeployedHandler {
   /** Defined for an `@Ask` handler, and for a forward that carries its right to reply. */
   readonly ask?: DeployedAsk | undefined;
   readonly wait?: DeployedWait | undefined;
+  /** True for `@Fifo`. Such a message never expires, because its successors rely on it. */
+  readonly isOrdered?: boolean;
   /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
   readonly parameters?: readonly string[] | undefined;
   /** Caches the shapes of payloads in this process, to encode and decode faster. */
@@ -518,6 +520,7 @@ function deployHandlers(
       message,
       ask,
       wait: route.returns && { ...route.returns, reply: replyHandler(name), errors, shapes: new MessageShapes([]) },
+      isOrdered: trigger?.kind === "message" && trigger.fifo,
       parameters: trigger?.kind === "message" ? trigger.parameters : undefined,
       variant,
       rotates,

@@ -32,6 +32,11 @@ export interface Outgoing {
   readonly fragment?: Fragment | undefined;
   /** Present on a request to an `@Ask` handler, and on its reply. */
   readonly ask?: ReplyAddress | undefined;
+  /**
+   * The reading of this process's `performance.now()` at which the caller stops waiting. Only a message whose handler
+   * has not begun has one, so skipping it equals its loss in the network.
+   */
+  readonly expires?: number | undefined;
   /** The span that sent the message, as `<trace id>-<span id>`. Present only in sampled traces. */
   readonly trace?: string | undefined;
 }
@@ -39,12 +44,22 @@ export interface Outgoing {
 /** A message as an instance receives it. */
 export interface Incoming extends Omit<Outgoing, "destination" | "from" | "internal"> {
   readonly from: LogicalAddress;
+  /** The incarnation of the process from which the message has arrived, if that is another one. */
+  readonly caller?: { readonly hasEnded: boolean } | undefined;
   /** On a merged message, its fragments by partition, as they were received or as the host retained them. */
   readonly fragmentsOf?: readonly Incoming[] | undefined;
 }
 
 /** Sends the messages of an activation. `activation` is its ordinal within the host. */
 export type Emit = (messages: readonly Outgoing[], activation: number) => void;
+
+/** The charge for the objects around a retained payload, and for the buffer that it may share with others. */
+export const MESSAGE_OVERHEAD_BYTES = 4096;
+
+/** Returns the bytes that a retained message takes from the budget. */
+export function weigh({ payload }: Pick<Outgoing, "payload">): number {
+  return payload.length + MESSAGE_OVERHEAD_BYTES;
+}
 
 /** The default frame size limit, which prevents one message from exhausting a process's memory. */
 export const MAX_FRAME_BYTES = 16 * 1024 * 1024;

@@ -12,8 +12,8 @@ export interface Delivery extends Incoming {
 
 /** Converts an outgoing message for delivery within the same process. */
 export function deliveryOf(message: Outgoing): Delivery {
-  const { destination, handler, from, payload, stamp, round, fragment, trace, ask } = message;
-  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask };
+  const { destination, handler, from, payload, stamp, round, fragment, trace, ask, expires } = message;
+  return { to: destination.number, handler, from, payload, stamp, round, fragment, trace, ask, expires };
 }
 
 /** Logs a request to a client that is not connected. Other messages to a client that has left are routine. */
@@ -43,8 +43,23 @@ export interface ChannelEvents {
 export interface Backlog {
   /** The number of queued messages. */
   readonly depth: number;
-  /** The number of activations that wait for a sync, and of messages that wait for a sibling or at a fence. */
+  /** The weight, in bytes, of the messages that wait for a sync, for a sibling or at a fence. */
   readonly held: number;
+}
+
+/** The end of a link. Messages that were on their way, in either direction, may be lost. */
+export interface Reset {
+  /** The instances of the peer. */
+  readonly instances: readonly DeployedInstance[];
+  /** `disconnected` means that one end has given up the link, as a server does with a slow client. */
+  readonly reason: "restarted" | "disconnected";
+  /** The ids of the requests that have not left, and wait for the next link. */
+  readonly unsent: ReadonlySet<string | undefined>;
+}
+
+/** Words a reset for the error of a call. */
+export function describeReset({ reason }: Reset): string {
+  return reason === "restarted" ? "the node restarted" : "the link to the node was cut off";
 }
 
 export interface Transport {
@@ -57,6 +72,9 @@ export interface Transport {
   reject?(sender: LogicalAddress, rejection: string): void;
   /** Tests whether an instance is in another process that is not connected, or whose disk is stalled. */
   isDisconnected?(instance: DeployedInstance): boolean;
+  /** Takes a message back if the process has no room for its output now. {@link resume} returns it. */
+  postpones?(delivery: Delivery, backlog: Backlog): boolean;
+  resume?(handle: (delivery: Delivery) => void, backlog: Backlog): void;
   /** Sends the queued frames, with one write per peer. It is called once per turn of the event loop. */
   flush(backlog: Backlog): void;
   close(): Promise<void>;

@@ -30,6 +30,8 @@ export interface ClusterProcess {
   readonly address: string;
   /** The port of `/livez`, `/readyz` and `/metrics`. */
   readonly monitor?: number;
+  /** The budget for queued input and output. @defaultValue 64 */
+  readonly budgetMiB?: number;
   /** Names of the form `Role/id#component.partition`, all of one node. */
   readonly instances: readonly string[];
 }
@@ -65,7 +67,9 @@ const SHAPE = objectOf({
     }),
   ),
   clients: recordOf({ kind: "union", members: [{ kind: "literal", value: "any" }, listOf(STRING)] }),
-  processes: listOf(objectOf({ name: STRING, address: STRING, "monitor?": NUMBER, instances: listOf(STRING) })),
+  processes: listOf(
+    objectOf({ name: STRING, address: STRING, "monitor?": NUMBER, "budgetMiB?": NUMBER, instances: listOf(STRING) }),
+  ),
 });
 
 const DNS_LABEL = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
@@ -95,10 +99,11 @@ export function checkClusterFile(json: unknown, source: string): ClusterFile {
 function findProblem({ name, processes, roles, clients }: ClusterFile): string | undefined {
   const unfit = [name, ...processes.map((process) => process.name)].find((label) => !DNS_LABEL.test(label));
   if (unfit !== undefined) return `the name "${unfit}" must be a DNS label: lower-case letters, digits and hyphens`;
-  for (const { name: process, address, monitor, instances } of processes) {
+  for (const { name: process, address, monitor, budgetMiB, instances } of processes) {
     if (!ADDRESS.test(address) || !isPort(parseAddress(address).port))
       return `the address of ${process} is "${address}", but must be host:port`;
     if (monitor !== undefined && !isPort(monitor)) return `the monitor of ${process} must be a port`;
+    if (budgetMiB !== undefined && budgetMiB < 8) return `the budgetMiB of ${process} must be at least 8`;
     if (new Set(instances.map(nodeOfInstance)).size !== 1)
       return `${process} must host at least one instance, and all of its instances must belong to one node`;
   }

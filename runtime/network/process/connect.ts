@@ -81,7 +81,7 @@ function defaultId(role: string, access: Access): string {
 /** The longest that closing waits for acknowledgements, and that connecting waits for processes that do not answer. */
 const PATIENCE_MILLISECONDS = 1000;
 
-type Hooks = Pick<TcpRuntimeOptions, "deployment" | "parts" | "onAdmitted" | "onRefused" | "onChange">;
+type Hooks = Pick<TcpRuntimeOptions, "deployment" | "parts" | "onAdmitted" | "onReset" | "onRefused" | "onChange">;
 
 /** The clients of one process, for an application or a relay. */
 export class Clients {

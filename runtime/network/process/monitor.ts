@@ -82,6 +82,10 @@ const METRICS: { readonly [name: string]: Metric } = {
     "Activations that escalated, or needed a wider loan.",
     ({ runtime }) => runtime.counters.abandoned,
   ),
+  riven_open_requests: single("Suspended handlers whose callers wait.", ({ runtime }) => runtime.open.count()),
+  riven_expired_requests_total: single("Requests that were skipped in a queue.", ({ runtime }) => runtime.expired),
+  riven_budget_used_bytes: single("Queued input and output.", ({ transport }) => transport.budget.used),
+  riven_slow_clients_total: single("Clients that were cut off.", ({ transport }) => transport.slowClients),
   riven_mailbox_messages: single("Queued messages.", ({ runtime }) => runtime.depth),
   riven_mailbox_delay_seconds: single(
     "The longest wait of a message in the latest turn.",

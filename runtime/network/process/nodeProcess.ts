@@ -1,7 +1,6 @@
 /**
  * One server process, through all of its incarnations. `riven start`, `riven run` and `riven relay` all run this class.
  */
-import { setTimeout as elapse } from "node:timers/promises";
 import {
   advance,
   awaitedSiblings,
@@ -13,6 +12,8 @@ import {
   type AgreementEvent,
   type NodeShape,
 } from "../cluster/agreement.ts";
+import { Drain } from "./drain.ts";
+import type { DeployedRole } from "../../kernel/system/deployment.ts";
 import type { Placement } from "../cluster/clusterFile.ts";
 import { NodeClock } from "../cluster/nodeClock.ts";
 import { startingValuesOf } from "../cluster/startingValues.ts";
@@ -44,7 +45,7 @@ export interface ProcessStore {
 }
 
 export interface NodeProcessOptions
-  extends Endpoint, Pick<TcpTransportOptions, "witness" | "startingValues" | "topology"> {
+  extends Endpoint, Pick<TcpTransportOptions, "witness" | "maxQueueBytes" | "startingValues" | "topology"> {
   readonly parts: Parts;
   /** Port 0 selects a free port. */
   readonly address: Address;
@@ -69,15 +70,14 @@ export interface Incarnation extends TcpRuntime {
   /** Undefined if the node has no other process. */
   readonly nodeClock: NodeClock | undefined;
   agreement: Agreement;
+  readonly drain: Drain;
   /** True once the hosts handle messages. */
   isStarted: boolean;
   readonly silence: SilenceWatch;
 }
 
-/** The longest that shutdown waits for queued work and for acknowledgements. */
-const DRAIN_MILLISECONDS = 2000;
 /** Half of the backlog at which an instance sheds messages. */
-const MAX_HELD = 32_768;
+const MAX_HELD_BYTES = 128 * 1024 * 1024;
 
 /**
  * Constructs a host without storage, to learn what state an instance has.
@@ -198,10 +198,10 @@ export class NodeProcess {
     this.#current?.transport.place(placements);
   }
 
-  /** Stops granting credit, and completes the decided barrier rounds. */
+  /** Accepts no more requests, and completes the decided barrier rounds. */
   async settle(): Promise<void> {
     const current = this.#current;
-    current?.transport.drain();
+    current?.transport.drain({ isEnding: false, work: "none", suspending: [] });
     if (current?.isStarted === true) await current.runtime.settle();
   }
 
@@ -213,24 +213,25 @@ export class NodeProcess {
   stop(drain: boolean): Promise<void> {
     return (this.#stopping ??= (async () => {
       clearInterval(this.#ticker);
-      this.#listener?.close();
       await this.#changing;
-      if (drain) await this.settle();
-      const end = performance.now() + DRAIN_MILLISECONDS;
-      while (drain && this.#hasWork() && performance.now() < end) await elapse(10);
+      if (drain && this.#current !== undefined) await this.#finish(this.#current);
+      // Until now, a worker may have had to reconnect to deliver its reply.
+      this.#listener?.close();
       const current = this.#current;
       this.#current = undefined;
       await Promise.all([current?.runtime.stop(), this.#changing]);
     })());
   }
 
-  #hasWork(): boolean {
-    const current = this.#current;
-    if (current?.isStarted !== true) return false;
-    const { runtime, transport } = current;
-    return (
-      runtime.depth + runtime.held > 0 || [...transport.links].some((link) => link.makesProgress && !link.hasDelivered)
-    );
+  async #finish({ drain, runtime, isStarted }: Incarnation): Promise<void> {
+    if (!isStarted) return;
+    const { log } = this.#options;
+    const open = runtime.open.count();
+    if (open > 0) log(`Waiting for ${String(open)} open requests.`, "info");
+    await drain.finish();
+    const { suspended } = runtime.open;
+    if (suspended > 0) log(`${String(suspended)} handlers have not finished in time, and end as in a crash.`);
+    if (this.#stopping !== undefined && this.#current?.runtime === runtime) await runtime.settle();
   }
 
   async #begin(): Promise<void> {
@@ -250,15 +251,20 @@ export class NodeProcess {
       ],
       onStorageFailure: onFailure,
       siblings: {
+        onLink: (link) => drain.onSibling(link),
         report: () => ({ ...reportOf(incarnation.agreement), ...incarnation.silence.trouble }),
         runsWith: (sibling) => runsWith(incarnation.agreement, sibling),
         onReport: (from, report) => this.#advance(incarnation, { from, report }),
       },
     });
+    const role = deployment.roles.get((instances[0] as DeployedInstance).role) as DeployedRole;
+    const canWork = (): boolean =>
+      incarnation === this.#current && incarnation.isStarted && this.suspension === undefined;
+    const drain: Drain = new Drain(created, role, this.shape.stopsTogether, canWork);
     const hasPast = store.isNew !== true && created.runtime.hosts.some(({ recovered }) => recovered);
     const agreement = beginAgreement(this.shape, name, number, hasPast);
     const silence = new SilenceWatch(this.shape.stopsTogether);
-    const incarnation: Incarnation = { ...created, nodeClock, number, agreement, isStarted: false, silence };
+    const incarnation: Incarnation = { ...created, nodeClock, number, agreement, drain, isStarted: false, silence };
     try {
       await store.recordLogs();
       // Otherwise a sibling could serve, and recover after a power failure, while this process would start afresh.
@@ -280,7 +286,7 @@ export class NodeProcess {
     const before = incarnation.agreement;
     const after = advance(before, event);
     if (after === "restart") {
-      this.#restart(incarnation);
+      this.#restartWhenDrained(incarnation);
       return;
     }
     try {
@@ -313,6 +319,16 @@ export class NodeProcess {
       incarnation.transport.serve();
       log(`Incarnation ${String(incarnation.number)} is running, in node incarnation ${String(node)}.`, "info");
       onChange?.();
+    });
+  }
+
+  /** The sibling waits for this process, so after its clean stop the open requests here can finish too. */
+  #restartWhenDrained(incarnation: Incarnation): void {
+    const { drain } = incarnation;
+    if (!this.shape.volatile.some((name) => drain.departed.has(name))) return this.#restart(incarnation);
+    if (drain.isFinishing) return;
+    void this.#finish(incarnation).then(() => {
+      if (incarnation === this.#current && this.#stopping === undefined) this.#restart(incarnation);
     });
   }
 
@@ -351,6 +367,6 @@ function siblingsOf({ agreement, runtime, transport }: Incarnation): readonly Si
     name,
     report: runsWith(agreement, name) ? status?.report : undefined,
     silentTicks,
-    isBacklogged: queuedBytes >= MAX_QUEUE_BYTES || runtime.held >= MAX_HELD,
+    isBacklogged: queuedBytes >= MAX_QUEUE_BYTES || runtime.held >= MAX_HELD_BYTES,
   }));
 }

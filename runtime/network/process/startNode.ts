@@ -186,6 +186,7 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     startingValues: settings,
     gate: gate.opened,
     stopsTogether: file.roles[node.role]?.stopsTogether,
+    maxQueueBytes: described.budgetMiB && described.budgetMiB * 2 ** 20,
     onFailure: fail,
     onSync: (milliseconds) => monitor?.onSync(milliseconds),
   });

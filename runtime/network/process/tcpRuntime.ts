@@ -20,10 +20,14 @@ export type TcpRuntimeOptions = Omit<
 export function createTcpRuntime(options: TcpRuntimeOptions): TcpRuntime {
   const created: TcpTransport[] = [];
   try {
+    const onReset: TcpTransportOptions["onReset"] = (reset) => {
+      runtime.failRequests(reset);
+      options.onReset?.(reset);
+    };
     const runtime: NodeRuntime = new NodeRuntime({
       ...options,
       transport: (receive, events) =>
-        (created[0] = new TcpTransport({ ...options, receive, events, wake: () => runtime.wake() })),
+        (created[0] = new TcpTransport({ ...options, receive, events, onReset, wake: () => runtime.wake() })),
     });
     return { runtime, transport: runtime.transport as TcpTransport };
   } catch (error) {

@@ -7,6 +7,7 @@ import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { ComponentHost } from "../../kernel/host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../../kernel/wire/address.ts";
 import { MAX_FRAME_BYTES, type Outgoing } from "../../kernel/wire/message.ts";
+import type { Reset } from "../../kernel/wire/transport.ts";
 import type { BackPressure } from "./backPressure.ts";
 import { InvalidLineError } from "./protocol.ts";
 import { RelayConnection } from "./relayConnection.ts";
@@ -27,6 +28,8 @@ const HOST = "127.0.0.1";
 export class Relay {
   /** The deployment with which this process must host its external nodes. */
   deployment: Deployment;
+  /** Set while the open requests finish. */
+  isStopping = false;
   readonly #limits: RelayLimits;
   readonly #hosts = new Map<string, ComponentHost>();
   /** Keyed by the client's role and id. */
@@ -95,6 +98,11 @@ export class Relay {
     });
   }
 
+  /** Tells every client that it may have missed messages of a node. */
+  readonly onReset = ({ instances: [first], reason }: Reset): void => {
+    for (const one of this.#connections.values()) one.send({ reset: { role: first?.role, id: first?.id }, reason });
+  };
+
   /** Stops listening and disconnects all clients. */
   close(): void {
     this.#server?.close();
@@ -126,6 +134,7 @@ export class Relay {
 
   /** @throws InvalidLineError when the payload cannot be sent. */
   #send(client: LogicalAddress, message: ClientMessage): void {
+    if (this.isStopping) throw new InvalidLineError("the relay is stopping, and has not sent this message");
     const host = this.#hosts.get(printLogical(client));
     if (host === undefined)
       throw new InvalidLineError(`this relay's certificate does not permit ${printLogical(client)}`);

@@ -7,8 +7,6 @@
 const TARGET_MILLISECONDS = 50;
 /** The number of hops that pressure is passed on. The limit lets pressure die out in a cycle of processes. */
 const HOPS = 4;
-/** A quarter of the forwards at which an instance sheds messages. */
-const MAX_HELD = 16_384;
 /** The number of messages that all clients together may send ahead of those that have been handled. */
 const WINDOW = { least: 16, initial: 256, most: 8192 } as const;
 const LEAST_SHARE = 4;
@@ -37,20 +35,29 @@ export class Admission {
     return this.#isOverloaded;
   }
 
-  /** Records the state at the end of a turn, whose messages waited for `delay` milliseconds. */
-  update(delay: number, held: number, sources: Iterable<Source>): void {
-    const { isClosed } = this;
-    this.#isOverloaded = delay > TARGET_MILLISECONDS || held > MAX_HELD;
+  /**
+   * Records the state at the end of a turn, whose messages waited for `delay` milliseconds.
+   *
+   * @returns true if the credit or the pressure for some peer may have changed.
+   */
+  update(delay: number, isOverBudget: boolean, sources: ReadonlySet<Source>): boolean {
+    const { isClosed, isOverloaded } = this;
+    this.#isOverloaded = delay > TARGET_MILLISECONDS || isOverBudget;
+    if (!isClosed && !this.#isOverloaded && sources.size === 0) return false;
+    const [highest, first, second] = [this.#highest, this.#first, this.#second];
     [this.#highest, this.#first, this.#second] = [undefined, 0, 0];
     for (const source of sources) {
       const pressure = Math.min(source.pressure, HOPS);
       if (pressure > this.#first) [this.#highest, this.#first, this.#second] = [source, pressure, this.#first];
       else if (pressure > this.#second) this.#second = pressure;
     }
-    if (!this.isClosed || isClosed) return;
-    // Without this, one window of expensive messages could be seconds of work.
-    if (!this.#wasClosed) this.#window = Math.max(WINDOW.least, this.#window / 2);
-    this.#wasClosed = true;
+    if (this.isClosed && !isClosed) {
+      // Without this, one window of expensive messages could be seconds of work.
+      if (!this.#wasClosed) this.#window = Math.max(WINDOW.least, this.#window / 2);
+      this.#wasClosed = true;
+    }
+    const hasSamePressure = highest === this.#highest && first === this.#first && second === this.#second;
+    return isOverloaded !== this.#isOverloaded || !hasSamePressure;
   }
 
   /** Widens the window after an interval without overload. */

@@ -6,6 +6,17 @@ import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import { FrameError } from "./frame.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 
+/** The work that a draining process has left: open requests, or else only messages on their way. */
+export type Work = "requests" | "traffic" | "none";
+
+export interface Draining {
+  /** False if the process only drains for the sake of a sibling. */
+  readonly isEnding: boolean;
+  readonly work: Work;
+  /** The handlers that are known to suspend. Their messages count as requests, even without `@Ask`. */
+  readonly suspending: readonly string[];
+}
+
 /** The state of one end of a link. It is also the heartbeat, and is not part of the stream. */
 export interface Status {
   readonly kind: "status";
@@ -17,6 +28,12 @@ export interface Status {
   readonly serving: boolean;
   /** The total number of messages that a client may have sent on this link. */
   readonly credit: number;
+  /** A client sends nothing while this many of its bytes are unhandled. */
+  readonly room?: number | undefined;
+  /** Present while the process accepts no new requests. */
+  readonly drain?: Draining | undefined;
+  /** Answers `drain`: no new request follows this status. */
+  readonly heedsDrain?: boolean | undefined;
   /** Positive while work waits too long, here or up to that many hops minus one away. */
   readonly pressure: number;
   /** Present between siblings. */
@@ -56,6 +73,13 @@ const CONTROL = {
       handled: NUMBER,
       serving: { kind: "boolean" },
       credit: NUMBER,
+      "room?": NUMBER,
+      "drain?": objectOf({
+        isEnding: { kind: "boolean" },
+        work: STRING,
+        suspending: { kind: "array", element: STRING },
+      }),
+      "heedsDrain?": { kind: "boolean" },
       pressure: NUMBER,
       "report?": objectOf({
         view: { kind: "array", element: NUMBER },

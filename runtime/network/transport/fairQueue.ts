@@ -1,9 +1,12 @@
 import type { Outgoing } from "../../kernel/wire/message.ts";
 
+/** Keeps a flood of empty messages bounded too. */
+const ENTRY_BYTES = 256;
+
 /** Messages that wait for credit. Their senders take turns, and the messages of one sender keep their order. */
 export class FairQueue {
   size = 0;
-  /** The total size of the payloads. */
+  /** The total size of the messages. */
   bytes = 0;
   /** In the order of the senders' turns. */
   readonly #queues = new Map<Outgoing["from"], Set<Outgoing>>();
@@ -11,7 +14,7 @@ export class FairQueue {
   add(message: Outgoing): void {
     this.#queues.set(message.from, (this.#queues.get(message.from) ?? new Set<Outgoing>()).add(message));
     this.size += 1;
-    this.bytes += message.payload.length;
+    this.bytes += ENTRY_BYTES + message.payload.length;
   }
 
   /** Returns false if the message is not waiting. */
@@ -20,21 +23,27 @@ export class FairQueue {
     if (queue?.delete(message) !== true) return false;
     if (queue.size === 0) this.#queues.delete(message.from);
     this.size -= 1;
-    this.bytes -= message.payload.length;
+    this.bytes -= ENTRY_BYTES + message.payload.length;
     return true;
   }
 
-  /** Removes up to `limit` messages, in turns. */
-  take(limit = Infinity): readonly Outgoing[] {
+  get messages(): readonly Outgoing[] {
+    return [...this.#queues.values()].flatMap((queue) => [...queue]);
+  }
+
+  /** Removes up to `limit` messages, in turns, until their payloads fill `room` bytes. */
+  take(limit = Infinity, room = Infinity): readonly Outgoing[] {
     const taken: Outgoing[] = [];
+    let bytes = 0;
     // A new iterator of a set steps over all deleted members, so each sender keeps one.
     const cursors = new Map<Set<Outgoing>, Iterator<Outgoing, undefined>>();
     for (const [sender, queue] of this.#queues) {
-      if (taken.length >= limit) break;
+      if (taken.length >= limit || bytes >= room) break;
       const cursor = cursors.get(queue) ?? queue.values();
       cursors.set(queue, cursor);
       const message = cursor.next().value as Outgoing;
       taken.push(message);
+      bytes += message.payload.length;
       this.delete(message);
       if (this.#queues.delete(sender)) this.#queues.set(sender, queue);
     }

@@ -19,6 +19,8 @@ export class FrameError extends Error {
 
 /** The optional parts of a message frame, which precede its handler. */
 export interface MessageHeader {
+  /** The milliseconds for which the caller still waits. Machines need not agree on the time. */
+  readonly remaining?: number | undefined;
   /** Present on a request and on its reply. */
   readonly ask?: ReplyAddress | undefined;
   readonly stamp?: Stamp | undefined;
@@ -54,10 +56,11 @@ const COORDINATION = FORWARD - 1;
 const FRAGMENT = FORWARD - 2;
 const CONTROL = FORWARD - 3;
 const ASK = FORWARD - 4;
+const REMAINING = ASK - 1;
 /** An acknowledgement may end with 1, which requests a watermark, or with a watermark plus this number. */
 const FIRST_WATERMARK = 2;
 /** Handler numbers must be below all markers. */
-export const MAX_HANDLERS = ASK;
+export const MAX_HANDLERS = REMAINING;
 
 /** The id of a request is ASCII text of at most this length. */
 const LONGEST_REQUEST_ID = 64;
@@ -139,6 +142,7 @@ export class FrameBuffer {
     const start = this.#length;
     const bytes = this.#bytes;
     let position = start + LENGTH_BYTES;
+    if (header.remaining !== undefined) position = writeRemaining(bytes, position, header.remaining);
     if (ask !== undefined) position = writeAsk(bytes, position, ask);
     if (stamp !== undefined) position = writeStamp(bytes, position, stamp, round);
     else if (fragment !== undefined) position = writeFragment(bytes, position, fragment);
@@ -193,6 +197,12 @@ export class FrameBuffer {
   }
 }
 
+/** Writes at most three days. No request waits that long in a queue. */
+function writeRemaining(bytes: Uint8Array, start: number, milliseconds: number): number {
+  const bounded = Math.min(Math.max(0, Math.ceil(milliseconds)), 2 ** (7 * MAX_VARINT_BYTES) - 1);
+  return writeVarint(bytes, writeVarint(bytes, start, REMAINING), bounded);
+}
+
 function writeAsk(bytes: Uint8Array, start: number, { component, partition, id }: ReplyAddress): number {
   let position = writeVarint(bytes, start, ASK);
   position = writeVarint(bytes, position, component);
@@ -243,6 +253,11 @@ function readMessage(bytes: Uint8Array, end: number, first: number): MessageFram
   let round: number | undefined;
   let stamp: Stamp | undefined;
   let fragment: FrameFragment | undefined;
+  let remaining: number | undefined;
+  if (next === REMAINING) {
+    remaining = readVarint(bytes, end);
+    next = readVarint(bytes, end);
+  }
   if (next === ASK) {
     ask = readAsk(bytes, end);
     next = readVarint(bytes, end);
@@ -264,7 +279,7 @@ function readMessage(bytes: Uint8Array, end: number, first: number): MessageFram
   const from = readVarint(bytes, end);
   if (bytes !== chunk.bytes) chunk = { bytes, buffer: bytes.buffer, offset: bytes.byteOffset };
   const payload = new Uint8Array(chunk.buffer, chunk.offset + cursor, end - cursor);
-  return { kind: "message", handler: next, to, from, payload, ask, stamp, round, fragment };
+  return { kind: "message", handler: next, to, from, payload, ask, stamp, round, fragment, remaining };
 }
 
 function readAsk(bytes: Uint8Array, end: number): ReplyAddress {

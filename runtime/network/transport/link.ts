@@ -5,6 +5,7 @@
 import { randomUUID } from "node:crypto";
 import { FrameBuffer, FrameError, LENGTH_BYTES, readFrame } from "./frame.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
+import { resumptionOf } from "../../kernel/wire/reservedHandlers.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import type { NodeClock } from "../cluster/nodeClock.ts";
 import type { Conflict } from "../cluster/compatibility.ts";
@@ -24,15 +25,17 @@ export const SILENCE_TICKS = 12;
 const HEARTBEAT_TICKS = 3;
 /** A peer that acknowledges nothing for one second makes no progress, and exerts no back-pressure. */
 const STALLED_TICKS = 4;
+/** A server is healthy while it has sent a status in the last two seconds, and has handled something in the last thirty. */
+const HEALTHY_TICKS = { status: 8, progress: 120 } as const;
 
-/** Messages to a peer without progress are omitted beyond this much unacknowledged data. */
+/** The default budget of a process. As much again is kept for each server that is not healthy. */
 export const MAX_QUEUE_BYTES = 64 * 1024 * 1024;
 /** Beyond this much unacknowledged data, a peer with progress holds clients back. */
 const CONGESTED_BYTES = 4 * 1024 * 1024;
 /** Bounds the messages of a client that ignores back-pressure, such as an open-loop load generator. */
-const MAX_AWAITING_CREDIT = 262_144;
+const MAX_WAITING_BYTES = 4 * MAX_QUEUE_BYTES;
 /** An acknowledgement is sent before the next tick once it releases this much data. */
-const ACKNOWLEDGE_BYTES = 256 * 1024;
+export const ACKNOWLEDGE_BYTES = 256 * 1024;
 /** Limits the bytes handed to the socket, so that a status never waits behind a long backlog. */
 const MAX_UNSENT_BYTES = 256 * 1024;
 
@@ -51,11 +54,13 @@ export interface LinkOwner {
   runsWith(sibling: string): boolean;
   receive(delivery: Delivery, peer: Peer): void;
   onAcknowledgement(acknowledgement: Acknowledgement): void;
+  /** Called when the link has something to write. */
+  onWork(link: Link): void;
   /** Called after a read that advanced the incoming stream. */
   onArrival(link: Link): void;
   onStatus(link: Link, status: Status): void;
-  /** Called when a message of a client has received credit. It can no longer be withdrawn. */
-  onAdmitted(message: Outgoing): void;
+  /** Called when a message of an application has received credit. It can no longer be withdrawn. */
+  readonly onAdmitted: ((message: Outgoing) => void) | undefined;
   onDisconnected(link: Link, reason: string | undefined): void;
 }
 
@@ -74,8 +79,13 @@ export class Streams {
   granted = 0;
   /** The furthest offset that any connection has been given. */
   furthest = 0;
+  /** True once the peer has lost these streams. A sibling only passes on the requests of others, who may still wait. */
+  hasEnded = false;
 
-  constructor(numbering: Numbering, peer: Peer) {
+  constructor(
+    numbering: Numbering,
+    readonly peer: Peer,
+  ) {
     this.encoder = new LinkEncoder(numbering);
     this.decoder = new LinkDecoder(numbering, peer);
   }
@@ -85,6 +95,10 @@ export class Link {
   readonly peer: Peer;
   readonly counters = { dropped: 0, retransmittedBytes: 0 };
   streams: Streams;
+  /** The bytes that the budget counts for this link. */
+  readonly charged = { input: 0, output: 0 };
+  /** True while the transport lists this link for the end of the turn. */
+  hasWork = false;
   /** See `Hello.token`. */
   token: string = randomUUID();
   peerToken: string | undefined;
@@ -104,6 +118,8 @@ export class Link {
   #ticksSinceSent = 0;
   #ticksSinceStatus = 0;
   #ticksWithoutProgress = 0;
+  /** From the latest drain of the peer. */
+  #suspending: readonly string[] = [];
   #isDropping = false;
   #saidGoodbye = false;
   /** Messages may be on their way when this end is suspended. */
@@ -121,7 +137,7 @@ export class Link {
 
   /** The bytes that the peer has not acknowledged. */
   get queuedBytes(): number {
-    return this.streams.queue.end - this.streams.queue.acknowledged + this.#awaitingCredit.bytes;
+    return this.streams.queue.bytes + this.#awaitingCredit.bytes;
   }
 
   /** True if the whole stream has arrived at the peer. */
@@ -138,7 +154,7 @@ export class Link {
   /** The peer's pressure. A client exerts none, because one slow reader must not hold back the others. */
   get pressure(): number {
     if (this.peer.kind === "client" || !this.makesProgress) return 0;
-    return this.queuedBytes > CONGESTED_BYTES ? Infinity : (this.status?.pressure ?? 0);
+    return this.streams.queue.bytes > CONGESTED_BYTES ? Infinity : (this.status?.pressure ?? 0);
   }
 
   /** True if the peer has recently sent messages, so that it needs to hear of pressure. */
@@ -147,20 +163,25 @@ export class Link {
   }
 
   get awaitsCredit(): boolean {
-    return this.#awaitingCredit.size > 0;
+    return this.#awaitingCredit.size > 0 && !this.#isPeerDraining();
+  }
+
+  /** The messages that have not entered the stream, and so outlast a reset. */
+  get unsent(): readonly Outgoing[] {
+    return this.#awaitingCredit.messages;
+  }
+
+  /** See {@link Status.heedsDrain}. A status overtakes the unwritten part of the stream. */
+  get heedsDrain(): boolean {
+    return this.status?.drain !== undefined && this.streams.queue.written === this.streams.queue.end;
   }
 
   send(message: Outgoing): void {
-    const waiting = this.#awaitingCredit;
-    if (this.#isFull() || waiting.size >= MAX_AWAITING_CREDIT) {
-      this.#drop();
-    } else if (!this.#owner.isClient) {
+    if (this.#isFull()) this.#drop();
+    else if (this.#mustWait(message)) this.#awaitingCredit.add(message);
+    else {
       this.#append(message);
-    } else if (waiting.size === 0 && this.#hasCredit()) {
-      this.#append(message);
-      this.#owner.onAdmitted(message);
-    } else {
-      waiting.add(message);
+      this.#owner.onAdmitted?.(message);
     }
   }
 
@@ -177,15 +198,19 @@ export class Link {
   /** Ignores the limit, because an acknowledgement is small and the peer may be blocked on it. */
   acknowledge(acknowledgement: Acknowledgement): void {
     this.streams.queue.tail.appendAcknowledgement(acknowledgement);
+    this.#owner.onWork(this);
   }
 
   reject(reason: string): void {
-    if (!this.#isFull()) appendControl(this.streams.queue.tail, { kind: "rejection", reason });
+    appendControl(this.streams.queue.tail, { kind: "rejection", reason });
+    this.#owner.onWork(this);
   }
 
   /** Discards both streams, because the peer has lost its end of them. */
   reset(reason: string): void {
     const lost = this.streams.queue.countFrames();
+    this.streams.queue.acknowledge(this.streams.queue.end); // a queued message may still refer to the streams
+    this.streams.hasEnded = this.peer.kind !== "sibling";
     this.streams = new Streams(this.#owner.numbering, this.peer);
     this.#ticksWithoutProgress = 0;
     if (lost === 0 || (this.#saidGoodbye && this.peer.kind === "client")) return;
@@ -246,6 +271,8 @@ export class Link {
   isStatusUrgent(credit: number, pressure: number): boolean {
     const sent = this.#sent;
     if (sent === undefined) return this.#connection !== undefined;
+    // A draining peer waits for this confirmation, and for the arrival of its last messages.
+    if (this.heedsDrain && (sent.heedsDrain !== true || sent.received !== this.streams.received)) return true;
     return (
       credit !== sent.credit || pressure !== sent.pressure || this.streams.handled - sent.handled >= ACKNOWLEDGE_BYTES
     );
@@ -256,6 +283,7 @@ export class Link {
     const connection = this.#connection;
     const { queue, handled, received } = this.streams;
     this.idleTicks++;
+    queue.tick();
     const step = 1 / (this.#owner.slowdown ?? 1);
     this.#ticksSinceStatus += step;
     this.#ticksWithoutProgress = queue.end > queue.acknowledged || !connection ? this.#ticksWithoutProgress + 1 : 0;
@@ -301,8 +329,39 @@ export class Link {
     return this.status?.serving === true && (this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name));
   }
 
+  /** A server keeps a request, and all that follows it, from a process that may end before it answers. */
+  #mustWait(message: Outgoing): boolean {
+    const { isClient } = this.#owner;
+    if (this.peer.kind === "client") return false;
+    if (this.#isPeerDraining() && isReply(message)) return !this.#hasCredit();
+    if (this.#awaitingCredit.size > 0) return true;
+    if (this.#hasCredit() && !this.#isPeerDraining()) return false;
+    const isRequest = message.ask === undefined ? this.#suspending.includes(message.handler) : !isReply(message);
+    return isClient || (this.peer.kind === "server" && isRequest);
+  }
+
+  #isPeerDraining(): boolean {
+    return this.status?.drain !== undefined && this.peer.kind === "server";
+  }
+
+  /** A server only needs its peer to serve. */
   #hasCredit(): boolean {
-    return this.makesProgress && this.streams.sentMessages < (this.status?.credit ?? 0);
+    const { status, streams } = this;
+    if (status === undefined || !this.#owner.isClient) return status?.serving === true;
+    return (
+      this.makesProgress && streams.sentMessages < status.credit && streams.queue.bytes < (status.room ?? Infinity)
+    );
+  }
+
+  /** Removes the waiting messages that a status admits. */
+  #takeAdmitted({ credit, room = Infinity }: Status): readonly Outgoing[] {
+    const waiting = this.#awaitingCredit;
+    if (waiting.size === 0 || !this.#hasCredit()) return [];
+    const limit = this.#owner.isClient ? credit - this.streams.sentMessages : Infinity;
+    if (!this.#isPeerDraining()) return waiting.take(limit, room - this.streams.queue.bytes);
+    const replies = waiting.messages.filter(isReply).slice(0, limit);
+    for (const reply of replies) waiting.delete(reply);
+    return replies;
   }
 
   #append(message: Outgoing): void {
@@ -310,12 +369,19 @@ export class Link {
     streams.sentMessages++;
     this.#owner.counters.messages++;
     streams.encoder.append(streams.queue.tail, message);
+    this.#owner.onWork(this);
   }
 
-  /** A burst to a peer that is reading is in memory already, and is never cut. */
+  /**
+   * Nothing is dropped for a client, which is cut off instead, or for a sibling, whose node is suspended instead. An
+   * application retains its calls anyway.
+   */
   #isFull(): boolean {
-    if (this.peer.kind === "sibling") return false; // the node is suspended instead, so that no forward is lost
-    return this.#ticksWithoutProgress > STALLED_TICKS && this.queuedBytes >= this.#owner.maxQueueBytes;
+    const { isClient, onAdmitted, maxQueueBytes } = this.#owner;
+    if (isClient) return onAdmitted === undefined && this.#awaitingCredit.bytes >= MAX_WAITING_BYTES;
+    if (this.peer.kind !== "server" || this.#ticksWithoutProgress <= STALLED_TICKS) return false;
+    const isHeard = this.status?.serving === true && this.#ticksSinceStatus <= HEALTHY_TICKS.status;
+    return !(isHeard && this.#ticksWithoutProgress <= HEALTHY_TICKS.progress) && this.queuedBytes >= maxQueueBytes;
   }
 
   #drop(): void {
@@ -349,7 +415,7 @@ export class Link {
     if (frame.kind === "message") {
       if (this.peer.kind === "client" && streams.receivedMessages >= streams.granted)
         throw new FrameError("a message without credit");
-      this.#owner.receive(streams.decoder.message(frame), this.peer);
+      this.#owner.receive(streams.decoder.message(frame, streams), this.peer);
       streams.receivedMessages++;
     } else if (frame.kind === "acknowledgement") {
       this.#owner.onAcknowledgement(streams.decoder.acknowledgement(frame.acknowledgement));
@@ -374,12 +440,17 @@ export class Link {
     if (handled > queue.acknowledged) queue.acknowledge(handled);
     if (this.queuedBytes < CONGESTED_BYTES) this.#isDropping = false;
     [this.status, this.#ticksSinceStatus] = [status, 0];
-    const admitted = this.#hasCredit() ? this.#awaitingCredit.take(status.credit - this.streams.sentMessages) : [];
+    this.#suspending = status.drain?.suspending ?? this.#suspending;
+    const admitted = this.#takeAdmitted(status);
     // All are appended first, so that no message that a callback sends overtakes one of them.
     for (const message of admitted) this.#append(message);
-    for (const message of admitted) this.#owner.onAdmitted(message);
+    for (const message of admitted) this.#owner.onAdmitted?.(message);
     this.#owner.onStatus(this, status);
   }
+}
+
+function isReply({ ask, handler }: Outgoing): boolean {
+  return ask !== undefined && resumptionOf(handler) !== undefined;
 }
 
 function frameOf(control: Control): Uint8Array {

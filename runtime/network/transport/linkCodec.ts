@@ -87,7 +87,8 @@ export class LinkEncoder {
     const handler = handlers.get(message.handler) ?? 0;
     if (trace !== undefined) appendControl(frames, { kind: "trace", trace });
     const fragment = message.fragment && { ...message.fragment, by: handlers.get(message.fragment.by) ?? 0 };
-    frames.appendMessage(handler, to, sender, message.payload, { ask, stamp, round, fragment });
+    const remaining = message.expires === undefined ? undefined : message.expires - performance.now();
+    frames.appendMessage(handler, to, sender, message.payload, { ask, stamp, round, fragment, remaining });
   }
 
   #slotOf(frames: FrameBuffer, { role, id }: LogicalAddress): number {
@@ -142,7 +143,7 @@ export class LinkDecoder {
     this.#trace = context;
   }
 
-  message(frame: MessageFrame): Delivery {
+  message(frame: MessageFrame, caller?: Delivery["caller"]): Delivery {
     const { deployment, nodes, instances, local } = this.#numbering;
     const { payload, stamp, round, ask } = frame;
     const handler = this.#handlers[frame.handler];
@@ -160,7 +161,8 @@ export class LinkDecoder {
     const fragment = frame.fragment && this.#fragment(frame.fragment);
     const trace = this.#trace;
     this.#trace = undefined;
-    return { to: to.number, handler, from, payload, stamp, round, fragment, trace, ask };
+    const expires = frame.remaining === undefined ? undefined : performance.now() + frame.remaining;
+    return { to: to.number, handler, from, payload, stamp, round, fragment, trace, ask, expires, caller };
   }
 
   acknowledgement(acknowledgement: Acknowledgement): Acknowledgement {

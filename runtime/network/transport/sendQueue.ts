@@ -19,6 +19,9 @@ export class SendQueue {
   acknowledged = 0;
   /** The bytes before this offset have been written to the current connection. */
   written = 0;
+  /** The ticks for which the bytes before `#awaited` have been unacknowledged. */
+  lagTicks = 0;
+  #awaited = 0;
   #last: Chunk = { start: 0, frames: new FrameBuffer(0) };
   #chunks = [this.#last];
 
@@ -26,13 +29,25 @@ export class SendQueue {
     return this.#last.start + this.#last.frames.length;
   }
 
+  /** The unacknowledged bytes. */
+  get bytes(): number {
+    return this.end - this.acknowledged;
+  }
+
+  tick(): void {
+    if (this.acknowledged < this.#awaited) this.lagTicks++;
+    else [this.#awaited, this.lagTicks] = [this.end, 0];
+  }
+
   /** The buffer to which the next frame is appended. */
   get tail(): FrameBuffer {
-    if (this.#last.frames.length >= FULL_BYTES) {
-      this.#last = { start: this.end, frames: new FrameBuffer(CHUNK_BYTES) };
-      this.#chunks.push(this.#last);
-    }
+    if (this.#last.frames.length >= FULL_BYTES) this.#beginChunk(CHUNK_BYTES);
     return this.#last.frames;
+  }
+
+  #beginChunk(capacity: number): void {
+    this.#last = { start: this.end, frames: new FrameBuffer(capacity) };
+    this.#chunks.push(this.#last);
   }
 
   /** True if one call of {@link take} returns all unwritten bytes. */
@@ -50,6 +65,8 @@ export class SendQueue {
 
   acknowledge(offset: number): void {
     this.acknowledged = offset;
+    // Otherwise each idle client would keep its last reply of 2 MB in memory.
+    if (offset === this.end && this.#last.frames.length > CHUNK_BYTES) this.#beginChunk(0);
     const first = this.#chunks.findIndex(({ start, frames }) => start + frames.length > offset);
     this.#chunks.splice(0, first < 0 ? this.#chunks.length - 1 : first);
   }

@@ -21,6 +21,8 @@ import { printLogical, type DeployedInstance, type LogicalAddress } from "../../
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import { Admission } from "./admission.ts";
+import { Budget } from "./budget.ts";
+import type { Draining } from "./control.ts";
 import { dial, rateLimited, type Connection, type Security } from "./connection.ts";
 import { greetingOf, readGreeting, readHello, refuse, RefusedError, type Hello } from "./handshake.ts";
 import { Link, MAX_QUEUE_BYTES, TICK_MILLISECONDS, type LinkOwner, type Streams } from "./link.ts";
@@ -33,6 +35,7 @@ import {
   type ChannelEvents,
   type Delivery,
   type Log,
+  type Reset,
   type Transport,
   type TransportCounters,
 } from "../../kernel/wire/transport.ts";
@@ -56,6 +59,8 @@ export interface Siblings {
   /** Receives each report of a sibling, or null when its connection has closed. */
   onReport(sibling: string, report: Report | null): void;
   runsWith(sibling: string): boolean;
+  /** Called after each status of a sibling, and when its connection has closed. */
+  onLink?(link: Link): void;
 }
 
 /** Connects the transport to the record of which incarnations have met. */
@@ -88,7 +93,8 @@ export interface TcpTransportOptions extends Endpoint, Pick<LinkOwner, "nodeCloc
   readonly onAdmitted?: ((message: Outgoing) => void) | undefined;
   /** Called when a link's connection, credit or progress may have changed. */
   readonly onChange?: (() => void) | undefined;
-  /** @defaultValue 64 MiB */
+  readonly onReset?: ((reset: Reset) => void) | undefined;
+  /** The budget for queued input and output. @defaultValue 64 MiB */
   readonly maxQueueBytes?: number | undefined;
 }
 
@@ -104,6 +110,7 @@ export interface Neighbour {
 
 /** A read whose messages are in the mailbox. */
 interface Arrival {
+  readonly link: Link;
   readonly streams: Streams;
   readonly offset: number;
   readonly messages: number;
@@ -119,11 +126,14 @@ const CLIENT_TICKS = 120;
 /** The interval at which an overloaded process that has become idle checks whether the overload has ended. */
 const RECHECK_MILLISECONDS = 5;
 /** Fewer messages at fences are routine, and a relay that paused for them would add latency. */
-const MAX_FENCED = 4096;
+const MAX_FENCED_BYTES = 16 * 1024 * 1024;
 
 export class TcpTransport implements Transport {
   readonly counters: TransportCounters = { dropped: 0, messages: 0, writes: 0 };
   readonly admission = new Admission();
+  readonly budget: Budget;
+  /** The number of clients that were cut off for reading too slowly. */
+  slowClients = 0;
   /** The time that the messages of the latest turn waited, in milliseconds. */
   delay = 0;
   readonly #options: TcpTransportOptions;
@@ -131,6 +141,10 @@ export class TcpTransport implements Transport {
   readonly #log: Log;
   readonly #neighbours = new Map<string, Neighbour>();
   readonly #links = new Set<Link>();
+  /** The links that the end of this turn visits, and those that exert pressure. A tick visits all. */
+  #working: Link[] = [];
+  readonly #pressing = new Set<Link>();
+  #draining: Draining | undefined;
   /** The links to servers, by instance number. */
   #routes: (Link | undefined)[] = [];
   /** The links to clients, by role and id. */
@@ -141,31 +155,37 @@ export class TcpTransport implements Transport {
   #held = 0;
   readonly #ticker = setInterval(() => this.#tick(), TICK_MILLISECONDS);
   #recheck: NodeJS.Timeout | undefined;
-  #phase: "waiting" | "serving" | "draining" | "closed" = "waiting";
+  #phase: "waiting" | "serving" | "closed" = "waiting";
   #isSuspended = false;
 
   constructor(options: TcpTransportOptions) {
     const { deployment, instances, siblings, wake } = options;
     this.#options = options;
     this.#log = rateLimited(options.log);
+    this.budget = new Budget(options.maxQueueBytes ?? MAX_QUEUE_BYTES);
     this.#owner = {
       numbering: numberingOf(deployment, instances),
       counters: this.counters,
       log: this.#log,
       isClient: instances.some(({ role }) => deployment.roles.get(role)?.external === true),
-      maxQueueBytes: options.maxQueueBytes ?? MAX_QUEUE_BYTES,
+      maxQueueBytes: this.budget.limit,
       slowdown: options.slowdown,
       nodeClock: options.nodeClock,
       runsWith: (sibling) => siblings?.runsWith(sibling) ?? true,
       receive: (delivery, peer) => this.#deliver(delivery, peer),
       onAcknowledgement: (acknowledgement) => options.events?.onAcknowledgement(acknowledgement),
-      onAdmitted: (message) => options.onAdmitted?.(message),
-      onArrival: ({ streams }) => {
+      onAdmitted: options.onAdmitted,
+      onWork: (link) => this.#noteWork(link),
+      onArrival: (link) => {
+        const { streams } = link;
+        this.#noteWork(link);
         const { received: offset, receivedMessages: messages } = streams;
-        this.#arrivals.push({ streams, offset, messages, deliveries: this.#deliveries, time: performance.now() });
+        this.#arrivals.push({ link, streams, offset, messages, deliveries: this.#deliveries, time: performance.now() });
         wake();
       },
       onStatus: (link, { report }) => {
+        this.#noteWork(link);
+        if (link.peer.kind === "sibling") siblings?.onLink?.(link);
         if (link.peer.kind === "sibling" && report !== undefined) siblings?.onReport(link.peer.name, report);
         wake();
         options.onChange?.();
@@ -175,6 +195,7 @@ export class TcpTransport implements Transport {
         const { name, kind } = link.peer;
         if (kind === "server") link.conflicts = []; // it may return in another version
         if (reason !== undefined) this.#log(`The connection to ${name} is closed: ${reason}.`);
+        if (kind === "sibling") siblings?.onLink?.(link);
         if (kind === "sibling") siblings?.onReport(name, null);
         if (kind === "client" && link.hasLeft) this.#remove(link, "has left");
         options.onChange?.();
@@ -189,7 +210,7 @@ export class TcpTransport implements Transport {
 
   /** True while messages of local clients wait for credit from a process that makes progress, or many at fences. */
   get awaitsCredit(): boolean {
-    return this.#held > MAX_FENCED || [...this.#links].some((link) => link.awaitsCredit && link.makesProgress);
+    return this.#held > MAX_FENCED_BYTES || [...this.#links].some((link) => link.awaitsCredit && link.makesProgress);
   }
 
   isDisconnected(instance: DeployedInstance): boolean {
@@ -242,9 +263,11 @@ export class TcpTransport implements Transport {
     this.announce();
   }
 
-  /** Grants no more credit, so that the work in this process can finish. */
-  drain(): void {
-    if (this.#phase === "serving") this.#phase = "draining";
+  /** Tells the peers to keep their new requests or, with undefined, to send them again. */
+  drain(draining: Draining | undefined): void {
+    if (JSON.stringify(draining) === JSON.stringify(this.#draining)) return;
+    this.#draining = draining;
+    this.announce();
   }
 
   /** Sends the current status on every link. */
@@ -269,7 +292,8 @@ export class TcpTransport implements Transport {
   }
 
   send(messages: readonly Outgoing[]): void {
-    for (const message of messages) {
+    for (const given of messages) {
+      const message = this.#withDeadline(given);
       const { destination } = message;
       const link = this.#linkTo(destination);
       if (link !== undefined) this.#sendOn(link, message);
@@ -296,20 +320,31 @@ export class TcpTransport implements Transport {
     this.#clients.get(role)?.get(id)?.reject(rejection);
   }
 
+  postpones(delivery: Delivery, backlog: Backlog): boolean {
+    return !this.#owner.isClient && this.budget.postpones(delivery, backlog.held);
+  }
+
+  resume(handle: (delivery: Delivery) => void, backlog: Backlog): void {
+    if (this.budget.hasPostponed && this.budget.resume(handle, () => backlog.held)) this.#options.wake();
+  }
+
   flush({ depth, held }: Backlog): void {
     const arrivals = this.#arrivals;
     this.delay = arrivals[0] === undefined ? 0 : performance.now() - arrivals[0].time;
     let handled = 0;
-    for (const { streams, offset, messages, deliveries } of arrivals) {
-      if (deliveries > this.#deliveries - depth) break;
-      streams.handled = offset;
-      streams.handledMessages = messages;
+    for (const arrival of arrivals) {
+      if (arrival.deliveries > this.#deliveries - depth) break;
+      if (this.budget.hasPostponed) this.budget.afterPostponed(arrival.streams, () => this.#noteHandled(arrival));
+      else this.#noteHandled(arrival);
       handled++;
     }
     arrivals.splice(0, handled);
     this.#held = held;
-    this.#updateAdmission();
-    for (const link of this.#links) this.#flushLink(link, false);
+    const working = this.#working;
+    this.#working = [];
+    for (const link of working) link.hasWork = false;
+    const concernsAll = this.#updateAdmission(working);
+    for (const link of concernsAll ? this.#links : working) this.#flushLink(link, false);
   }
 
   async close(): Promise<void> {
@@ -346,10 +381,40 @@ export class TcpTransport implements Transport {
     this.#options.receive(delivery, peer);
   }
 
-  #updateAdmission(): void {
-    if (this.#owner.isClient || this.#phase === "closed") return;
-    this.admission.update(this.delay / (this.#options.slowdown ?? 1), this.#held, this.#links);
-    if (!this.admission.isOverloaded) return;
+  /** Adds the deadline to the request of a host, which reads no clock. */
+  #withDeadline(message: Outgoing): Outgoing {
+    if (message.ask === undefined || message.internal || message.expires !== undefined) return message;
+    const route = this.#options.deployment.roles.get(message.destination.role)?.handlers.get(message.handler);
+    if (route?.ask === undefined || route.isOrdered === true) return message;
+    return { ...message, expires: performance.now() + route.ask.deadline };
+  }
+
+  #noteWork(link: Link): void {
+    this.budget.charge(link);
+    if (!link.hasWork) this.#working.push(link);
+    link.hasWork = true;
+  }
+
+  #noteHandled({ link, streams, offset, messages }: Arrival): void {
+    streams.handled = offset;
+    streams.handledMessages = messages;
+    this.#noteWork(link);
+  }
+
+  /** Returns true if the credit or the pressure of other links than `changed` may have changed too. */
+  #updateAdmission(changed: Iterable<Link>): boolean {
+    if (this.#owner.isClient || this.#phase === "closed") return false;
+    for (const link of changed) {
+      if (link.pressure > 0) this.#pressing.add(link);
+      else if (this.#pressing.size > 0) this.#pressing.delete(link);
+    }
+    const delay = this.delay / (this.#options.slowdown ?? 1);
+    const hasChanged = this.admission.update(delay, this.budget.isExceededWith(this.#held), this.#pressing);
+    if (this.admission.isOverloaded) this.#recheckSoon();
+    return hasChanged;
+  }
+
+  #recheckSoon(): void {
     this.#recheck ??= setTimeout(() => {
       this.#recheck = undefined;
       this.#options.wake();
@@ -373,15 +438,23 @@ export class TcpTransport implements Transport {
     const { received, handled } = streams;
     const report = peer.kind === "sibling" ? this.#options.siblings?.report() : undefined;
     const serving = this.#phase !== "waiting" && !this.#isSuspended;
-    link.flush({ kind: "status", received, handled, serving, credit, pressure, report });
+    const room = isClient ? this.budget.roomFor(this.#clientLinks) : undefined;
+    const flow = { credit, room, pressure, drain: this.#draining, heedsDrain: link.heedsDrain };
+    link.flush({ kind: "status", received, handled, serving, ...flow, report });
   }
 
   #tick(): void {
-    const due = [...this.#links].filter((link) => link.tick());
+    const due = new Set([...this.#links].filter((link) => link.tick()));
+    for (const link of this.#links) this.budget.charge(link);
+    for (const link of this.budget.takeSlowest(this.#links)) {
+      this.slowClients++;
+      this.#remove(link, `reads too slowly, and is cut off with ${String(link.queuedBytes)} bytes queued`);
+    }
+    if (this.budget.hasPostponed) this.#options.wake();
     this.admission.tick();
-    this.#updateAdmission();
+    this.#updateAdmission(this.#links);
     for (const link of this.#links) {
-      this.#flushLink(link, due.includes(link));
+      this.#flushLink(link, due.has(link));
       if (link.peer.kind === "client" && link.silentTicks > CLIENT_TICKS) this.#remove(link, "has not reconnected");
     }
     this.#options.onChange?.();
@@ -400,10 +473,17 @@ export class TcpTransport implements Transport {
   #remove(link: Link, reason: string): void {
     if (!this.#links.delete(link)) return;
     link.disconnect();
-    link.reset(reason);
+    this.#reset(link, reason, link.peer.kind === "client" ? "disconnected" : "restarted");
     if (link.peer.kind !== "client") return;
     this.#clientLinks--;
     for (const { role, id } of link.peer.instances) this.#clients.get(role)?.delete(id);
+  }
+
+  #reset(link: Link, text: string, reason: Reset["reason"]): void {
+    link.reset(text);
+    this.#noteWork(link);
+    const unsent = new Set(link.unsent.map(({ ask }) => ask?.id));
+    this.#options.onReset?.({ instances: link.peer.instances, reason, unsent });
   }
 
   #dials(name: string): boolean {
@@ -544,7 +624,10 @@ export class TcpTransport implements Transport {
   #bind(link: Link, { token, incarnation, contract }: Hello): boolean {
     const isReplaced = link.peerToken !== undefined && link.peerToken !== token;
     link.disconnect();
-    if (isReplaced) link.reset("has restarted");
+    if (isReplaced && this.#owner.isClient && incarnation === link.incarnation) {
+      this.#log(`${link.peer.name} had cut this client off for being slow or absent, so messages from it are lost.`);
+      this.#reset(link, "has discarded the link", "disconnected");
+    } else if (isReplaced) this.#reset(link, "has restarted", "restarted");
     [link.peerToken, link.incarnation] = [token, incarnation];
     link.streams.decoder.numberHandlers(contract.handlers);
     const own = partyOf(this.#options.contract, this.#options.instances);

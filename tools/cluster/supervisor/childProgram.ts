@@ -254,6 +254,7 @@ function relayMember(endpoint: ChildEndpoint, port: number): Member {
     parts: ALL_PARTS,
     ...endpoint,
     deployment: relay.deployment,
+    onReset: relay.onReset,
     incarnation: 0,
     onChange,
   });

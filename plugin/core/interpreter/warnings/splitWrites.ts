@@ -4,16 +4,18 @@ import { holds, type Guard } from "../../domain/guard.ts";
 import type { Activation } from "../../memory/activation.ts";
 
 export function findSplitWrite({ log: { events }, terms, instance }: Activation): HandlerBody["splitWrite"] {
+  const { durable = [] } = instance;
   // Until the handler has made a request or started a timer, its reactions run in the first activation.
   const start = events.findIndex(({ kind }) => kind === "continues");
   if (start < 0) return undefined;
   const writes = events.flatMap((event, index) =>
-    event.kind === "effect" && event.action.kind === "write" && instance.durable.includes(event.action.cell.field)
+    event.kind === "effect" && event.action.kind === "write" && durable.includes(event.action.cell.field)
       ? [{ ...event, index }]
       : [],
   );
+  // An opaque condition separates a `try` block from its `catch`, although one leads to the other.
   const mayLeadTo = ({ conjuncts }: Guard, later: Guard): boolean =>
-    conjuncts.every((one) => holds(terms, later, one) !== false);
+    conjuncts.every((one) => one.term.kind === "opaque" || holds(terms, later, one) !== false);
   for (const [at, wait] of events.entries()) {
     if (wait.kind !== "wait" || at < start) continue;
     const { until = Infinity } = wait;

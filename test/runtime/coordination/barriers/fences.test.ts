@@ -187,7 +187,7 @@ it("exerts back-pressure at a fence, and omits messages only for a failed receiv
   const large = { ...(links.sent[0] as Outgoing), payload: new Uint8Array(2 ** 20) };
   void links.call([step("clear")]);
   runtime.send(links.self, Array<Outgoing>(70).fill(large));
-  expect(runtime.held).toBeGreaterThan(16_384);
+  expect(runtime.held).toBeGreaterThan(70 * 2 ** 20);
   jest.advanceTimersByTime(2000);
   runtime.send(links.self, [large]);
   expect([runtime.held, runtime.counters.shed]).toEqual([0, 0]);

@@ -72,17 +72,18 @@ describe("an acknowledged channel", () => {
 describe("an unresponsive receiver", () => {
   it("makes the sender shed and log input without dropping forwards", () => {
     const { main, shelf, acknowledge } = createHub("ordered");
-    for (let n = 0; n < BACKLOG_LIMIT; n++) main.ask("put", { id: "a", n });
+    let n = 0;
+    for (; main.channels.backlog < BACKLOG_LIMIT; n++) main.ask("put", { id: "a", n });
     expect(main.channels.isFull).toBe(false);
     for (let second = 0; second <= PATIENCE_SECONDS; second++) main.channels.takeOverdue();
-    expect([main.take().forwards.length, main.channels.isFull, main.log]).toEqual([BACKLOG_LIMIT, true, []]);
+    expect([main.take().forwards.length, main.channels.isFull, main.log]).toEqual([n, true, []]);
     main.ask("put", { id: "b", n: 1 });
     expect([main.take(), main.host.counters.shed]).toEqual([{ forwards: [], answers: [] }, 1]);
-    expect(main.log).toEqual([expect.stringMatching(/dropped message put, because 65536 messages wait for a sibling/)]);
+    expect(main.log).toEqual([expect.stringMatching(/dropped message put, because \d+ bytes wait for a sibling/)]);
     for (const forward of main.channels.inFlight().slice(0, 10)) shelf.receive(forward);
     acknowledge();
     main.ask("put", { id: "c", n: 1 });
-    expect([main.take().forwards.length, main.channels.unacknowledged]).toEqual([1, BACKLOG_LIMIT - 9]);
+    expect([main.take().forwards.length, main.channels.unacknowledged]).toEqual([1, n - 9]);
   });
 });
 

@@ -104,7 +104,7 @@ describe("messages of a component with durable state", () => {
   it("wait for the sync that covers their activation's writes", () => {
     const vault = started();
     deliver(vault, "save", { id: "a", amount: 1 });
-    expect([vault.sent, vault.host.held]).toEqual([[], 1]);
+    expect([vault.sent, vault.host.held > 0]).toEqual([[], true]);
     vault.storage.release();
     expect([vault.sent, vault.host.held]).toEqual([['1 saver-1 saved {"id":"a","balance":1}'], 0]);
   });

@@ -277,7 +277,7 @@ it("elects another leader of Multi-Paxos when only the leader's collector is dow
   const leader = first > second ? "proposer-1" : "proposer-2";
   await cluster.stop(`${leader}-collector-0`);
   await progress();
-  await until(async () => (await cluster.status(`${leader}-main-0`))?.state === "waiting");
+  await until(async () => (await cluster.status(`${leader}-main-0`))?.state === "suspended");
   expect((await cluster.get(`${leader}-main-0`, "/readyz")).status).toBe(503);
 
   await cluster.start(`${leader}-collector-0`, { build: "another" });

@@ -13,7 +13,7 @@ it("lets a quiet sender pass the backlog of an eager one, and keeps the order of
   const take = (limit?: number): readonly string[] => queue.take(limit).map(({ handler }) => handler);
   expect([take(1), take(1)]).toEqual([["e1"], ["q1"]]);
   expect([queue.delete(withdrawn), queue.delete(withdrawn)]).toEqual([true, false]);
-  expect([queue.size, queue.bytes]).toEqual([2, 4]);
+  expect([queue.size, queue.bytes]).toEqual([2, 4 + 2 * 256]);
   expect(take()).toEqual(["e2", "e4"]);
   expect([queue.size, queue.bytes]).toEqual([0, 0]);
 });

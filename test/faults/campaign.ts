@@ -113,7 +113,7 @@ class Campaign {
         ...workload.program,
         cluster: testbed.file,
         tls,
-        id: `test.${String(n)}`,
+        id: `test~${String(n)}`,
       });
       this.#closers.push(() => client.close());
       workers.push(runWorker(workload, client, session));

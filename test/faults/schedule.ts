@@ -32,24 +32,30 @@ export interface ScheduleOptions {
 /** Outlasts the three seconds after which connections close and siblings are suspended. */
 const LONG_MILLISECONDS = 4500;
 
+/** A campaign begins with these, at full length and in a role with several nodes if there is one, so that they suspend. */
+const OPENING: readonly Fault[] = ["stop", "cut", "stalled disk"];
+
 /** Every kind of fault occurs once before any occurs again, so that a short campaign has them all. */
 export function drawSchedule(
-  { name, processes }: ClusterFile,
+  { name, processes, roles }: ClusterFile,
   { seed, faults, only }: ScheduleOptions,
 ): readonly Round[] {
   const generator = xoroshiro128plus(100 * seed + name.length);
   const pick = <T>(choices: readonly T[]): T => choices[uniformInt(generator, 0, choices.length - 1)] as T;
+  const replicated = processes.filter((one) => roles[nodeOfProcess(one).replace(/\/.*/, "")]?.nodes.length !== 1);
   let unused: readonly Fault[] = [];
-  return Array.from({ length: faults }, (): Round => {
+  return Array.from({ length: faults }, (_, index): Round => {
     if (unused.length === 0) unused = [...CRASHES, ...DELAYS];
-    const fault = only?.fault ?? pick(unused);
+    const fault = only?.fault ?? OPENING[index] ?? pick(unused);
     unused = unused.filter((one) => one !== fault);
-    const victim = pick(processes.filter((one) => only?.victims.test(one.name) ?? true));
+    const isOpening = only === undefined && index < OPENING.length;
+    const candidates = isOpening && replicated.length > 0 ? replicated : processes;
+    const victim = pick(candidates.filter((one) => only?.victims.test(one.name) ?? true));
     const strangers = processes.filter((one) => nodeOfProcess(one) !== nodeOfProcess(victim));
     const siblings = processes.filter((one) => one !== victim && !strangers.includes(one));
     const first = { fault, victim, peer: pick(siblings.length > 0 ? siblings : strangers) };
     if (fault === "reset") return { injections: [first], milliseconds: 0 };
-    if (only !== undefined) return { injections: [first], milliseconds: LONG_MILLISECONDS };
+    if (only !== undefined || isOpening) return { injections: [first], milliseconds: LONG_MILLISECONDS };
     const second = { fault: pick(["kill", "stop", "isolate"] as const), victim: pick(strangers), peer: victim };
     return {
       injections: pick([true, true, true, false]) ? [first] : [first, second],

@@ -80,6 +80,7 @@ test("builds, verifies and runs a protocol", async () => {
   const built = await inFolder("build");
   expect(built.exitCode).toBe(0);
   expect(built.out).toContain("wrote   rewritten/server.main.ts\n");
+  expect(built.out).toContain("all partitions of main restart together.");
   expect((await inFolder("build", "--check")).exitCode).toBe(0);
 
   expect((await inFolder("check", "--verbose")).err).toMatch(

@@ -460,10 +460,10 @@ export class ApplicationClient<C> implements Client<C> {
   #fail(call: PendingCall, reason: string, cause?: unknown): void {
     const { hasLeft, route, destination } = call;
     const subject = `${route.message} to ${printLogical(destination)}`;
-    const obstacle = this.#carrier.explain?.(destination) ?? "the node was unreachable or busy";
+    const state = this.#carrier.explain?.(destination) ?? "the node was unreachable or busy";
     const error = hasLeft
       ? new OutcomeUnknown(`${subject} was sent, but ${reason} before an answer arrived.`, { cause })
-      : notSent(route.message, destination, `${reason} while ${obstacle}`, cause);
+      : notSent(route.message, destination, `${reason} while ${state}`, cause);
     this.#settle(call, { error });
   }
 

@@ -47,6 +47,9 @@ export class Relay {
 
   /** Continues in another deployment, with the hosts that `open` creates for it. The clients stay connected. */
   move(deployment: Deployment, open: () => readonly ComponentHost[]): void {
+    // The old hosts have stopped, so the deadlines of their requests would never come.
+    for (const host of this.#hosts.values())
+      for (const { handler, key } of Array.from(host.awaited)) host.expire(handler, key);
     this.deployment = this.#withProxies(deployment);
     for (const host of open()) this.#hosts.set(printLogical(host.instance), host);
   }

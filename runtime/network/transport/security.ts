@@ -110,7 +110,7 @@ export class Credentials {
 
   /**
    * Adopts changed files, and closes the connections whose grounds have lapsed. The removal of an authority closes all
-   * of them: TLS then judges each peer anew, and its link resumes without loss.
+   * of them: TLS then checks each peer anew, and its link resumes without loss.
    */
   review(log: Log): void {
     this.#reload(log);

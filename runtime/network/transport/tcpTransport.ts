@@ -85,7 +85,7 @@ export interface TcpTransportOptions extends Endpoint, Pick<LinkOwner, "nodeCloc
   readonly startingValues?: readonly StartingValue[] | undefined;
   /** Returns the topology that a server tells its clients. */
   readonly topology?: (() => Topology) | undefined;
-  /** Receives the answer of a dialled process, before it is judged. */
+  /** Receives the answer of a dialled process, before it is checked. */
   readonly onHello?: ((dialled: string, hello: Hello) => void) | undefined;
   /** Called when a message is not sent, because its receiver's version cannot take it. */
   readonly onRefused?: ((message: Outgoing, reason: string) => void) | undefined;

@@ -47,7 +47,7 @@ it.each<readonly [string, Schema, Schema, boolean, boolean]>([
   ["a wider union", union(STRING), union(NUMBER, STRING), true, false],
   ["a renamed recursive type", list("A"), list("B"), true, true],
   ["a changed recursive type", list("A"), list("C"), false, true],
-])("judges each direction between servers after %s", (_, old, next, oldToNew, newToOld) => {
+])("checks each direction between servers after %s", (_, old, next, oldToNew, newToOld) => {
   const both = [conflictsOf("Participant", old, next), conflictsOf("Participant", next, old)];
   expect(both.map(({ length }) => length === 0)).toEqual([oldToNew, newToOld]);
 });

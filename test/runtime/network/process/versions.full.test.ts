@@ -117,9 +117,12 @@ describe("a client follows", () => {
     const [backup, { file }] = [join(cluster.root, "backup"), cluster];
     cpSync(cluster.dataOf(""), backup, { recursive: true });
     await replan(first, { partitions: 4 });
+    const onReset = jest.fn();
+    client.onReset(onReset);
     const waiting = Promise.all([addToAll(client, first), addToAll(client, first)]);
     await cluster.up();
     expect(await waiting).toEqual([[1], [2]]);
+    expect(onReset).toHaveBeenCalledWith({ role: "Store", id: "store" }, "restarted");
     expect(await addToAll(await cluster.connect(first.Client, { cluster: file }), first)).toEqual([3]);
     await replan(first);
     cpSync(backup, cluster.dataOf(""), { recursive: true });
@@ -174,8 +177,9 @@ describe("a client follows", () => {
       }
     };
     await replan(first, { partitions: 4 });
+    const waiting = count("waiting");
     await cluster.up();
-    await until(() => lines.some((line) => line.startsWith("Adopted the partitions")));
+    expect(await waiting).toMatchObject({ rejection: { name: "OutcomeUnknown" } });
     for (const key of "abcdefgh") expect(await count(key)).toMatchObject({ reply: 0 });
     await foreign.end();
     interrupt();

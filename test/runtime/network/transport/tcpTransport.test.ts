@@ -209,6 +209,18 @@ describe("a handshake", () => {
     for (const { log } of [bank, customers]) expect(log[0]).toMatch(/the partitions of Bank differ/);
   });
 
+  it("lets two servers number their handlers differently, also for messages that were queued before it", async () => {
+    const bank = await network.start(deployment, "Bank");
+    const instances = select(deployment, "Auditor");
+    network.place({ name: "Auditor", instances, address: undefined });
+    send(bank, { ...bank, instances }, "counted", "early");
+    const auditors = await network.start({ ...deployment, handlers: ["added", ...deployment.handlers] }, "Auditor");
+    await network.join();
+    send(auditors, bank, "notify", "back");
+    await until(() => auditors.received.length + bank.received.length === 2);
+    expect([...auditors.received, ...bank.received].map(({ handler }) => handler)).toEqual(["counted", "notify"]);
+  });
+
   it("is limited to 512 connections at a time, without locking out a peer", async () => {
     const bank = await network.start(deployment, "Bank");
     const idle = [];

@@ -46,7 +46,7 @@ export {
   quote,
   readRecords,
 } from "./durable/durability/inspectData.ts";
-export { dependsOnSiblings, GATHER_AND_SCATTER } from "./durable/durability/sharedLogs.ts";
+export { dependsOnSiblings, CLUSTER_REPAIR } from "./durable/durability/sharedLogs.ts";
 export type { JournalEntry } from "./kernel/state/journals.ts";
 export { ComponentHost, type DeadLetter, type HostCounters } from "./kernel/host/componentHost.ts";
 export { createCounters, type Guard } from "./kernel/host/hostOptions.ts";
@@ -57,7 +57,15 @@ export type { InputKind, InputSource, InputValues, Named } from "./kernel/scope/
 export { OwnershipError } from "./kernel/host/ownershipError.ts";
 export { createTcpRuntime, type TcpRuntime } from "./network/process/tcpRuntime.ts";
 export { NodeProcess, nodeShapeOf } from "./network/process/nodeProcess.ts";
-export { initCluster, type ProcessStatus, queryCluster, replaceProcesses } from "./network/process/operator.ts";
+export {
+  initCluster,
+  openCommand,
+  openOperator,
+  type ProcessStatus,
+  queryCluster,
+  replaceProcesses,
+  requireReachable,
+} from "./network/process/operator.ts";
 export {
   findStampProblem,
   type ProcessRecord,
@@ -66,6 +74,7 @@ export {
   writeProcessRecord,
 } from "./network/process/processDirectory.ts";
 export { jsonLog, startNode, type StartNodeOptions } from "./network/process/startNode.ts";
+export { standBy } from "./network/process/standBy.ts";
 export { BackPressure } from "./network/relay/backPressure.ts";
 export { Relay } from "./network/relay/relay.ts";
 export { clone } from "./kernel/state/plainView.ts";
@@ -150,10 +159,10 @@ export {
   system,
   type SnapshotInvariant,
 } from "./kernel/system/system.ts";
-export type { AccessOptions } from "./network/transport/clusterAccess.ts";
+export { type Access, type AccessOptions, openAccess } from "./network/transport/clusterAccess.ts";
 export { MemoryTransport } from "./kernel/wire/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./network/transport/security.ts";
-export { listen } from "./network/transport/connection.ts";
+export { type Connection, listen } from "./network/transport/connection.ts";
 export { readGreeting, RefusedError } from "./network/transport/handshake.ts";
 export type { Peer } from "./network/transport/linkCodec.ts";
 export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./network/transport/tcpTransport.ts";
@@ -189,7 +198,7 @@ export { isDate } from "./kernel/wire/codec/dates.ts";
 export { locateField, memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
 export { NodeReference, sendPayload } from "./kernel/system/references.ts";
 export { shareContainers, walkReferences } from "./kernel/state/walkReferences.ts";
-export { GATHERED, holdsOneProcess, requireWholeSystem } from "./durable/storage/processFile.ts";
+export { GATHERED, holdsOneProcess, PREPARED_FILE, requireWholeSystem } from "./durable/storage/processFile.ts";
 export { stateKeys } from "./kernel/state/hiddenProperties.ts";
 export { callPort, isPort } from "./async/ports.ts";
 export { copyPayload } from "./kernel/wire/codec/messageShapes.ts";

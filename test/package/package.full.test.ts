@@ -201,10 +201,7 @@ itLong("completes every step that riven init prints, in a project made by npm in
   shell(offlineInstall());
 
   const steps = [...shell("npx riven init").matchAll(/^ {2}(np[mx] .*?)(?: {2}.*)?$/gm)].map(([, step = ""]) => step);
-  expect(steps).toEqual([
-    "npm install",
-    ...["check", "build", "verify", "run"].map((name) => `npx riven ${name} voting`),
-  ]);
+  expect(steps).toEqual(["check", "build", "verify", "run"].map((name) => `npx riven ${name} voting`));
   const outputs = steps.map(shell);
   expect(outputs.at(-1)).toContain("rewritten");
   expect(shell("npx tsc -p .")).toBe("");

@@ -17,6 +17,8 @@ export interface BundleSources {
   readonly tsconfig: string | undefined;
   /** The packages to omit. */
   readonly external?: readonly string[] | undefined;
+  /** The absolute path and the digest of a migration module. */
+  readonly migration?: { readonly path: string; readonly digest: string } | undefined;
 }
 
 export interface Bundle {
@@ -37,13 +39,19 @@ export async function createBundle({
   schema,
   tsconfig,
   external,
+  migration,
 }: BundleSources): Promise<Bundle> {
   const quote = (value: unknown): string => JSON.stringify(value);
+  const migrating =
+    migration &&
+    `import roles from ${quote(migration.path)};
+    program.migration = { digest: ${quote(migration.digest)}, roles: new Map(Object.entries(roles)) };`;
   const entry = `import { runBundle } from ${quote(MAIN)};
     import system from ${quote(modulePath)};
     ${rewrittenPath === undefined ? "const rewritten = undefined;" : `import rewritten from ${quote(rewrittenPath)};`}
     const schema = ${schema === undefined ? "system.schema" : `JSON.parse(${quote(quote(schema))})`};
     const program = { system: { ...system, schema }, rewritten, build: "${PLACEHOLDER}" };
+    ${migrating ?? ""}
     process.exit(await runBundle(program, process.argv.slice(2), ${BUNDLE_URL}));`;
   const directory = temporaryDirectory("riven-bundle-");
   try {

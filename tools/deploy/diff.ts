@@ -30,9 +30,11 @@ export function compareVersions(before: Release, after: Release): Upgrade {
     ...before.logged.flatMap(([name, type]) =>
       new Map(after.logged).get(name) === type ? [] : `the logged forward ${name} has changed, so none may be pending`,
     ),
-    ...(partitions ? ["the partitioning differs, so durable state needs riven repartition"] : []),
+    ...(partitions ? ["the partitioning differs, so durable state needs cluster reshard"] : []),
     ...(partitions ? [] : changedComponents(before, after)),
-    ...changedFields(before, after).map((field) => `the durable field ${field} has changed, and needs riven migrate`),
+    ...changedFields(before, after).map(
+      (field) => `the durable field ${field} has changed, and needs cluster reshard --migrate`,
+    ),
   ];
   const misfits = [...new Set([...cycles, ...ofOldClients])].map(
     ({ first, second, reason }) => `a new ${second} does not fit an old ${first}: ${reason}`,
@@ -49,7 +51,8 @@ export function compareVersions(before: Release, after: Release): Upgrade {
         `upgrade ${first} before ${second}${isBinding ? "" : " uses the addition"}: ${reason}`,
     ),
     ...changedFields(after, before).map(
-      (field) => `the durable field ${field} is new or has a wider type, so going back will need riven migrate`,
+      (field) =>
+        `the durable field ${field} is new or has a wider type, so going back will need cluster reshard --migrate`,
     ),
     ...(differ(({ file }) => file.roles)
       ? ["the configuration differs, so the processes of each node must restart together"]
@@ -102,10 +105,10 @@ function findCycles(all: readonly Precedence[]): readonly Precedence[] {
 function changedComponents({ stored: before }: Version, { stored: after }: Version): readonly string[] {
   return Object.entries({ ...before, ...after }).flatMap(([name]) => {
     const [old, now] = [before[name], after[name]];
-    if (old === undefined) return [`${name} has durable state now, which needs riven migrate`];
+    if (old === undefined) return [`${name} has durable state now, which needs cluster reshard --migrate`];
     if (now === undefined) return [`${name} no longer has durable state`];
     const change = compareComponents(name, old, now) ?? compareKeyCode(name, old, now);
-    return change === undefined ? [] : [`${change}, so durable state needs riven repartition`];
+    return change === undefined ? [] : [`${change}, so durable state needs cluster reshard`];
   });
 }
 

@@ -9,20 +9,19 @@ import {
   contractOf,
   deployAwayFromServers,
   initCluster,
-  jsonLog,
   type Layout,
   layoutOf,
   type Log,
   Clients,
+  openOperator,
   placeProcesses,
   type ProcessStatus,
   type Program,
   queryCluster,
   Relay,
   replaceProcesses,
-  startNode,
-  type StartNodeOptions,
   SUFFIX_MARK,
+  requireReachable,
   ALL_PARTS,
 } from "../../runtime/index.ts";
 
@@ -30,22 +29,6 @@ export interface Result {
   readonly text: string;
   readonly result: object | null;
   readonly failed: boolean;
-}
-
-/**
- * Runs one process until `interrupted` resolves, or its storage fails.
- *
- * @throws Error when the process cannot start.
- */
-export async function serve(options: StartNodeOptions, interrupted: Promise<void>): Promise<Result> {
-  const log = jsonLog({ process: options.process });
-  const node = await startNode({ ...options, log });
-  void interrupted.then(() => node.stop());
-  const failed = await node.stopped.then(
-    () => (log("Stopped cleanly.", "info"), false),
-    (error: unknown) => (log((error as Error).message, "error"), true),
-  );
-  return { text: "", result: null, failed };
 }
 
 export interface RelayOptions extends Program, AccessOptions {
@@ -130,10 +113,13 @@ function statusRow(process: ProcessStatus): readonly string[] {
   return [name, state, String(incarnation), String(nodeIncarnation), build, process.suspension ?? note];
 }
 
-export async function init(options: AccessOptions): Promise<Result> {
+export async function init(options: AccessOptions, waitSeconds = 0): Promise<Result> {
+  const access = openOperator(options);
+  if (waitSeconds > 0) await requireReachable(access, access.file.processes, waitSeconds);
   const admitted = await initCluster(options);
+  const noun = admitted.length === 1 ? "process" : "processes";
   const text =
-    admitted.length === 0 ? "The cluster is initialized already." : `Initialized ${String(admitted.length)} processes.`;
+    admitted.length === 0 ? "The cluster is initialized already." : `Initialized ${String(admitted.length)} ${noun}.`;
   return { text, result: { admitted }, failed: false };
 }
 

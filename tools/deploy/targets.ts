@@ -3,12 +3,16 @@ import {
   CLUSTER_FILE,
   type ClusterFile,
   type ClusterProcess,
+  digest,
   identityOf,
   type LogicalAddress,
   nodeOfProcess,
   OPERATOR,
   parseAddress,
+  siblingDigest,
 } from "../../runtime/index.ts";
+import { clusterScript } from "./clusterScript.ts";
+import { printPlacement } from "./dataCommands.ts";
 import { hostOf, labelOf, nodeLabel, type Target } from "./planCluster.ts";
 
 export interface TargetOptions {
@@ -16,6 +20,8 @@ export interface TargetOptions {
   readonly image: string;
   /** The size of each volume, such as `1Gi`. */
   readonly storage: string;
+  /** The cores that each process requests. */
+  readonly cpu: string;
   /** Requires the nodes of a role to run on different machines, instead of preferring that. */
   readonly requireSpread: boolean;
 }
@@ -47,7 +53,7 @@ export function generateFiles(target: Exclude<Target, "local">, file: ClusterFil
 const CONTAINERFILE = `${HEADER}ARG BASE=node:24-slim
 FROM \${BASE}
 COPY bundle.mjs /app/bundle.mjs
-RUN mkdir -m 777 /data
+RUN mkdir -m 777 /data /backups
 USER ${String(USER)}:${String(USER)}
 ENTRYPOINT ["node", "/app/bundle.mjs"]
 `;
@@ -81,63 +87,103 @@ function kubernetes(file: ClusterFile, options: TargetOptions): Files {
     nodes.set(label, node);
   }
   const service = {
-    ...resource("v1", "Service", cluster, cluster),
+    ...resource("v1", "Service", cluster, file),
     // A process becomes ready only after it has reached its siblings, so their names must resolve before that.
     spec: { clusterIP: "None", publishNotReadyAddresses: true, selector: { "riven/cluster": cluster } },
   };
-  const configuration = {
-    ...resource("v1", "ConfigMap", cluster, cluster),
-    data: { [CLUSTER_FILE]: printCluster(file) },
-  };
-  const job = {
-    ...resource("batch/v1", "Job", `${cluster}-init`, cluster),
-    spec: {
-      backoffLimit: 10,
-      template: {
-        spec: { restartPolicy: "OnFailure", ...podSpec(cluster, OPERATOR, options, ["cluster", "init"], {}, []) },
-      },
-    },
-  };
-  const secrets = [...[...nodes].map(([label, node]) => [label, identityOf(node)]), [OPERATOR, OPERATOR]].map(
-    ([label = "", identity = ""]) => `secret ${cluster}-${label}-tls '${identity.replaceAll("'", "'\\''")}'`,
-  );
+  const groups = [...nodes].map(([label, node]) => ({
+    label,
+    identity: identityOf(node),
+    own: processes.filter((process) => identityOf(nodeOf(process)) === identityOf(node)),
+  }));
+  const nodeFiles = groups.map(({ label, own }) => {
+    // The name is part of the pod template, so a change restarts all siblings. A pod that restarts before its node's
+    // turn still finds the file that its siblings have.
+    const name = `${cluster}-${label}-${digest([placementOf(file), own.map((one) => siblingDigest(file, one))])}`;
+    const sets = own.map((process) => statefulSet(file, process, name, options));
+    return [`nodes/${label}.yaml`, printYaml(configMap(file, name), ...sets)] as const;
+  });
+  const names = processes.map(({ name }) => name).join();
   return {
-    "cluster.yaml": printYaml(service, configuration),
-    "init.yaml": printYaml(job),
-    ...Object.fromEntries(
-      [...nodes].map(([label, node]) => {
-        const own = processes.filter((process) => identityOf(nodeOf(process)) === identityOf(node));
-        return [`nodes/${label}.yaml`, printYaml(...own.map((process) => statefulSet(cluster, process, options)))];
-      }),
-    ),
-    "secrets.sh": `#!/bin/sh
-${HEADER}# Creates or updates the TLS secrets. Usage: sh secrets.sh <directory of riven cluster certs> [kubectl options]
-set -eu
-certs=$1
-shift
-options="$*"
-secret() {
-  kubectl $options create secret generic "$1" --dry-run=client --output yaml \\
-    --from-file "$certs/$2/ca.crt" --from-file "$certs/$2/tls.crt" --from-file "$certs/$2/tls.key" |
-    kubectl $options apply --filename -
-}
-${secrets.join("\n")}
-`,
+    "service.yaml": printYaml(service, configMap(file, `${cluster}-${digest(file)}`)),
+    "cluster.yaml": printYaml(configMap(file, cluster, { placement: placementOf(file), processes: names })),
+    "backups.yaml": printYaml({
+      ...resource("v1", "PersistentVolumeClaim", `${cluster}-backups`, file),
+      spec: claim(options),
+    }),
+    ...Object.fromEntries(nodeFiles),
+    ...Object.fromEntries(JOBS.map((command) => [`jobs/${command}.yaml`, printYaml(job(file, command, options))])),
+    "cluster.sh": clusterScript(file, placementOf(file), groups),
   };
 }
 
-function resource(apiVersion: string, kind: string, name: string, cluster: string): object {
-  return { apiVersion, kind, metadata: { name, labels: { "riven/cluster": cluster } } };
+/** Digests the parts of the file that cannot change unless data moves. */
+function placementOf({ id, rewritten, processes }: ClusterFile): string {
+  return digest([id, rewritten, printPlacement(processes)]);
 }
 
-function podSpec(
-  cluster: string,
-  node: string,
-  { image }: TargetOptions,
-  args: readonly string[],
-  container: object,
-  mounts: readonly object[],
-): object {
+function configMap(file: ClusterFile, name: string, more: object = {}): object {
+  return { ...resource("v1", "ConfigMap", name, file), data: { [CLUSTER_FILE]: printCluster(file), ...more } };
+}
+
+function claim({ storage }: TargetOptions): object {
+  return { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } } };
+}
+
+const JOBS = ["init", "status", "replace", "backup", "restore", "reshard"] as const;
+
+/** A Job reaches the data through the processes, and mounts none of their volumes. */
+function job(file: ClusterFile, command: (typeof JOBS)[number], options: TargetOptions): object {
+  const { name: cluster } = file;
+  const args = ["cluster", command, "--wait", "300"];
+  const mounts: Mount[] = [{ name: "scratch", mountPath: "/tmp", source: { emptyDir: {} } }];
+  if (command === "backup" || command === "restore")
+    mounts.push({
+      name: "backups",
+      mountPath: "/backups",
+      source: { persistentVolumeClaim: { claimName: `${cluster}-backups` } },
+    });
+  if (command === "reshard") {
+    mounts.push({ name: "old", mountPath: "/etc/riven/old", source: { configMap: { name: cluster } } });
+    args.push("--old-cluster", `/etc/riven/old/${CLUSTER_FILE}`);
+  }
+  const pod = {
+    node: OPERATOR,
+    configMap: `${cluster}-${digest(file)}`,
+    args,
+    container: { workingDir: "/backups" },
+    mounts,
+  };
+  const spec = { restartPolicy: "Never", terminationGracePeriodSeconds: 1, ...podSpec(cluster, options, pod) };
+  return {
+    ...resource("batch/v1", "Job", `${cluster}-${command}`, file),
+    spec: { backoffLimit: 0, template: { spec } },
+  };
+}
+
+function resource(apiVersion: string, kind: string, name: string, file: ClusterFile, more: object = {}): object {
+  const labels = { "riven/cluster": file.name, "riven/revision": digest(file), ...more };
+  return { apiVersion, kind, metadata: { name, labels } };
+}
+
+interface Mount {
+  readonly name: string;
+  readonly mountPath: string;
+  /** Absent for the claim of a StatefulSet. */
+  readonly source?: object;
+}
+
+interface Pod {
+  /** The label of the node whose certificate the pod gets. */
+  readonly node: string;
+  readonly configMap: string;
+  readonly args: readonly string[];
+  readonly container: object;
+  readonly mounts: readonly Mount[];
+}
+
+function podSpec(cluster: string, { image }: TargetOptions, pod: Pod): object {
+  const { node, args, container, mounts } = pod;
   return {
     automountServiceAccountToken: false,
     securityContext: {
@@ -152,6 +198,7 @@ function podSpec(
         name: "riven",
         image,
         args: [...args, ...ACCESS],
+        envFrom: [{ secretRef: { name: `${cluster}-env`, optional: true } }],
         ...container,
         securityContext: {
           allowPrivilegeEscalation: false,
@@ -161,18 +208,20 @@ function podSpec(
         volumeMounts: [
           { name: "cluster", mountPath: "/etc/riven/cluster", readOnly: true },
           { name: "tls", mountPath: "/etc/riven/tls", readOnly: true },
-          ...mounts,
+          ...mounts.map(({ name, mountPath }) => ({ name, mountPath })),
         ],
       },
     ],
     volumes: [
-      { name: "cluster", configMap: { name: cluster } },
+      { name: "cluster", configMap: { name: pod.configMap } },
       { name: "tls", secret: { secretName: `${cluster}-${node}-tls`, defaultMode: 0o440 } },
+      ...mounts.flatMap(({ name, source }) => (source === undefined ? [] : { name, ...source })),
     ],
   };
 }
 
-function statefulSet(cluster: string, process: ClusterProcess, options: TargetOptions): object {
+function statefulSet(file: ClusterFile, process: ClusterProcess, configMap: string, options: TargetOptions): object {
+  const { name: cluster } = file;
   const { name, address, monitor } = process;
   const { role, id } = nodeOf(process);
   const node = nodeLabel(role, id);
@@ -184,6 +233,8 @@ function statefulSet(cluster: string, process: ClusterProcess, options: TargetOp
       matchExpressions: [{ key: "riven/node", operator: "NotIn", values: [node] }],
     },
   };
+  const siblings = { ...otherNodes, labelSelector: { matchLabels: { "riven/cluster": cluster, "riven/node": node } } };
+  const args = ["start", name, "--data", "/data", "--retry"];
   const probe = (path: string, periodSeconds: number, failureThreshold: number): object => ({
     httpGet: { path, port: "monitor" },
     periodSeconds,
@@ -195,7 +246,7 @@ function statefulSet(cluster: string, process: ClusterProcess, options: TargetOp
       { name: "riven", containerPort: parseAddress(address).port },
       ...(monitor === undefined ? [] : [{ name: "monitor", containerPort: monitor }]),
     ],
-    resources: { requests: { cpu: "50m", memory: "128Mi" } },
+    resources: { requests: { cpu: options.cpu, memory: "128Mi" } },
     // Recovering a long log blocks the process, so the first probe is patient.
     ...(monitor !== undefined && {
       startupProbe: probe("/livez", 2, 300),
@@ -204,7 +255,7 @@ function statefulSet(cluster: string, process: ClusterProcess, options: TargetOp
     }),
   };
   return {
-    ...resource("apps/v1", "StatefulSet", `${cluster}-${name}`, cluster),
+    ...resource("apps/v1", "StatefulSet", `${cluster}-${name}`, file, selector),
     spec: {
       replicas: 1,
       serviceName: cluster,
@@ -220,21 +271,25 @@ function statefulSet(cluster: string, process: ClusterProcess, options: TargetOp
         },
         spec: {
           affinity: {
-            podAntiAffinity: options.requireSpread
-              ? { requiredDuringSchedulingIgnoredDuringExecution: [otherNodes] }
-              : { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm: otherNodes }] },
+            podAntiAffinity: {
+              ...(options.requireSpread && { requiredDuringSchedulingIgnoredDuringExecution: [otherNodes] }),
+              // Surviving the loss of a machine matters more than speed.
+              preferredDuringSchedulingIgnoredDuringExecution: [
+                { weight: 100, podAffinityTerm: otherNodes },
+                { weight: 10, podAffinityTerm: siblings },
+              ],
+            },
           },
-          ...podSpec(cluster, node, options, ["start", name, "--data", "/data"], container, [
-            { name: "data", mountPath: "/data" },
-          ]),
+          ...podSpec(cluster, options, {
+            node,
+            configMap,
+            args,
+            container,
+            mounts: [{ name: "data", mountPath: "/data" }],
+          }),
         },
       },
-      volumeClaimTemplates: [
-        {
-          metadata: { name: "data" },
-          spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: options.storage } } },
-        },
-      ],
+      volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claim(options) }],
     },
   };
 }
@@ -245,6 +300,7 @@ function compose(file: ClusterFile, { image }: TargetOptions): Files {
     build: { context: ".", dockerfile: "Containerfile" },
     user: "${RIVEN_USER:?set it to the uid:gid that owns the certificates}",
     read_only: true,
+    env_file: [{ path: "secrets.env", required: false }],
     volumes: [
       "./cluster:/etc/riven/cluster:ro",
       `\${RIVEN_CERTS:?set it to the directory of riven cluster certs}/${identity}:/etc/riven/tls:ro`,
@@ -256,20 +312,26 @@ function compose(file: ClusterFile, { image }: TargetOptions): Files {
     const check = `fetch('http://127.0.0.1:${String(monitor)}/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))`;
     const described = {
       ...service(identityOf(nodeOf(process)), [`${name}:/data`]),
-      command: ["start", name, "--data", "/data", ...ACCESS],
+      command: ["start", name, "--data", "/data", "--retry", ...ACCESS],
+      stop_grace_period: "30s",
       restart: "unless-stopped",
       ...(monitor !== undefined && { healthcheck: { test: ["CMD", "node", "-e", check], interval: "30s" } }),
     };
     return [name, described] as const;
   });
   const operator = {
-    ...service(OPERATOR, []),
+    ...service(OPERATOR, ["backups:/backups", "/tmp"]),
+    working_dir: "/backups",
     profiles: [OPERATOR],
     entrypoint: ["node", "/app/bundle.mjs", ...ACCESS, "cluster"],
   };
   const volumes = Object.fromEntries(file.processes.map(({ name }) => [name, {}]));
   return {
-    "compose.yaml": printYaml({ name: file.name, services: { ...Object.fromEntries(services), operator }, volumes }),
+    "compose.yaml": printYaml({
+      name: file.name,
+      services: { ...Object.fromEntries(services), operator },
+      volumes: { ...volumes, backups: {} },
+    }),
     [`cluster/${CLUSTER_FILE}`]: printCluster(file),
   };
 }
@@ -286,10 +348,11 @@ After=network-online.target
 StartLimitIntervalSec=0
 
 [Service]
-ExecStart=/usr/bin/env node /opt/riven/${cluster}/bundle.mjs start ${name} \\
+ExecStart=/usr/bin/env node /opt/riven/${cluster}/bundle.mjs start ${name} --retry \\
   --cluster /etc/riven/${cluster}/${CLUSTER_FILE} \\
   --tls "/etc/riven/${cluster}/certs/${certificate}" \\
   --data /var/lib/riven/${cluster}/${name}
+EnvironmentFile=-/etc/riven/${cluster}/secrets.env
 User=riven
 StateDirectory=riven/${cluster}/${name}
 Restart=always

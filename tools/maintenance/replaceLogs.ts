@@ -3,7 +3,7 @@ import {
   addressOfLog,
   dependsOnSiblings,
   exchangeLogs,
-  GATHER_AND_SCATTER,
+  CLUSTER_REPAIR,
   holdsOneProcess,
   logPath,
   printInstance,
@@ -41,7 +41,7 @@ export function replaceLogs(options: ReplaceOptions): Promise<ReplaceResult> {
     if (dependent !== undefined) {
       throw new Error(
         `The log of ${printInstance(dependent)} must agree with other logs of its node, and ${data} holds only one process. ` +
-          `Nothing was changed. To discard the log, ${GATHER_AND_SCATTER}.`,
+          `Nothing was changed. To discard the log, ${CLUSTER_REPAIR}.`,
       );
     }
     // A log that was restored later would disagree with those that are written here.

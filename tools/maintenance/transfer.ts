@@ -6,10 +6,8 @@ import {
   addressOfLog,
   checkClusterFile,
   type ClusterFile,
-  type ClusterProcess,
   type InstanceAddress,
   DamagedLogError,
-  describeLostLogs,
   diskFiles,
   exchangeLogs,
   findLogs,
@@ -22,17 +20,19 @@ import {
   nextGeneration,
   nodeOfInstance,
   nodeOfProcess,
+  PREPARED_FILE,
   printInstance,
   type ProcessRecord,
   readLayout,
   readProcessRecord,
   readRecords,
   requireProcess,
+  requireWholeSystem,
   testimonyOf,
   writeLayout,
   writeProcessRecord,
 } from "../../runtime/index.ts";
-import { listLostLogs, listPartitions, planRepairs, requireAgreement, stageRepairs } from "../repartition/reconcile.ts";
+import { listLostLogs, listPartitions, planRepairs, stageRepairs } from "../repartition/reconcile.ts";
 
 interface Source {
   readonly directory: string;
@@ -48,7 +48,7 @@ async function withLocks<T>(directories: readonly string[], work: () => T): Prom
       if (!existsSync(directory))
         throw new Error(`There is no data directory ${directory}. If it is lost, create an empty one.`);
       locks.push(await lockDirectory(directory));
-      if (existsSync(join(directory, "exchange.json")))
+      if (["exchange.json", PREPARED_FILE].some((name) => existsSync(join(directory, name))))
         throw new Error(`A maintenance command was interrupted in ${directory}. Run it again first.`);
     }
     return work();
@@ -241,23 +241,38 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
   requireEmpty(to);
   const accept = (problem: string): void => {
     if (!acceptDataLoss)
-      throw new Error(`${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss.`);
+      throw new Error(
+        `${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss to riven cluster reshard.`,
+      );
   };
+  const names = readdirSync(from);
   const { layout, repairs } = await withLocks(
-    file.processes.map(({ name }) => join(from, name)),
+    names.map((name) => join(from, name)),
     () => {
-      const isEmpty = ({ name }: ClusterProcess): boolean =>
+      const isEmpty = (name: string): boolean =>
         readProcessRecord(join(from, name)) === undefined && findLogs(join(from, name)).length === 0;
-      const empty = file.processes.filter(isEmpty);
-      const sources = file.processes.filter((one) => !empty.includes(one)).map((one) => openProcess(file, from, one));
+      const empty = names.filter(isEmpty);
+      const sources = names.filter((name) => !empty.includes(name)).map((name) => openSource(join(from, name), file));
       const layout = mergeLayouts(from, sources);
-      for (const { name } of empty) accept(`${join(from, name)} is empty.`);
+      const records = sources.map(({ record }) => record);
+      const seen = latestIncarnations(records);
+      // A process that no other has seen is one that the resharding adds.
+      const emptied = empty.filter((name) => seen.has(name));
+      const vanished = listVanished(layout, sources);
+      const absent = [...seen.keys()].filter((name) => !names.includes(name));
+      if (vanished.length > 0 && emptied.length === 0 && absent.length > 0)
+        throw new Error(
+          `The data of ${absent.join(", ")} is missing. Nothing was changed. Name the cluster file in use with --old-cluster.`,
+        );
+      for (const name of emptied) accept(`${join(from, name)} is empty.`);
+      for (const instance of vanished)
+        accept(
+          `No directory holds ${printInstance(instance)}. If its process was removed, --old-cluster must list it.`,
+        );
       const damaged = sources.flatMap((source) => listLostLogs(source.directory, source.layout));
       for (const { text } of damaged) accept(text);
-      if (!acceptDataLoss) requireSameAge(sources, "Use the current directory, or add --accept-data-loss.");
-      const vanished = listStoringInstances(layout).filter((one) =>
-        empty.some(({ instances }) => instances.includes(printInstance(one))),
-      );
+      if (!acceptDataLoss)
+        requireSameAge(sources, "Use the current directory, or add --accept-data-loss to riven cluster reshard.");
       const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
       const directoryOf = (path: string): string =>
         sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
@@ -266,20 +281,13 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
       for (const { reason } of repairs) accept(reason);
       diskFiles.makeDirectory(to);
       for (const path of layout.logs) if (!lost.includes(path)) copyLogs(directoryOf(path), to, [path]);
-      const forgotten = empty.map(({ name }) =>
-        Math.max(...sources.map(({ record }) => testimonyOf(record, name).recalls?.incarnation ?? 0)),
-      );
-      const incarnation = [...sources.map(({ record }) => record.incarnation), ...forgotten].reduce((a, b) => a + b);
-      const generation = sources
-        .flatMap(({ record }) => record.generation ?? [])
-        .sort()
-        .at(-1);
       writeProcessRecord(to, {
         cluster: file.id,
         process: GATHERED,
         instances: [],
-        incarnation,
-        generation,
+        incarnation: 0,
+        seen: Object.fromEntries([...seen].map(([name, incarnation]) => [name, { incarnation }])),
+        generation: latestGeneration(records),
         admitted: true,
       });
       // If the repairs are interrupted, the other commands find the lost logs missing, and refuse the directory.
@@ -297,19 +305,63 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
   return layout.logs.length;
 }
 
-function openProcess(file: ClusterFile, from: string, { name, instances }: ClusterProcess): Source {
-  const source = openSource(join(from, name), file);
-  if (source.record.instances.toSorted().join() !== instances.toSorted().join())
+/**
+ * Lists the instances with durable state that no directory holds.
+ *
+ * @throws Error when two directories hold one instance.
+ */
+function listVanished(layout: Layout, sources: readonly Source[]): readonly InstanceAddress[] {
+  const held = sources.flatMap(({ record }) => record.instances);
+  const strays = sources.flatMap(({ layout: own, record }) =>
+    own.logs.map((path) => printInstance(addressOfLog(path))).filter((one) => !record.instances.includes(one)),
+  );
+  const [misplaced] = [...strays, ...held.filter((one, index) => held.indexOf(one) !== index)];
+  if (misplaced !== undefined)
     throw new Error(
-      `${source.directory} does not hold the instances that the cluster file gives ${name}. Nothing was changed. ` +
-        "Check that no two directories are swapped, and use the cluster file with which they last ran.",
+      `${misplaced} is in a directory that should not hold it. Nothing was changed. If riven cluster move was interrupted, run it again.`,
     );
-  const stray = source.layout.logs.find((path) => !logsOf(source.layout, instances).includes(path));
-  if (stray !== undefined)
-    throw new Error(
-      `${source.directory} has a log of ${printInstance(addressOfLog(stray))}, which ${name} does not host. Nothing was changed.`,
-    );
-  return source;
+  return listStoringInstances(layout).filter((one) => !held.includes(printInstance(one)));
+}
+
+/** Returns the latest incarnation of each process that any of the records knows. */
+function latestIncarnations(records: readonly ProcessRecord[]): ReadonlyMap<string, number> {
+  const known = records.flatMap((record) => Object.entries({ ...record.seen, [record.process]: record }));
+  const ascending = known.filter(([name]) => name !== GATHERED).sort(([, a], [, b]) => a.incarnation - b.incarnation);
+  return new Map(ascending.map(([name, { incarnation }]) => [name, incarnation]));
+}
+
+function latestGeneration(records: readonly ProcessRecord[]): string | undefined {
+  return records
+    .flatMap(({ generation }) => generation ?? [])
+    .sort()
+    .at(-1);
+}
+
+/**
+ * Returns the incarnation after which all processes continue. A node incarnation is a sum over processes, and must not
+ * decrease when some give up their instances. Taking the sum every time would multiply it with each restore.
+ */
+function continueIncarnations({ processes }: ClusterFile, records: readonly ProcessRecord[]): number {
+  const latest = latestIncarnations(records);
+  const planned = new Map(processes.map(({ name, instances }) => [name, instances]));
+  const allRemain =
+    [...latest.keys()].every((name) => planned.has(name)) &&
+    records.every(({ process, instances }) => instances.every((one) => planned.get(process)?.includes(one)));
+  return allRemain ? Math.max(0, ...latest.values()) : [...latest.values()].reduce((a, b) => a + b, 0);
+}
+
+/** @throws Error unless `from` is an intact backup, or the intact data of a stopped `riven run`. */
+export function copyWholeSystem(from: string, to: string): Promise<void> {
+  requireWholeSystem(from);
+  const [layout, record] = [readLayout(from), readProcessRecord(from)];
+  if (layout === undefined) throw new Error(`There is no backup in ${from}. Nothing was changed.`);
+  // A backup may be on read-only media.
+  return withLocks(record === undefined ? [from] : [], () => {
+    requireIntact({ directory: from, layout });
+    copyLogs(from, to, layout.logs);
+    writeLayout(diskFiles, to, layout);
+    writeProcessRecord(to, record ?? { cluster: "", process: GATHERED, instances: [], incarnation: 0, admitted: true });
+  });
 }
 
 /** @throws Error when there is no source, or two were written by different versions. */
@@ -342,50 +394,39 @@ function listStoringInstances({ components }: Layout): readonly InstanceAddress[
   });
 }
 
-/**
- * Tests whether a directory is an old copy. One that has never run proves nothing, because its scatter may have been
- * abandoned.
- */
+/** Tests whether a directory is an old copy. */
 function isSuperseded({ record }: Source, sources: readonly Source[]): boolean {
   return sources.some(
     ({ record: other }) =>
-      other !== record &&
-      other.lineage !== undefined &&
-      findAgeProblem(record, testimonyOf(other, record.process), other.process) !== undefined,
+      other !== record && findAgeProblem(record, testimonyOf(other, record.process), other.process) !== undefined,
   );
 }
 
 /**
- * Copies one directory into a directory for each process, `<to>/<process>`. The cluster then needs no
- * `riven cluster init`.
+ * Copies a directory that `repartition` has accepted into one for each process, `<to>/<process>`.
  *
- * @returns the number of logs.
- * @throws Error when the data is in use or damaged, does not match the cluster's instances, or `to` is not empty.
+ * @param replaced The records of the directories that the new ones supersede.
+ * @returns the new generation.
+ * @throws Error when the data is in use, no process hosts one of its logs, or `to` is not empty.
  */
-export function scatter(file: ClusterFile, from: string, to: string): Promise<number> {
+export function scatter(
+  file: ClusterFile,
+  from: string,
+  to: string,
+  replaced: readonly ProcessRecord[] = [],
+): Promise<string> {
   requireEmpty(to);
   return withLocks([from], () => {
     const layout = readLayout(from);
-    if (![GATHERED, undefined].includes(readProcessRecord(from)?.process))
-      throw new Error(`${from} holds only one process. Nothing was changed. Run riven cluster gather first.`);
     if (layout === undefined) throw new Error(`There is no durable state in ${from}.`);
     const placed = file.processes.flatMap(({ instances }) => instances);
-    for (const [component, { partitions }] of Object.entries(layout.components)) {
-      const planned = placed.filter((instance) => instance.slice(0, instance.lastIndexOf(".")) === component).length;
-      if (planned === partitions) continue;
-      throw new Error(
-        `${component} has ${String(partitions)} partitions in ${from}, and ${String(planned)} in the cluster file. ` +
-          "Nothing was changed. Run riven repartition first.",
-      );
-    }
     const unplaced = layout.logs.find((path) => !logsOf(layout, placed).includes(path));
     if (unplaced !== undefined)
       throw new Error(`No process hosts ${printInstance(addressOfLog(unplaced))}. Nothing was changed.`);
-    const lost = listLostLogs(from, layout);
-    if (lost.length > 0) throw new Error(describeLostLogs(lost, from));
-    requireAgreement(from, layout);
-    const { incarnation = 0, generation: previous } = readProcessRecord(from) ?? {};
-    const generation = nextGeneration(previous, `${new Date().toISOString()}-${randomBytes(3).toString("hex")}`);
+    const records = [...replaced, readProcessRecord(from) ?? []].flat();
+    const incarnation = continueIncarnations(file, records);
+    const time = new Date().toISOString().replaceAll(":", "");
+    const generation = nextGeneration(latestGeneration(records), `${time}-${randomBytes(3).toString("hex")}`);
     for (const { name, instances } of file.processes) {
       const logs = logsOf(layout, instances);
       copyLogs(from, join(to, name), logs);
@@ -394,6 +435,6 @@ export function scatter(file: ClusterFile, from: string, to: string): Promise<nu
       const history = { incarnation, generation, stamps: [stamp] };
       writeProcessRecord(join(to, name), { cluster: file.id, process: name, instances, ...history, admitted: true });
     }
-    return layout.logs.length;
+    return generation;
   });
 }

@@ -126,3 +126,11 @@ function findMisplaced(
       (only === undefined || only === instance.component),
   );
 }
+
+const COPIES =
+  "entries under different keys share an object, and each partition gets its own copy. " +
+  "If handlers change that object, keep one partition, or first replace the links with riven migrate.";
+
+export function listWarnings(moves: readonly ComponentMove[]): readonly string[] {
+  return moves.filter((move) => move.copiesSharedObjects).map(({ component }) => `warning: ${component}: ${COPIES}`);
+}

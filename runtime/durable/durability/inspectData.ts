@@ -1,4 +1,5 @@
 /** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { LOGGED, senderName, type WrittenForward, type WrittenInput } from "../../kernel/state/runtimeState.ts";
 import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
@@ -7,7 +8,7 @@ import { ContainerNumbers } from "./containerNumbers.ts";
 import { DurableReplay, replayFields } from "./durableReplay.ts";
 import { inspectedLogs, inspectedReplays } from "./inspectedLogs.ts";
 import { ANY_CLASS } from "./storedClasses.ts";
-import { dependsOnSiblings, GATHER_AND_SCATTER } from "./sharedLogs.ts";
+import { dependsOnSiblings, CLUSTER_REPAIR } from "./sharedLogs.ts";
 import { printInstance, type InstanceAddress } from "../../kernel/wire/address.ts";
 import { listStrayEntries } from "../../kernel/system/ownership.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
@@ -27,7 +28,7 @@ import {
 } from "../storage/layout.ts";
 import { identifyLog } from "../storage/logMark.ts";
 import { catchDamage, DamagedLogError } from "../storage/readLog.ts";
-import { holdsOneProcess } from "../storage/processFile.ts";
+import { holdsOneProcess, PROCESS_FILE } from "../storage/processFile.ts";
 
 /** The order in which problems must be resolved. */
 const URGENCY: readonly DataProblem["kind"][] = ["foreign", "lost", "pending", "changed", "misplaced"];
@@ -234,13 +235,9 @@ export function describeProblems(
   const texts = first.kind === "changed" ? problems.filter(({ kind }) => kind === "changed") : [first];
   const reasons = [...new Set(texts.map(({ text }) => text))].join("; ");
   const refusal = `The data in ${directory} does not fit this run: ${reasons}. Nothing was changed.`;
-  const isPart = holdsOneProcess(directory);
-  const gathering = isPart ? " stop all processes, and between riven cluster gather and riven cluster scatter" : "";
-  const misfit = `${refusal} Run the version that wrote it, or${gathering}`;
-  const options = `<folder of the protocol> --data ${isPart ? "<gathered directory>" : quote(directory)}${partitionsOption(deployment)}`;
-  const hint = isPart
-    ? "\nOmit --with if the stored values fit. If an upgrade has reached only some processes, first start all of them once on the newer version."
-    : "";
+  const isOfCluster = existsSync(join(directory, PROCESS_FILE));
+  const misfit = `${refusal} Run the version that wrote it, or`;
+  const options = `<folder of the protocol> --data ${quote(directory)}${partitionsOption(deployment)}`;
   switch (first.kind) {
     case "foreign":
       return (
@@ -255,8 +252,11 @@ export function describeProblems(
     case "pending":
       return `${refusal} Start the system once with the previous code and number of clients, and stop it cleanly.`;
     case "changed":
-      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>${hint}`;
+      if (isOfCluster)
+        return `${misfit} convert the state: write a bundle with riven bundle --migration <file>, and run its cluster reshard or restore with --migrate.`;
+      return `${misfit} convert the state: riven migrate ${options}${deployment.rewritten ? "" : " --base"} --with <file>`;
     case "misplaced":
+      if (isOfCluster) return `${misfit} move the state: riven cluster reshard`;
       return `${misfit} move the state: riven repartition ${options}${deployment.rewritten ? "" : " --partitions 1"}`;
   }
 }
@@ -272,7 +272,7 @@ export function describeLostLogs(
     ...lost.map(({ instance, text }) => `The log of ${printInstance(instance)} cannot be read: ${text}`),
     "Nothing was changed. Restore these files, restore the whole directory from a backup, or discard these logs: " +
       (needsSiblings
-        ? `${GATHER_AND_SCATTER}.`
+        ? `${CLUSTER_REPAIR}.`
         : `riven cluster replace ${names} --data ${quote(directory)} --accept-data-loss`),
   ].join("\n");
 }

@@ -3,9 +3,7 @@ import { componentName, type Layout } from "../storage/layout.ts";
 import { printInstance, type InstanceAddress } from "../../kernel/wire/address.ts";
 
 /** The repair of a cluster. It needs the logs of all processes, so no command does it in the directory of one. */
-export const GATHER_AND_SCATTER =
-  "stop all processes, put their directories side by side, run riven cluster gather --from <parent> --to <gathered> " +
-  "--accept-data-loss and riven cluster scatter --from <gathered> --to <new parent>, and start on the new directories";
+export const CLUSTER_REPAIR = "run riven cluster reshard --accept-data-loss";
 
 /** Tests whether a new log of an instance must take replicated fields, a round or a number from other logs. */
 export function dependsOnSiblings({ components, types }: Layout, instance: InstanceAddress): boolean {
@@ -24,7 +22,7 @@ export function dependsOnSiblings({ components, types }: Layout, instance: Insta
 export function describeDisagreement(instance: InstanceAddress, problem: string): string {
   return (
     `${printInstance(instance)} ${problem}: their logs do not belong together, so it does not serve. Restore all data from one ` +
-    `backup. To keep the data that remains instead, ${GATHER_AND_SCATTER}. ` +
+    `backup. To keep the data that remains instead, ${CLUSTER_REPAIR}. ` +
     "For a single data directory, run riven cluster reconcile --data <dir> --accept-data-loss."
   );
 }

@@ -5,7 +5,10 @@ import { parseJson } from "./fileOperations.ts";
 
 export const PROCESS_FILE = "process.json";
 
-/** The process name of a directory that `riven cluster gather` has filled with the state of all processes. */
+/** Exists while a data command replaces the content of the directory. */
+export const PREPARED_FILE = "@next/prepared.json";
+
+/** The process name of a directory with the state of all processes, such as a backup. */
 export const GATHERED = "(gathered)";
 
 export function holdsOneProcess(directory: string): boolean {
@@ -28,7 +31,7 @@ export function requireWholeSystem(directory: string): void {
   const isOne = holdsOneProcess(directory);
   if (!isOne && !holdsProcesses(directory)) return;
   throw new Error(
-    `${directory} holds ${isOne ? "only one process" : "the directories of the processes"} of a cluster. Nothing was changed. Stop all processes, and collect their ` +
-      "directories with riven cluster gather. Use the result here, and distribute it again with riven cluster scatter.",
+    `${directory} holds ${isOne ? "only one process" : "the directories of the processes"} of a cluster. Nothing was changed. ` +
+      "Use riven cluster reshard to convert its data, or riven cluster backup to copy it into one directory.",
   );
 }

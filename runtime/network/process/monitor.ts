@@ -1,5 +1,6 @@
 /** Serves `/livez`, `/readyz` and `/metrics`. The metrics read the runtime's counters at scrape time. */
 import { createServer } from "node:http";
+import type { Registry as MetricRegistry } from "prom-client";
 import { nodeIncarnation } from "../cluster/agreement.ts";
 import { listenOn, type Address, type Security } from "../transport/connection.ts";
 import type { Link } from "../transport/link.ts";
@@ -10,6 +11,11 @@ export interface Monitor {
   readonly onSync: (milliseconds: number) => void;
   close(): void;
 }
+
+type Monitored = Pick<NodeProcess, "current" | "isRunning" | "suspension">;
+
+/** Shared by the successive monitors of a process, because nothing stops the observers behind these metrics. */
+let standardMetrics: MetricRegistry | undefined;
 
 type Sample = readonly [value: number, label?: string];
 
@@ -111,16 +117,19 @@ const METRICS: { readonly [name: string]: Metric } = {
   ),
 };
 
-function whyNotReady({ suspension }: NodeProcess): string {
+function whyNotReady({ suspension }: Monitored): string {
   return suspension === undefined ? "not ready\n" : `not ready: suspended, because ${suspension}\n`;
 }
 
 /** @throws Error when the port is unavailable. */
-export async function startMonitor(address: Address, security: Security, process: () => NodeProcess): Promise<Monitor> {
+export async function startMonitor(address: Address, security: Security, process: () => Monitored): Promise<Monitor> {
   const { Registry, Counter, Gauge, Histogram, collectDefaultMetrics, register } = await import("prom-client"); // clients never load it
-  const registry = new Registry();
+  if (standardMetrics === undefined) {
+    standardMetrics = new Registry();
+    collectDefaultMetrics({ register: standardMetrics, eventLoopMonitoringPrecision: 100 });
+  }
+  const registry = Registry.merge([standardMetrics]);
   const registers = [registry];
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
   for (const [name, { help, label, read }] of Object.entries(METRICS)) {
     const configuration = { name, help, registers, labelNames: label === undefined ? [] : [label], collect };
     const metric = name.endsWith("_total") ? new Counter(configuration) : new Gauge(configuration);

@@ -1,6 +1,7 @@
 /** The commands with which an operator inspects, formats and readmits the processes of a running cluster. */
+import { setTimeout as elapse } from "node:timers/promises";
 import { parseAddress, nodeOfProcess, requireProcess, type ClusterProcess } from "../cluster/clusterFile.ts";
-import { GATHER_AND_SCATTER } from "../../durable/durability/sharedLogs.ts";
+import { CLUSTER_REPAIR } from "../../durable/durability/sharedLogs.ts";
 import { openAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
 import { dial, type Connection } from "../transport/connection.ts";
 import { greetingOf } from "../transport/handshake.ts";
@@ -10,6 +11,8 @@ export type Command =
   | { readonly kind: "status" }
   /** Formats a directory that has never served. Its first incarnation will follow `incarnation`. */
   | { readonly kind: "format"; readonly incarnation: number; readonly generation?: string | undefined }
+  /** Stops serving, and lends the data directory for as long as the connection lasts. */
+  | { readonly kind: "hold" }
   /** Lets a formatted process serve. */
   | { readonly kind: "admit" };
 
@@ -45,7 +48,7 @@ export type ProcessStatus =
 /** Fewer than a process admits at once, in case all addresses lead to one machine. */
 const CONCURRENCY = 32;
 
-function openOperator(options: AccessOptions): Access {
+export function openOperator(options: AccessOptions): Access {
   const access = openAccess(options);
   if (access.security !== "insecure-loopback") access.security.require(OPERATOR);
   return access;
@@ -65,15 +68,52 @@ export function sendCommand(
   attach?: (connection: Connection) => object,
 ): Promise<object> {
   return dial(parseAddress(process.address), security, signal, async (connection) => {
-    if (!isCertifiedFor(connection, process))
-      throw new Error(`its certificate is not that of ${nodeOfProcess(process)}`);
-    connection.writeJson({ ...greetingOf(file.id), command: { ...command, process: process.name } });
+    writeCommand(connection, file.id, process, command);
     if (attach !== undefined) connection.writeJson(attach(connection));
     const answer = await connection.readJson();
     connection.close("answered");
     if ("refused" in answer) throw new Error(String(answer.refused));
     return answer;
   });
+}
+
+/** Sends a command, and leaves the connection open for answers that may take long. */
+export function openCommand(
+  { file, security }: Access,
+  process: ClusterProcess,
+  command: Command,
+): Promise<Connection> {
+  return dial(parseAddress(process.address), security, undefined, (connection) => {
+    writeCommand(connection, file.id, process, command);
+    return Promise.resolve(connection);
+  });
+}
+
+function writeCommand(connection: Connection, cluster: string, process: ClusterProcess, command: object): void {
+  if (!isCertifiedFor(connection, process)) throw new Error(`its certificate is not that of ${nodeOfProcess(process)}`);
+  connection.writeJson({ ...greetingOf(cluster), command: { ...command, process: process.name } });
+}
+
+/** @throws Error when a process has not answered after this many seconds. It need not be serving. */
+export async function requireReachable(
+  access: Access,
+  processes: readonly ClusterProcess[],
+  seconds: number,
+): Promise<void> {
+  const end = performance.now() + seconds * 1000;
+  const retry = async ({ name }: ClusterProcess, { message }: Error): Promise<false> => {
+    if (performance.now() < end) return elapse(250, false);
+    throw new Error(
+      `${name} does not answer: ${message}. Nothing was changed. Start every process first, with --retry.`,
+    );
+  };
+  for (const process of processes) {
+    let answer: object | false = false;
+    while (answer === false)
+      answer = await sendCommand(access, process, { kind: "status" }).catch((error: unknown) =>
+        retry(process, error as Error),
+      );
+  }
 }
 
 export function isCertifiedFor({ identities }: Connection, process: ClusterProcess): boolean {
@@ -173,7 +213,7 @@ export async function replaceProcesses(
     if (!sharesStateWith.every((other) => names.includes(other))) {
       throw new Error(
         `${name} shares durable replicated state with ${sharesStateWith.join(", ")}, and cannot start empty beside them. ` +
-          `Nothing was changed. Restore its directory. To lose only its own entries, leave it empty, ${GATHER_AND_SCATTER}. ` +
+          `Nothing was changed. Restore its directory. To lose only its own entries, leave it empty, ${CLUSTER_REPAIR}. ` +
           "To lose everything, empty their directories too and replace all of them together.",
       );
     }

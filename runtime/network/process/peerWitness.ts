@@ -126,8 +126,8 @@ export class PeerWitness implements Witness {
     this.#fail(
       new Error(
         `The data directory ${directory.path} is an old copy: ${problem}. Start ${name} on its current directory, or ` +
-          `restore the directories of all processes from one backup, or empty this one and run riven cluster replace ${name}. ` +
-          "To keep the old state beside the newer, use riven cluster gather --accept-data-loss and riven cluster scatter.",
+          `run riven cluster restore, or empty this one and run riven cluster replace ${name}. ` +
+          "To keep the old state beside the newer, run riven cluster reshard --accept-data-loss.",
       ),
     );
     try {

@@ -13,7 +13,7 @@ import { LAYOUT_FILE, readLayout, type Layout } from "../../durable/storage/layo
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { DeployedInstance } from "../../kernel/wire/address.ts";
 import type { ProcessStore } from "./nodeProcess.ts";
-import { holdsProcesses, PROCESS_FILE } from "../../durable/storage/processFile.ts";
+import { holdsProcesses, PREPARED_FILE, PROCESS_FILE } from "../../durable/storage/processFile.ts";
 
 /** The number of incarnations whose marks are kept. */
 const LINEAGE = 256;
@@ -186,11 +186,13 @@ export class ProcessDirectory implements ProcessStore {
 
   #findProblem(): string | undefined {
     const [record, expected] = [this.#record, this.#blank];
+    if (existsSync(join(this.path, PREPARED_FILE)))
+      return "was being replaced by riven cluster reshard or restore. Run that command again.";
     if (record === undefined) {
       if (holdsProcesses(this.path))
         return `holds the directories of several processes. Nothing was changed. Name that of ${expected.process}.`;
       if (findLogs(this.path).length === 0) return undefined;
-      return `has logs, but no ${PROCESS_FILE}. Nothing was changed. riven cluster scatter prepares the data of riven run for a cluster.`;
+      return `has logs, but no ${PROCESS_FILE}. Nothing was changed. riven cluster restore gives a cluster the data of a backup or of riven run.`;
     }
     if (record.cluster !== expected.cluster)
       return `belongs to the cluster with the id ${record.cluster}. Nothing was changed.`;
@@ -198,7 +200,7 @@ export class ProcessDirectory implements ProcessStore {
     if (record.instances.toSorted().join() !== expected.instances.toSorted().join()) {
       return (
         `holds ${record.instances.join(", ") || "no instance"}, but the cluster file places ${expected.instances.join(", ")} here. ` +
-        "Nothing was changed. If the directory comes from a backup, restore the cluster file of that time too. " +
+        "Nothing was changed. riven cluster reshard makes all data fit the file. " +
         "riven cluster move transfers an instance with its data, and edits the cluster file itself."
       );
     }

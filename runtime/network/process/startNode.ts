@@ -24,6 +24,7 @@ import type { Command, ProcessReport } from "./operator.ts";
 import { SiblingGate } from "./siblingGate.ts";
 import { PeerWitness } from "./peerWitness.ts";
 import { ProcessDirectory } from "./processDirectory.ts";
+import { offerHold, type OnHold } from "./standBy.ts";
 
 /** The options of {@link startNode}. */
 export interface StartNodeOptions extends Program, AccessOptions {
@@ -67,7 +68,7 @@ function digestOfClasses({ roles }: Deployment, role: string): string {
 }
 
 /** Implements `startNode` of `riven/runtime`, which documents it. */
-export async function startNode(options: StartNodeOptions): Promise<RunningNode> {
+export async function startNode(options: StartNodeOptions, onHold?: OnHold): Promise<RunningNode> {
   const access = openAccess(options);
   const { file, security } = access;
   const described = requireProcess(file, options.process);
@@ -167,6 +168,10 @@ export async function startNode(options: StartNodeOptions): Promise<RunningNode>
     }
     if (connection.identities?.includes(OPERATOR) === false) refuse(connection, "only an operator may send commands");
     if (command.process !== name) refuse(connection, `the process at that address is ${name}`);
+    if (command.kind === "hold") {
+      offerHold(connection, onHold);
+      return;
+    }
     if (
       command.kind === "format" &&
       (!Number.isSafeInteger(command.incarnation) || typeof (command.generation ?? "") !== "string")

@@ -1,10 +1,20 @@
 /** Takes the HTTP sample from a plan to a running cluster, with the commands that its README shows. */
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readClusterFile } from "../../../runtime/network/cluster/clusterFile.ts";
+import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
 import { freePort, withFreePorts } from "../../runtime/network/process/localCluster.ts";
 import { ForeignClient } from "../../runtime/network/relay/foreignClient.ts";
 import { until } from "../../runtime/network/transport/network.ts";
@@ -74,6 +84,15 @@ it("serves HTTP and a relay from a bundle and from riven start, and stops with e
   expect(await foreign.read()).toMatchObject({ request: 7, reply: 3 });
   await foreign.end();
 
+  for (const command of [
+    ["backup", "monday"],
+    ["restore", "monday", sample],
+    ["reshard", sample],
+  ]) {
+    expect(await run("cluster", ...command, "--tls", "certs/operator")).toMatchObject({ exitCode: 0 });
+    await until(async () => (await run("cluster", "status", "--tls", "certs/operator")).exitCode === 0);
+  }
+
   bundled.kill("SIGTERM");
   interrupt();
   expect([await once(bundled, "close"), (await started).exitCode]).toEqual([[0, null], 0]);
@@ -89,6 +108,14 @@ it("serves HTTP and a relay from a bundle and from riven start, and stops with e
     1,
     expect.stringMatching(/counters-main-0 +unreachable +connect ECONNREFUSED/),
   ]);
+
+  writeFileSync(join(cwd, "clear.mjs"), "export default { Counters: () => ({ counts: new Map([['only', 7]]) }) };");
+  await run("bundle", sample, "--migration", "clear.mjs", "--out", "migrating.mjs");
+  mkdirSync(join(cwd, "fresh"));
+  const restoring = node(["migrating.mjs", "cluster", "restore", "monday", "--data", "fresh", "--migrate"]);
+  expect(await once(restoring, "close")).toEqual([0, null]);
+  const logs = ["0", "1"].map((n) => join(cwd, `fresh/counters-main-${n}/Counters/counters/main.${n}`));
+  expect(logs.map((path) => readPartitionState(path)?.fields.get("counts"))).toContainEqual(new Map([["only", 7]]));
 });
 
 it("writes a bundle without the compiler, and keys that only their owner can read", () => {
@@ -137,7 +164,7 @@ it.each([
 });
 
 it.each([
-  ["kubernetes", [], ["Containerfile", "cluster.yaml", "init.yaml", "nodes", "secrets.sh"]],
+  ["kubernetes", [], ["Containerfile", "backups.yaml", "cluster.sh", "cluster.yaml", "jobs", "nodes", "service.yaml"]],
   ["compose", [], ["Containerfile", "cluster", "compose.yaml"]],
   ["systemd", ["--hosts", "a.example"], ["a.example"]],
 ])("writes the files for %s", async (target, options, files) => {

@@ -147,3 +147,9 @@ itLong("writes the example as .mts where tsc would reject imports in .ts, and th
   expect(await inFolder("build", "voting")).toMatchObject({ exitCode: 0 });
   expect(read("voting/rewritten/index.mts")).toContain('from "./leader.main.mjs"');
 });
+
+test("does not ask for npm install when Riven is installed", async () => {
+  write("package.json", JSON.stringify({ dependencies: { riven: "1.2.3" } }));
+  mkdirSync(join(folder, "node_modules/riven"), { recursive: true });
+  expect((await inFolder("init")).out).toContain("\nNext:\n  npx riven check voting ");
+});

@@ -3,9 +3,10 @@ import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { LOGGED } from "../../../runtime/index.ts";
 import { deploy } from "../../../runtime/kernel/system/deployment.ts";
+import { backup, reshard, restore } from "../../../tools/deploy/dataCommands.ts";
 import { status } from "../../../tools/deploy/processCommands.ts";
 import { replaceLogs } from "../../../tools/maintenance/replaceLogs.ts";
-import { gather, scatter } from "../../../tools/maintenance/transfer.ts";
+import { gather } from "../../../tools/maintenance/transfer.ts";
 import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
 import { reconcile } from "../../../tools/repartition/reconcile.ts";
 import { repartition } from "../../../tools/repartition/repartition.ts";
@@ -43,15 +44,18 @@ describe("a cluster with a replicated field", () => {
   }
 
   async function repair(): Promise<void> {
-    await expect(gather(cluster.file, at("data"), at("gathered"))).rejects.toThrow("add --accept-data-loss");
-    await gather(cluster.file, at("data"), at("gathered"), true);
+    const [program, options] = [
+      { system: register, rewritten },
+      { cluster: cluster.path, data: at("data") },
+    ];
+    await expect(reshard(program, options)).rejects.toThrow("add --accept-data-loss");
+    await reshard(program, { ...options, acceptDataLoss: true });
+    await backup(options, at("gathered"));
     await repartition({
       deployment: deploy(register, { rewritten, partitions: 3 }),
       data: at("gathered"),
       dryRun: true,
     });
-    rmSync(at("data"), { recursive: true });
-    await scatter(cluster.file, at("gathered"), at("data"));
   }
 
   beforeAll(async () => {
@@ -101,15 +105,15 @@ describe("a cluster with a replicated field", () => {
     [COORDINATOR, "coordinator.0"],
   ])("does not replace the log of %s alone", async (name, instance) => {
     ACCIDENTS["a lost log"](name);
-    await expect(cluster.start(name)).rejects.toThrow("riven cluster gather");
+    await expect(cluster.start(name)).rejects.toThrow("riven cluster reshard");
     const options = { data: at("data", name), processes: [`Register/register#${instance}`], acceptDataLoss: true };
-    await expect(replaceLogs(options)).rejects.toThrow("riven cluster gather");
+    await expect(replaceLogs(options)).rejects.toThrow("riven cluster reshard");
   });
 
   it.each([0, 9])("stops a partition at round %d beside a coordinator at round 2", async (round) => {
     overwrite(logOf(SECOND), { fields: new Map([["#round", round]]), journals: [] });
     for (const name of [FIRST, SECOND, COORDINATOR]) await cluster.start(name);
-    await expect(cluster.nodes.get(SECOND)?.stopped).rejects.toThrow(/do not belong together.*riven cluster gather/);
+    await expect(cluster.nodes.get(SECOND)?.stopped).rejects.toThrow(/do not belong together.*riven cluster reshard/);
     expect((await status(cluster.operator)).failed).toBe(true);
     await cluster.stop(FIRST, SECOND, COORDINATOR);
     await repair();
@@ -136,7 +140,7 @@ it("stops a receiver whose sender would reuse numbers, until the logs are reconc
     const sender = join(data, "Turnstile/turnstile-1/scanner.0");
     expect(readPartitionState(sender)?.fields.get(LOGGED.sent)).toBe(3);
     overwrite(sender, { fields: new Map(), journals: [] });
-    await expect(scatter(cluster.file, data, join(cluster.root, "next"))).rejects.toThrow("riven cluster reconcile");
+    await expect(restore(program, cluster.operator, data)).rejects.toThrow("riven cluster reconcile");
     await expect(reconcile({ data, acceptDataLoss: false })).rejects.toThrow("--accept-data-loss");
     expect((await reconcile({ data, acceptDataLoss: true })).repaired).toEqual(["Turnstile/turnstile-1#scanner.0"]);
     expect((await reconcile({ data, acceptDataLoss: false })).repaired).toEqual([]);

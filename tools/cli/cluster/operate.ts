@@ -88,7 +88,7 @@ export function declareReconcile(cluster: Command, run: Run): void {
     .summary("make the logs of each node agree again")
     .description(
       "Gives all partitions the replicated fields of the most advanced one, and aligns coordinators and logged forwards. " +
-        "It works on a whole system that is stopped. For a cluster, riven cluster gather --accept-data-loss does the same.",
+        "It works on a whole system that is stopped. For a cluster, riven cluster reshard --accept-data-loss does the same.",
     )
     .requiredOption("--data <dir>", "the data directory")
     .option("--accept-data-loss", "confirm that a partition that is behind skips the rounds that it has missed")

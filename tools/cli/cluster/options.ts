@@ -11,7 +11,7 @@ import {
   readClusterFile,
   replaceFile,
 } from "../../../runtime/index.ts";
-import { createBundle, type Bundle } from "../../deploy/bundle.ts";
+import { createBundle, type Bundle, type BundleSources } from "../../deploy/bundle.ts";
 import type { Result } from "../../deploy/processCommands.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { Context } from "../context.ts";
@@ -76,7 +76,7 @@ export function bundleProgram(
   folder: string,
   io: Io,
   { system, rewritten }: LoadedSystem,
-  external?: readonly string[],
+  extras: Pick<BundleSources, "external" | "migration"> = {},
 ): Promise<Bundle> {
   const path = existingFolder(folder, io.cwd);
   return createBundle({
@@ -84,6 +84,6 @@ export function bundleProgram(
     rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
     schema: system.schema,
     tsconfig: nearestConfig(path),
-    external,
+    ...extras,
   });
 }

@@ -1,16 +1,28 @@
-/** `riven cluster move`, `gather` and `scatter`, which work on the directories of stopped processes. */
+/** `riven cluster move`, `backup`, `restore` and `reshard`, which work on the data of processes. */
 import { resolve } from "node:path";
 import type { Command } from "commander";
-import { count } from "../../../plugin/diagnostics/index.ts";
 import { nodeOfInstance } from "../../../runtime/index.ts";
-import { gather, moveInstance, scatter } from "../../maintenance/transfer.ts";
+import { backup, type ConversionOptions, reshard, restore } from "../../deploy/dataCommands.ts";
+import type { Result } from "../../deploy/processCommands.ts";
+import { moveInstance } from "../../maintenance/transfer.ts";
 import { withSharedOptions, type Run } from "../context.ts";
-import { outcomeOf, readCluster, withClusterOption, writeWhole, type ClusterOption } from "./options.ts";
+import type { Io } from "../io.ts";
+import { wholeNumber } from "../numbers.ts";
+import {
+  accessOf,
+  loadProgram,
+  outcomeOf,
+  readCluster,
+  withClusterOption,
+  withTlsOptions,
+  writeWhole,
+  type AccessCommandOptions,
+  type ClusterOption,
+} from "./options.ts";
 
 interface TransferOptions extends ClusterOption {
   readonly from: string;
   readonly to: string;
-  readonly acceptDataLoss?: true;
 }
 
 export function declareMove(cluster: Command, run: Run): void {
@@ -49,50 +61,47 @@ export function declareMove(cluster: Command, run: Run): void {
     );
 }
 
-const COPIES = {
-  gather: {
-    work: gather,
-    summary: "copy the data of all processes into one directory",
-    description: "Copies the data of a stopped cluster into one directory, for riven repartition or riven migrate.",
-    from: "directory with one subdirectory for each process, named like the process",
-    to: "empty directory that receives the data",
-    example: "--from data --to gathered",
-  },
-  scatter: {
-    work: scatter,
-    summary: "copy one data directory into one for each process",
-    description:
-      "Divides gathered data, or that of riven run, among the processes. They then start without riven cluster init.",
-    from: "directory with the data",
-    to: "empty directory that receives one subdirectory for each process",
-    example: "--from gathered --to data-2",
-  },
-};
+type DataCommandOptions = AccessCommandOptions & Omit<ConversionOptions, "migrate">;
 
-export function declareCopies(cluster: Command, run: Run): void {
-  for (const [name, { work, summary, description, from, to, example }] of Object.entries(COPIES)) {
-    const declared = withClusterOption(withSharedOptions(cluster.command(name)));
-    if (work === gather)
-      declared.option("--accept-data-loss", "accept old copies, empty directories and lost logs, and repair the copy");
-    declared
-      .summary(summary)
-      .description(`${description} The source is not changed.`)
-      .requiredOption("--from <dir>", from)
-      .requiredOption("--to <dir>", to)
-      .addHelpText("after", `\nExamples:\n  riven cluster ${name} ${example}`)
-      .action((options: TransferOptions, command: Command) =>
-        run(command, (context) =>
-          outcomeOf(context, async () => {
-            const { io } = context;
-            const logs = await work(
-              readCluster(options, io),
-              resolve(io.cwd, options.from),
-              resolve(io.cwd, options.to),
-              options.acceptDataLoss,
-            );
-            return { text: `Copied ${count(logs, "log")} to ${options.to}.`, result: { logs } };
-          }),
-        ),
+function resolvePaths(options: DataCommandOptions, io: Io): ConversionOptions {
+  const [data, oldCluster] = [options.data, options.oldCluster].map((path) => path && resolve(io.cwd, path));
+  return { ...options, ...accessOf(options, io), cluster: resolve(io.cwd, options.cluster), data, oldCluster };
+}
+
+export function declareDataCommands(cluster: Command, run: Run): void {
+  const declare = (name: string, example: string, description: string): Command =>
+    withTlsOptions(withClusterOption(withSharedOptions(cluster.command(name))), "the operator")
+      .description(`${description} The processes stop serving meanwhile. If the command is interrupted, run it again.`)
+      .option("--data <dir>", "for a stopped cluster: the parent of its data directories, named like their processes")
+      .option("--wait <seconds>", "wait for processes that do not answer yet", wholeNumber(0, 86_400))
+      .addHelpText(
+        "after",
+        `\nExamples:\n  riven cluster ${name} ${example} --tls certs/operator\n  riven cluster ${name} ${example} --data data`,
       );
-  }
+  const load = (folder: string, options: ClusterOption, io: Io) =>
+    loadProgram(folder, io, !readCluster(options, io).rewritten);
+  const execute = (command: Command, work: (options: ConversionOptions, io: Io) => Promise<Result>) =>
+    run(command, (context) => outcomeOf(context, () => work(resolvePaths(command.opts(), context.io), context.io)));
+
+  declare("backup", "backups/monday", "Copies the durable state of all processes, at one instant, and checks the copy.")
+    .summary("copy the data of all processes into one directory")
+    .argument("<backup>", "the directory to create")
+    .action((to: string, _: unknown, command: Command) =>
+      execute(command, (options, io) => backup(options, resolve(io.cwd, to))),
+    );
+  declare("restore", "backups/monday counter", "Replaces the data of all processes. Each keeps its old data aside.")
+    .summary("return all processes to a backup")
+    .argument("<backup>", "a backup, or the data directory of riven run, with any partition count")
+    .argument("[folder]", "the protocol's folder", ".")
+    .action((from: string, folder: string, _: unknown, command: Command) =>
+      execute(command, async (options, io) => restore(await load(folder, options, io), options, resolve(io.cwd, from))),
+    );
+  declare("reshard", "counter", "Moves each entry to the partition and the process that now own it.")
+    .summary("make the data fit a changed cluster file or plan")
+    .argument("[folder]", "the protocol's folder", ".")
+    .option("--old-cluster <file>", "the cluster file in use, if the new one omits some of its processes")
+    .option("--accept-data-loss", "accept old copies, empty directories and lost logs, and repair the rest")
+    .action((folder: string, _: unknown, command: Command) =>
+      execute(command, async (options, io) => reshard(await load(folder, options, io), options)),
+    );
 }

@@ -2,17 +2,19 @@ import { resolve } from "node:path";
 import type { Command } from "commander";
 import { bundleProgram, loadProgram, outcomeOf, writeWhole } from "../cluster/options.ts";
 import { withSharedOptions, type Run } from "../context.ts";
+import { loadMigration } from "./migrate.ts";
 
 export function declare(command: Command, run: Run): void {
   withSharedOptions(command)
     .description(
       "Writes one file that holds the protocol, its rewrite and the runtime, but not the compiler. It needs only " +
-        "Node, and has the commands start, relay, cluster init, cluster status and cluster replace.",
+        "Node, and has the commands start and relay, and cluster init, status, replace, backup, restore and reshard.",
     )
     .argument("[folder]", "the protocol's folder", ".")
     .option("--out <file>", "file to write; its name must end in .mjs", "deploy/bundle.mjs")
     .option("--base", "omit the rewrite")
     .option("--external <packages>", "comma-separated packages to load from node_modules at run time")
+    .option("--migration <file>", "the module, as for riven migrate, that cluster reshard --migrate applies")
     .addHelpText(
       "after",
       "\nExamples:\n  riven bundle counter\n  riven bundle counter --out releases/v2.mjs\n  riven bundle counter --external pino",
@@ -20,7 +22,12 @@ export function declare(command: Command, run: Run): void {
     .action(
       (
         folder: string,
-        options: { readonly out: string; readonly base?: true; readonly external?: string },
+        options: {
+          readonly out: string;
+          readonly base?: true;
+          readonly external?: string;
+          readonly migration?: string;
+        },
         command: Command,
       ) =>
         run(command, (context) =>
@@ -31,7 +38,10 @@ export function declare(command: Command, run: Run): void {
             context.progress("Reading the protocol ...");
             const loaded = await loadProgram(folder, io, options.base);
             context.progress("Bundling ...");
-            const { text, build, locating } = await bundleProgram(folder, io, loaded, options.external?.split(","));
+            const path = options.migration === undefined ? undefined : resolve(io.cwd, options.migration);
+            const migration = path === undefined ? undefined : { path, digest: (await loadMigration(path, io)).digest };
+            const external = options.external?.split(",");
+            const { text, build, locating } = await bundleProgram(folder, io, loaded, { external, migration });
             writeWhole(resolve(io.cwd, options.out), text);
             const bytes = Buffer.byteLength(text);
             return {

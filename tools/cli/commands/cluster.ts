@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { declareClusterInit, declareReconcile, declareReplace, declareStatus } from "../cluster/operate.ts";
 import { declareCerts, declareDiff, declarePlan } from "../cluster/prepare.ts";
-import { declareCopies, declareMove } from "../cluster/transfer.ts";
+import { declareDataCommands, declareMove } from "../cluster/transfer.ts";
 import type { Run } from "../context.ts";
 
 const COMMANDS = [
@@ -13,7 +13,7 @@ const COMMANDS = [
   declareReplace,
   declareReconcile,
   declareMove,
-  declareCopies,
+  declareDataCommands,
 ];
 
 export function declare(command: Command, run: Run): void {

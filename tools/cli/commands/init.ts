@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { replaceFiles } from "../../../plugin/internal.ts";
+import { folderWith, replaceFiles } from "../../../plugin/internal.ts";
 import { withSharedOptions, type Context, type Run } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { planInit } from "../init/planInit.ts";
@@ -44,10 +44,12 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
       ? "Riven is already set up. Nothing was changed."
       : [dryRun ? "Would write:" : "Wrote:", ...lines.map((line) => `  ${line}`)].join("\n");
   const hasExample = changes.some((change) => /\/run\.m?ts$/.test(change.path));
+  const isInstalled = folderWith("node_modules/riven", path) !== undefined;
+  const needsInstall = !isInstalled || changes.some((change) => change.path === "package.json");
   const next =
     dryRun || changes.length === 0
       ? ""
-      : nextSteps(hasExample && example !== undefined ? place(example) : "") + editorStep(hasPlugins);
+      : nextSteps(hasExample && example !== undefined ? place(example) : "", needsInstall) + editorStep(hasPlugins);
   const result = { dryRun, written: changes.map((change) => place(change.path)) };
   return { diagnostics: [], root: path, text: text + next, result };
 }
@@ -60,7 +62,7 @@ function write(folder: string, changes: readonly { readonly path: string; readon
   }
 }
 
-function nextSteps(example: string): string {
+function nextSteps(example: string, needsInstall: boolean): string {
   const steps = [
     ["npm install", ""],
     [`npx riven check ${example}`, "check the protocol and its plan"],
@@ -68,7 +70,8 @@ function nextSteps(example: string): string {
     [`npx riven verify ${example}`, "test it against the original in the simulator"],
     [`npx riven run ${example}`, "run it under load and measure it"],
   ] as const;
-  const shownSteps = example === "" ? steps.slice(0, 1) : steps;
+  const shownSteps = steps.slice(needsInstall ? 0 : 1, example === "" ? 1 : undefined);
+  if (shownSteps.length === 0) return "";
   const width = Math.max(...shownSteps.map(([command]) => command.length));
   const lines = shownSteps.map(([command, why]) => `  ${command.padEnd(width)}  ${why}`.trimEnd());
   return `\n\nNext:\n${lines.join("\n")}`;

@@ -31,7 +31,7 @@ export function declare(command: Command, run: Run): void {
     .argument("[folder]", "the protocol's folder, with the new types", ".")
     .requiredOption(
       "--data <dir>",
-      "the data directory that was passed to riven run, or written by riven cluster gather",
+      "the data directory that was passed to riven run, or written by riven cluster backup",
     )
     .option("--cluster <file>", CLUSTER_HELP)
     .option("--with <file>", "the migration module; without it, stored values must already match the new types")
@@ -62,7 +62,7 @@ async function migrateData(folder: string, options: MigrateCommandOptions, conte
   );
 }
 
-async function loadMigration(file: string, io: Io): Promise<Migration> {
+export async function loadMigration(file: string, io: Io): Promise<Migration> {
   const exported = await loadDefault(file, io, SHAPE);
   const entries = typeof exported === "object" && exported !== null ? Object.entries(exported) : [];
   const roles = entries.filter((entry): entry is [string, RoleMigration] => typeof entry[1] === "function");

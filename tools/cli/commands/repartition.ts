@@ -26,7 +26,7 @@ export function declare(command: Command, run: Run): void {
     .argument("[folder]", "the protocol's folder", ".")
     .requiredOption(
       "--data <dir>",
-      "the data directory that was passed to riven run, or written by riven cluster gather",
+      "the data directory that was passed to riven run, or written by riven cluster backup",
     )
     .option("--cluster <file>", CLUSTER_HELP)
     .option(

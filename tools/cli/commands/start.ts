@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import type { Command } from "commander";
 import { requireProcess } from "../../../runtime/index.ts";
-import { serve } from "../../deploy/processCommands.ts";
+import { serve } from "../../deploy/serve.ts";
 import {
   accessOf,
   bundleProgram,
@@ -23,12 +23,18 @@ export function declare(command: Command, run: Run): void {
     .argument("<process>", "a name in the cluster file")
     .argument("[folder]", "the protocol's folder", ".")
     .requiredOption("--data <dir>", "data directory of this process")
+    .option("--retry", "after a failure, stay reachable for data commands, and start again every ten seconds")
     .addHelpText(
       "after",
       "\nExamples:\n  riven start server-1-main-0 counter --data data/server-1-main-0 --tls certs/Server/server-1",
     )
     .action(
-      (process: string, folder: string, options: AccessCommandOptions & { readonly data: string }, command: Command) =>
+      (
+        process: string,
+        folder: string,
+        options: AccessCommandOptions & { readonly data: string; readonly retry?: true },
+        command: Command,
+      ) =>
         run(command, (context) =>
           outcomeOf(context, async () => {
             const { io } = context;
@@ -37,7 +43,14 @@ export function declare(command: Command, run: Run): void {
             const loaded = await loadProgram(folder, io, !file.rewritten);
             const { build } = await bundleProgram(folder, io, loaded);
             return serve(
-              { ...loaded, ...accessOf(options, io), process, build, data: resolve(io.cwd, options.data) },
+              {
+                ...loaded,
+                ...accessOf(options, io),
+                process,
+                build,
+                retry: options.retry,
+                data: resolve(io.cwd, options.data),
+              },
               io.interrupted(),
             );
           }),

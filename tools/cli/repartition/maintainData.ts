@@ -22,7 +22,7 @@ export interface DataOptions {
   readonly partitions?: number;
 }
 
-export const CLUSTER_HELP = `the cluster file, which supplies the nodes and the partition count (default for gathered data: ${CLUSTER_FILE})`;
+export const CLUSTER_HELP = `the cluster file, which supplies the nodes and the partition count (default for a backup: ${CLUSTER_FILE})`;
 
 /**
  * Lays out the system that will run on a directory. The nodes of a cluster are those of its file, and not those of

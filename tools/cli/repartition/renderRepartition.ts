@@ -1,6 +1,6 @@
 /** Renders the result of a repartitioning as text. */
 import { type Colours, count, renderTable } from "../../../plugin/diagnostics/index.ts";
-import type { RepartitionResult } from "../../repartition/repartition.ts";
+import { listWarnings, type RepartitionResult } from "../../repartition/repartition.ts";
 
 export function renderRepartition({ moves, backup }: RepartitionResult, dryRun: boolean, colours: Colours): string {
   const rows = moves.map(({ component, from, to, entries, journalRecords }) => [
@@ -12,14 +12,11 @@ export function renderRepartition({ moves, backup }: RepartitionResult, dryRun: 
   ]);
   return [
     ...(rows.length === 0 ? [] : [renderTable([COLUMNS, ...rows])]),
-    ...moves.filter((move) => move.copiesSharedObjects).map(({ component }) => `warning: ${component}: ${COPIES}`),
+    ...listWarnings(moves),
     conclusion(moves.length, backup, dryRun, colours),
   ].join("\n");
 }
 
-const COPIES =
-  "entries under different keys share an object, and each partition gets its own copy. " +
-  "If handlers change that object, keep one partition, or first replace the links with riven migrate.";
 const COLUMNS = ["component", "from", "to partitions", "entries per partition", "journal records"];
 
 function conclusion(moves: number, backup: string | undefined, dryRun: boolean, colours: Colours): string {

@@ -93,9 +93,9 @@ it("refuses a directory from before a scatter, and lets a replacement join the n
   await gather(cluster.file, at("data"), at("gathered"));
   await scatter(cluster.file, at("gathered"), at("next"));
   copy(`next/${FIRST}`, `data/${FIRST}`);
-  await expect(gather(cluster.file, at("data"), at("mixed"))).rejects.toThrow("a later riven cluster scatter");
+  await expect(gather(cluster.file, at("data"), at("mixed"))).rejects.toThrow("a later riven cluster reshard");
   await cluster.start(FIRST);
-  await expect(cluster.start(SECOND)).rejects.toThrow("a later riven cluster scatter");
+  await expect(cluster.start(SECOND)).rejects.toThrow("a later riven cluster reshard");
   rmSync(cluster.dataOf(SECOND), { recursive: true });
   await cluster.start(SECOND);
   await replaceProcesses(cluster.operator, [SECOND], true);
@@ -116,7 +116,7 @@ it("refuses other key code in every process without a change, until the data is 
   for (const name of [FIRST, SECOND]) {
     const read = (): string => readFileSync(join(cluster.dataOf(name), "layout.json"), "utf8");
     const before = read();
-    await expect(cluster.start(name, { rewritten: changed })).rejects.toThrow(/key function .* riven repartition/);
+    await expect(cluster.start(name, { rewritten: changed })).rejects.toThrow(/key function .* riven cluster reshard/);
     expect(read()).toBe(before);
   }
   const program = {
@@ -126,7 +126,7 @@ it("refuses other key code in every process without a change, until the data is 
   const release = (one: Program) => ({ ...describeVersion(one, cluster.file, ""), file: cluster.file });
   expect(compareVersions(release({ system, rewritten }), release(program))).toEqual({
     verdict: "stop everything",
-    reasons: [expect.stringContaining("key functions"), expect.stringContaining("needs riven repartition")],
+    reasons: [expect.stringContaining("key functions"), expect.stringContaining("needs cluster reshard")],
   });
   await gather(cluster.file, at("data"), at("gathered"));
   // The nodes come from the cluster file, and not from the system.
@@ -134,7 +134,7 @@ it("refuses other key code in every process without a change, until the data is 
   rmSync(at("data"), { recursive: true });
   await scatter(cluster.file, at("gathered"), at("data"));
   for (const name of [FIRST, SECOND]) await cluster.start(name, { rewritten: changed });
-  await expect(cluster.connect(counter.Client)).rejects.toThrow("a key function");
+  await expect(cluster.connect(counter.Client)).rejects.toThrow("key functions");
   const client = await cluster.connect(counter.Client, { rewritten: changed });
   expect(await client.ask(counter.Counters, "counters", "increment", { name: "a" }, { deadline: 60_000 })).toBe(3);
   await expect(client.ask(counter.Counters, "counters", "increment", { name: "a" }, { deadline: NaN })).rejects.toThrow(

@@ -16,7 +16,8 @@ import counterSystem from "../../../../samples/counter-service/counter/run.ts";
 import { createAuthority, writeCertificate } from "../../../../tools/cluster/certificates.ts";
 import { issueCertificates } from "../../../../tools/deploy/issueCertificates.ts";
 import { planCluster } from "../../../../tools/deploy/planCluster.ts";
-import { gather, moveInstance, scatter } from "../../../../tools/maintenance/transfer.ts";
+import { reshard } from "../../../../tools/deploy/dataCommands.ts";
+import { moveInstance } from "../../../../tools/maintenance/transfer.ts";
 import { repartition } from "../../../../tools/repartition/repartition.ts";
 import { historyInvariants } from "../../../../runtime/kernel/system/invariants.ts";
 import { runWorker, Session, WORKLOADS } from "../../../faults/workloads.ts";
@@ -237,7 +238,7 @@ it("moves an instance to a new process, and then reshards, without losing a coun
   await expectCounts(client, 2);
 
   await cluster.stop("counters", "extra");
-  const [data, gathered] = [join(cluster.root, "data"), join(cluster.root, "gathered")];
+  const data = join(cluster.root, "data");
   const counters = counterRewrite.routing.roles["Counters"];
   const main = { ...counters?.components["main"], owners: { counts: ([key]: [string]) => key.toUpperCase() } };
   const routing = { ...counterRewrite.routing, roles: { Counters: { ...counters, components: { main } } } };
@@ -252,12 +253,8 @@ it("moves an instance to a new process, and then reshards, without losing a coun
   await expect(repartition(ofOneProcess)).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data: ofOneProcess.data })).rejects.toThrow("holds only one process of a cluster");
   await expect(start({ ...program, data })).rejects.toThrow("holds the directories of the processes");
-  expect(await gather(cluster.file, data, gathered)).toBe(3);
   cluster.file = await withFreePorts(planCluster(program, { target: "local", partitions: 2, id: cluster.file.id }));
-  rmSync(data, { recursive: true });
-  await expect(scatter(cluster.file, gathered, data)).rejects.toThrow("Run riven repartition first");
-  await repartition({ data: gathered, deployment: deployMembership(program, cluster.file) });
-  await scatter(cluster.file, gathered, data);
+  await reshard(program, { cluster: cluster.path, data });
   await cluster.up();
   await expectCounts(await cluster.connect(counter.Client), 3);
 });

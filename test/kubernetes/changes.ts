@@ -1,0 +1,132 @@
+/** Keeps one client running through every documented change, and audits all acknowledged writes after each. */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
+import { readClusterFile } from "../../runtime/network/cluster/clusterFile.ts";
+import {
+  buildImage,
+  bundleClients,
+  clusterSh,
+  generate,
+  kubectl,
+  report,
+  requireNoExits,
+  riven,
+  root,
+  startClients,
+  startPod,
+} from "./harness.ts";
+import type { Audit } from "./store/client.ts";
+
+const HANDLER = "@Ask() contains(m: { key: string }): boolean { return this.values.has(m.key); }\n";
+
+async function bundleStore(folder: string, added: string): Promise<void> {
+  cpSync(resolve("test/kubernetes/store"), join(root, folder), { recursive: true });
+  const protocol = join(root, folder, "protocol.ts");
+  writeFileSync(protocol, readFileSync(protocol, "utf8").replace("@Ask()", `${added}@Ask()`));
+  await riven("build", folder, "--no-verify");
+  await riven("bundle", folder);
+}
+
+async function storePassword(password: string): Promise<string> {
+  writeFileSync(join(root, "secrets.env"), `PASSWORD=${password}\n`);
+  return clusterSh("secret secrets.env");
+}
+
+async function deploy(): Promise<void> {
+  writeFileSync(join(root, "package.json"), JSON.stringify({ type: "module" }));
+  writeFileSync(join(root, "tsconfig.json"), JSON.stringify({ extends: resolve("tsconfig.json"), include: ["v*"] }));
+  symlinkSync(resolve("node_modules"), join(root, "node_modules"));
+  await bundleStore("v1", "");
+  await riven("cluster", "plan", "v1", "--for", "kubernetes");
+  await riven("cluster", "certs", "--client", "Client/test");
+  await bundleClients(`import { runClient } from "${root}/v1/client.ts";
+    import system from "${root}/v1/run.ts";
+    import rewritten from "${root}/v1/rewritten/index.ts";
+    await runClient({ system, rewritten });`);
+  const image = await buildImage("store-1");
+  await clusterSh("certs certs");
+  await storePassword("old");
+  await clusterSh("apply");
+  await startPod("store", "client-test", image);
+}
+
+async function builds(): Promise<readonly string[]> {
+  const { result } = JSON.parse(await clusterSh("status --json")) as { result: { processes: { build: string }[] } };
+  return result.processes.map(({ build }) => build);
+}
+
+async function planPartitions(count: number): Promise<void> {
+  await riven("cluster", "plan", "v2", "--partitions", String(count), "--force");
+  await generate("store-2");
+}
+
+export async function testChanges(): Promise<void> {
+  await deploy();
+  const client = startClients();
+  const lines = createInterface(client.stdout as Readable);
+  const expected = { mottos: ["first"], admits: true, missing: [] as readonly number[] };
+  let password = "old";
+  const audit = async (change: string): Promise<Audit> => {
+    client.stdin?.write(`${password}\n`);
+    const found = JSON.parse(String(await once(lines, "line", { signal: AbortSignal.timeout(120_000) }))) as Audit;
+    report(`${change}: ${found.gapSeconds.toFixed(1)} s without service, ${String(found.acknowledged)} writes so far`);
+    return found;
+  };
+  const check = async (change: string): Promise<number> => {
+    const { mottos, admits, missing, acknowledged } = await audit(change);
+    assert.deepEqual({ mottos, admits, missing }, expected);
+    await requireNoExits();
+    return acknowledged;
+  };
+
+  const [oldBuild] = await builds();
+  await bundleStore("v2", HANDLER);
+  await buildImage("store-2");
+  await check("no change");
+  await clusterSh("apply");
+  await check("added handler");
+  assert((await builds()).every((build) => build !== oldBuild));
+
+  const path = join(root, "riven.cluster.json");
+  const roles = { Store: { nodes: ["store"], configuration: ["second"] } };
+  writeFileSync(path, JSON.stringify({ ...readClusterFile(path), roles }));
+  await generate("store-2");
+  await clusterSh("apply");
+  expected.mottos = ["second"];
+  await check("changed configuration");
+
+  password = "new";
+  await storePassword(password);
+  await check("rotated secret");
+
+  await planPartitions(4);
+  await assert.rejects(clusterSh("apply"), /reshard/);
+  assert.match(await clusterSh("reshard"), /entries per partition:( [1-9]\d*){4}\n/);
+  const beforeBackup = await check("resharding from 2 to 4");
+
+  await clusterSh("backup first");
+  const afterBackup = await check("backup");
+  await assert.rejects(clusterSh("restore absent"), /There is no backup/);
+  await clusterSh("restore first");
+  const { missing } = await audit("restore");
+  const [firstLost = 0] = missing;
+  assert(firstLost >= beforeBackup && firstLost < afterBackup, "The restore did not return to the time of the backup.");
+  assert(
+    missing.every((key, index) => key === firstLost + index),
+    "The partitions returned to different instants.",
+  );
+  expected.missing = missing;
+
+  await planPartitions(3);
+  // The script dies after the data has moved, and before it has updated any pod.
+  writeFileSync(join(root, "dying.sh"), 'case "$*" in *nodes/store.yaml) exit 1 ;; esac; exec kubectl "$@"');
+  await assert.rejects(clusterSh("reshard", "sh dying.sh"), /Resharded the cluster/);
+  assert.match(await clusterSh("reshard"), /fits the cluster already/);
+  await check("interrupted and repeated resharding from 4 to 3");
+  assert.equal((await kubectl("get statefulsets --output name")).trim().split("\n").length, 3);
+  report("PASS: one client ran throughout, and only the writes between the backup and its restore are gone");
+}

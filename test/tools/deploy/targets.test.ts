@@ -1,0 +1,36 @@
+import { spawnSync } from "node:child_process";
+import type { ClusterFile } from "riven/runtime";
+import rewritten from "../../../samples/counter-service/counter/rewritten/index.ts";
+import system from "../../../samples/counter-service/counter/run.ts";
+import { planCluster } from "../../../tools/deploy/planCluster.ts";
+import { generateFiles } from "../../../tools/deploy/targets.ts";
+
+const planned = planCluster({ system, rewritten }, { target: "kubernetes", partitions: 2 });
+const OPTIONS = { image: "counter:1", storage: "1Gi", cpu: "2", requireSpread: false };
+const fileOf = (path: string, file = planned): string => generateFiles("kubernetes", file, OPTIONS)[path] ?? "";
+const templatesOf = (file: ClusterFile): readonly string[] =>
+  fileOf("nodes/counters.yaml", file).match(/template:.*?volumeClaimTemplates/gs) ?? [];
+
+it("changes the pod template of every sibling when the configuration changes", () => {
+  const configured = { ...planned, roles: { Counters: { nodes: ["counters"], configuration: [1] } } };
+  expect(new Set([planned, planned, configured].flatMap(templatesOf)).size).toBe(4);
+});
+
+it("requests CPU, refers to a Secret, and spreads siblings", () => {
+  const [template] = templatesOf(planned);
+  expect(template).toContain('cpu: "2"');
+  expect(template).toMatch(/secretRef:\s+name: counter-env/);
+  expect(template).toMatch(/podAntiAffinity:.*matchLabels:\s+riven\/cluster: counter\s+riven\/node: counters/s);
+});
+
+it("mounts the volume of no process in a Job", () => {
+  const jobs = ["backup", "restore", "reshard"].map((name) => fileOf(`jobs/${name}.yaml`));
+  expect(new Set(jobs.join().match(/claimName: .*/g))).toEqual(new Set(["claimName: counter-backups"]));
+});
+
+it("does not apply files whose placement differs from that of the cluster", () => {
+  const env = { ...process.env, KUBECTL: "echo" };
+  const result = spawnSync("sh", ["-c", fileOf("cluster.sh"), "cluster.sh", "apply"], { env, encoding: "utf8" });
+  expect([result.status, result.stdout]).toEqual([2, ""]);
+  expect(result.stderr).toContain("Run: sh cluster.sh reshard");
+});

@@ -24,7 +24,8 @@ const batchOf = (n: number): { tenant: string; keys: string[] } => ({
   keys: Array.from({ length: BATCH }, (_, k) => `key-${String(n % BATCHES)}-${String(k)}`),
 });
 
-const { path: cwd, release } = temporaryDirectory("riven-snapshot-");
+const directory = temporaryDirectory("riven-snapshot-");
+const cwd = directory.path;
 const segments = (): readonly string[] =>
   readdirSync(log)
     .filter((name) => name.endsWith(".log"))
@@ -132,5 +133,5 @@ try {
   writeFileSync("bench/results/snapshot.json", `${JSON.stringify(stored, undefined, 2)}\n`);
 } finally {
   await stopAll(children);
-  release();
+  directory.release();
 }

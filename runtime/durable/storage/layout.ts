@@ -22,7 +22,7 @@ export interface LogMark {
 }
 
 export const LAYOUT_FILE = "layout.json";
-const FORMAT = 3;
+const FORMAT = 4;
 
 export interface Layout {
   /** The version of the directory's format. */

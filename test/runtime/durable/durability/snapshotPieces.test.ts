@@ -167,7 +167,7 @@ describe("a restart", () => {
     const { log } = open(new Large());
     open(Object.assign(new Large(), { added: [1] }), log).run(({ added }) => added.push(2));
     expect(log.entries.map(([kind]) => kind)).toEqual(["snapshot", "changes", "changes"]);
-    expect(stored(log)).toBe(print([...Object.values<unknown>({ ...new Large() }), [1, 2]]));
+    expect(stored(log)).toBe(print(Object.values(new Large()).concat([[1, 2]])));
   });
 
   it("does not apply the runtime's initial entries to the stored ones", () => {

@@ -71,18 +71,16 @@ function hintAtFences({ role, components }: PlannedRole): readonly Diagnostic[] 
   const escalating = components
     .flatMap(({ partitioning }) => Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}))
     .flatMap(([name, { escalates }]) => (escalates && findHandler(role, name)) ?? []);
-  return escalating
-    .slice(0, 1)
-    .map(({ name, nameSpan }) =>
-      createDiagnostic(
-        "RVN381",
-        headline(`a sender of \`${name}\` uses one partition at a time`, "a sender uses one partition at a time"),
-        nameSpan,
-        {
-          scenario: [
-            "to keep its order, a sender with many messages in flight waits a round trip at each change of partition.",
-          ],
-        },
-      ),
-    );
+  return escalating.slice(0, 1).map(({ name, nameSpan }) =>
+    createDiagnostic(
+      "RVN381",
+      headline(`a sender of \`${name}\` uses one partition at a time`, "a sender uses one partition at a time"),
+      nameSpan,
+      {
+        scenario: [
+          "to keep its order, a sender with many messages in flight waits a round trip at each change of partition.",
+        ],
+      },
+    ),
+  );
 }

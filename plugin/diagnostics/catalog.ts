@@ -905,7 +905,7 @@ const entries = {
     severity: "warning",
     group: "partitioning",
     label: "this may overtake an earlier message",
-    help: 'if the order matters, combine the messages, or await the first. If the whole protocol tolerates reordering, add `export const network = "unordered";` to the plan.',
+    help: 'if the order matters, combine the messages, or change the plan. If the whole protocol tolerates reordering, as when senders await each reply, add `export const network = "unordered";` to the plan.',
   },
   RVN381: {
     name: "order-limits-pipelining",

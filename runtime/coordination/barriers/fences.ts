@@ -116,7 +116,7 @@ class ProcessFences implements Fences {
   }
 
   #tryToLeave(lane: Lane, message: Outgoing): boolean {
-    if (lane.obstaclesOf(message).length > 0 || this.#wouldStrand(lane, message)) return false;
+    if (lane.awaitedBy(message).length > 0 || this.#wouldStrand(lane, message)) return false;
     lane.record(message);
     return true;
   }
@@ -148,10 +148,10 @@ class ProcessFences implements Fences {
       transport.send([next]);
     }
     if (next === undefined) return void this.#blocked.delete(lane);
-    for (const obstacle of lane.obstaclesOf(next)) {
-      const { member: destination, fence } = obstacle;
+    for (const awaited of lane.awaitedBy(next)) {
+      const { member: destination, fence } = awaited;
       if ((fence !== undefined && !repeats) || this.#isDisconnected(destination)) continue;
-      const payload = Buffer.from((obstacle.fence ??= this.#createId(sender)));
+      const payload = Buffer.from((awaited.fence ??= this.#createId(sender)));
       transport.send([{ destination, handler: FENCE, from: sender.node, payload, internal: false }]);
     }
   }

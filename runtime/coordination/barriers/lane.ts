@@ -49,7 +49,7 @@ export class Lane {
   }
 
   /** Lists the members that must confirm before a message may leave. */
-  obstaclesOf(message: Outgoing): readonly Unconfirmed[] {
+  awaitedBy(message: Outgoing): readonly Unconfirmed[] {
     if (!this.#isAfterWide && !this.isWide(message)) return NONE;
     return [...this.#unconfirmed.values()].filter(({ member }) => member.number !== message.destination.number);
   }

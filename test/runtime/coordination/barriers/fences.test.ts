@@ -200,22 +200,22 @@ describe("a role as the sender", () => {
   async function connect() {
     const started = await start(prices);
     closers.push(() => started.stop());
-    const client = started.connect(prices.Client);
-    return { server: client.at(prices.Server, "server"), cache: client.at(prices.Cache, "cache") };
+    return started.connect(prices.Client).at(prices.Server, "server");
   }
 
   it.each([
     ["refills a cache that it has cleared", [step("clear"), ...puts], 6],
     ["clears what it has put", [step("clear"), ...puts, step("clear")], 0],
   ])("%s", async (_, steps, size) => {
-    const { server } = await connect();
+    const server = await connect();
     expect(await server.run({ steps, last: step("size") })).toBe(size);
   });
 
   it("keeps its order while the first message waits for a sync", async () => {
-    const { server, cache } = await connect();
-    await Promise.all([server.reset(step("clear")), server.run({ steps: puts, last: step("size") })]);
-    expect(await cache.size(step("size"))).toBe(6);
+    const server = await connect();
+    await server.reset(step("clear")); // all output waits for the first record of a log
+    await Promise.all([server.reset(step("clear")), ...puts.map((put) => server.fill(put))]);
+    expect(await server.run({ steps: [], last: step("size") })).toBe(6);
   });
 });
 

@@ -26,6 +26,7 @@ export interface Step { kind: string; key: number; n: number; a: number; b: numb
   private readonly cache = peer(() => Cache);
   @Durable() private resets = 0;
   @Ask() reset(m: Step): number { this.cache.clear(m); return ++this.resets; }
+  @On() fill(m: Step): void { this.cache.put(m); }
   @Ask() async run(m: { steps: Step[]; last: Step }): Promise<number> {
     for (const step of m.steps) {
       if (step.kind === "clear") this.cache.clear(step);
@@ -49,7 +50,11 @@ export type Cache = Record<Step["kind"], (m: Step) => number | undefined>;
 interface Roles {
   readonly Client: RoleClass;
   readonly Cache: new () => Cache;
-  readonly Server: new () => { reset(m: Step): number; run(m: { steps: Step[]; last: Step }): number };
+  readonly Server: new () => {
+    reset(m: Step): number;
+    fill(m: Step): void;
+    run(m: { steps: Step[]; last: Step }): number;
+  };
 }
 
 export function buildPrices(declaration = "") {

@@ -9,10 +9,11 @@ import { writeToScratchFolder, type Fixture, type CheckedFixture } from "./fixtu
 
 type Sources = Pick<Fixture, "name" | "files">;
 
-/** Loads the generated workloads of a compiled fixture, and its rewritten system. */
+/** Loads the generated workloads of a compiled fixture, and its rewritten system. Long runs are slow, and optional. */
 export async function loadGenerated(
   fixture: Sources,
   checked: CheckedFixture,
+  withLongRuns = false,
 ): Promise<{ readonly workloads: readonly Workload[]; readonly rewritten: RewrittenSystem }> {
   const { protocol, schema } = checked;
   if (schema === undefined) throw new Error(checked.errors.map(({ message }) => message).join("\n"));
@@ -21,7 +22,9 @@ export async function loadGenerated(
   const modules = await Promise.all(files.map((file) => import(join(folder, file)) as Promise<object>));
   const output = (await import(join(folder, "rewritten/index.ts"))) as { readonly default: RewrittenSystem };
   return {
-    workloads: workloadsOf(deriveWorkload(folder, protocol, schema), modules, undefined),
+    workloads: workloadsOf(deriveWorkload(folder, protocol, schema), modules, undefined).filter(
+      ({ name }) => withLongRuns || name !== "long",
+    ),
     rewritten: output.default,
   };
 }
@@ -31,6 +34,6 @@ export async function verifyGenerated(
   checked: CheckedFixture,
   budget: number,
 ): Promise<Omit<VerificationReport, "inputs">> {
-  const { workloads, rewritten } = await loadGenerated(fixture, checked);
+  const { workloads, rewritten } = await loadGenerated(fixture, checked, true);
   return verifyWithinBudget(workloads, rewritten, { budget, shrink: 0 });
 }

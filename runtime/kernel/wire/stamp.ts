@@ -26,7 +26,7 @@ export interface Acknowledgement {
   readonly sequence: number;
   /**
    * If present, nothing is confirmed: this asks for the stream's watermark, or is the answer, and `sequence` is the ticket
-   * of a parked message. An answer travels downstream, so `sender` and `receiver` change places.
+   * of a parked message. An answer is sent downstream, so `sender` and `receiver` change places.
    */
   readonly watermark?: "request" | number;
 }

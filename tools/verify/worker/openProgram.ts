@@ -100,6 +100,7 @@ async function compile(bundle: string, { probe }: BranchCounter, importFile: Imp
     else if (kind !== "dynamic-import")
       shared.set(path, { ...((await importFile(fileURLToPath(path))) as object), __esModule: true });
   }
+  // oxlint-disable-next-line typescript/no-implied-eval -- the function must belong to the realm of the runtime
   const body = new Function(
     "module",
     "require",

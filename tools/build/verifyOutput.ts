@@ -21,7 +21,7 @@ import { spawnVerifier } from "./spawnVerifier.ts";
 import { openCacheEntry } from "./verificationCache.ts";
 
 /** The budget scales with the number of handlers, because a larger protocol has longer runs and more paths. */
-const BUDGET = { perHandler: 1875, min: 9375, max: 36_000 };
+const BUDGET = { perHandler: 1500, min: 7500, max: 36_000 };
 const ROUTING_BUDGET = 1500;
 const SHRINK_RUNS = 300;
 

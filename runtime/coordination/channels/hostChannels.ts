@@ -6,7 +6,7 @@ import { PATIENCE_SECONDS, type PartitionGate } from "../barriers/partitionGate.
 import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
 import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
-import { MESSAGE_OVERHEAD_BYTES, type Incoming, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
+import { weigh, type Incoming, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 import { printInstance } from "../../kernel/wire/address.ts";
 import type { KeyFunction, KeyValue } from "../../kernel/routing/routingTable.ts";
 import { ChannelReceiver } from "./channelReceiver.ts";
@@ -70,7 +70,7 @@ export class HostChannels implements Channels {
   }
 
   get backlog(): number {
-    return this.#sender.bytes + this.#parking.size * MESSAGE_OVERHEAD_BYTES + (this.#options.gate?.weight ?? 0);
+    return this.#sender.bytes + this.#parking.bytes + (this.#options.gate?.weight ?? 0);
   }
 
   get isFull(): boolean {
@@ -120,7 +120,7 @@ export class HostChannels implements Channels {
     if (typeof key === "object" && key !== null) return true; // no entry has such a key
     if (hasEntry(peek(parks.field), key) || this.#parking.hasArrived(parks.field, key)) return true;
     counters.parked++;
-    this.#parking.park(parks.field, key, keep?.(message) ?? message);
+    this.#parking.park(parks.field, key, keep?.(message) ?? message, weigh(message));
     return false;
   }
 

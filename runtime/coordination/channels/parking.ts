@@ -9,10 +9,13 @@ interface Parked<M> {
   readonly message: M;
   readonly entry: string;
   readonly ticket: number;
+  readonly bytes: number;
 }
 
 /** `M` is the caller's message type. */
 export class Parking<M> {
+  /** The weight of the parked messages. */
+  bytes = 0;
   readonly #limit: number;
   /** One FIFO queue per field and key. */
   readonly #queues = new Map<string, Set<Parked<M>>>();
@@ -44,9 +47,10 @@ export class Parking<M> {
     return this.#tickets;
   }
 
-  park(field: string, key: KeyValue, message: M): void {
+  park(field: string, key: KeyValue, message: M, bytes: number): void {
     const entry = entryId(field, key);
-    const parked = { message, entry, ticket: ++this.#tickets };
+    const parked = { message, entry, ticket: ++this.#tickets, bytes };
+    this.bytes += bytes;
     this.#messages.add(parked);
     this.#queues.set(entry, (this.#queues.get(entry) ?? new Set<Parked<M>>()).add(parked));
   }
@@ -58,7 +62,7 @@ export class Parking<M> {
     for (const parked of this.#messages) {
       const { message, entry, ticket } = parked;
       if (ticket > cleared) break;
-      this.#messages.delete(parked);
+      this.#remove(parked);
       const queue = this.#queues.get(entry);
       queue?.delete(parked);
       if (queue?.size === 0) this.#queues.delete(entry);
@@ -74,7 +78,7 @@ export class Parking<M> {
     const name = entryId(field, key);
     const woken = [...(this.#queues.get(name) ?? [])];
     this.#queues.delete(name);
-    for (const parked of woken) this.#messages.delete(parked);
+    for (const parked of woken) this.#remove(parked);
     return woken.map(({ message }) => message);
   }
 
@@ -91,6 +95,11 @@ export class Parking<M> {
   describe(describeMessage: (message: M) => string): Description {
     const waiting = [...this.#messages].map(({ message, ticket }) => [ticket, describeMessage(message)]);
     return [this.#tickets, ...waiting, ...[...this.#arrived].sort()];
+  }
+
+  #remove(parked: Parked<M>): void {
+    this.#messages.delete(parked);
+    this.bytes -= parked.bytes;
   }
 }
 

@@ -95,10 +95,12 @@ export function currentGuard(running: () => Parameters<ActivationMonitor["begin"
  * exceeds 400 ms in two consecutive attempts fails with an error that {@link isRunaway} recognises.
  *
  * @param campaign Any object that is the same for runs of a similar length.
+ * @param isLong True if those runs are known to be long, which saves the attempts that would show it.
  * @example
  * const run = withWatchdog(() => simulate({ deployment, operations: 4, scheduler: randomScheduler(seed) }));
  */
-export function withWatchdog<T>(run: () => T, campaign: object = {}): T {
+export function withWatchdog<T>(run: () => T, campaign: object = {}, isLong = false): T {
+  if (isLong) withLongRuns.add(campaign);
   const quick = runWithOneLimit(run, campaign);
   if (quick !== undefined) return quick.value;
   let previous: Attempt | undefined;

@@ -33,7 +33,8 @@ export interface RunOutcome {
 /** @param plan Creates the run's options with a fresh scheduler. It is called again if the watchdog repeats the run. */
 export function simulateAndVerify(plan: () => SimulationOptions, original: Deployment): RunOutcome {
   try {
-    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), original), original));
+    const isLong = original.system.generated?.style === "long";
+    return withHostTraps(() => withWatchdog(() => compare(simulate(plan()), original), original, isLong));
   } catch (error) {
     if (!(error instanceof HostCallError)) throw error;
     const { site, call } = error;

@@ -208,6 +208,7 @@ describe("a message that needs an entry", () => {
   it("is never dropped, and shares one request for a watermark with all others", () => {
     const { main, shelf } = createHub("repeatable");
     for (let n = 0; n < 70_000; n++) shelf.ask("fetch", { id: String(n) });
+    expect(shelf.channels.backlog).toBeGreaterThan(70_000);
     const requests = shelf.channels.takeAcknowledgements();
     expect([requests.length, shelf.channels.takeAcknowledgements()]).toEqual([1, []]);
     main.ask("put", { id: "0", n: 1 });
@@ -215,6 +216,7 @@ describe("a message that needs an entry", () => {
     shelf.acknowledge(main.channels.takeAcknowledgements());
     for (const forward of main.take().forwards) shelf.receive(forward);
     expect([shelf.take().answers, shelf.host.counters.parkedInVain]).toEqual([['found {"id":"0","n":1}'], 69_999]);
+    expect(shelf.channels.backlog).toBe(0);
   });
 
   it.each(["repeatable", "ordered"] as const)("waits for a lost %s forward, but for no later one", (channel) => {

@@ -9,7 +9,7 @@ process.stdin.on("data", () => (session.isOver = true));
 const reporter = setInterval(() => console.log(JSON.stringify({ completed: session.completed })), 250);
 await Promise.all(
   [1, 2, 3].map(async (n) => {
-    const client = await connect(paxos.role, { ...paxos.program, ...access, id: `test.${String(n)}` });
+    const client = await connect(paxos.role, { ...paxos.program, ...access, id: `test~${String(n)}` });
     await runWorker(paxos, client, session);
     await client.close();
   }),

@@ -97,10 +97,12 @@ export class Budget {
     if (!this.#wasExceeded) return [];
     this.#wasExceeded = false;
     let kept = 0;
+    // The input of a slow client is postponed, so it too stays for as long as the client does.
+    const bytesOf = ({ charged }: Link): number => charged.input + charged.output;
     return [...links]
       .filter(({ peer, streams }) => peer.kind === "client" && streams.queue.lagTicks >= SLOW_TICKS)
-      .sort((a, b) => a.queuedBytes - b.queuedBytes)
-      .filter(({ queuedBytes }) => (kept += queuedBytes) > this.limit / 2);
+      .sort((a, b) => bytesOf(a) - bytesOf(b))
+      .filter((link) => (kept += bytesOf(link)) > this.limit / 2);
   }
 
   /**

@@ -413,8 +413,7 @@ export class Link {
     const isAllowed = this.peer.kind !== "sibling" || this.#owner.runsWith(this.peer.name);
     if (!this.#hasServed || !isAllowed) throw new FrameError("a message before this process could accept it");
     if (frame.kind === "message") {
-      if (this.peer.kind === "client" && streams.receivedMessages >= streams.granted)
-        throw new FrameError("a message without credit");
+      if (this.peer.kind === "client" && this.#hasUsedItsCredit()) throw new FrameError("a message without credit");
       this.#owner.receive(streams.decoder.message(frame, streams), this.peer);
       streams.receivedMessages++;
     } else if (frame.kind === "acknowledgement") {
@@ -424,6 +423,12 @@ export class Link {
     else if (this.#owner.isClient) this.#owner.log(control?.reason ?? "");
     else throw new FrameError("a rejection, which only clients receive");
     streams.received += LENGTH_BYTES + end - start;
+  }
+
+  /** The limit in bytes is well above any room that a client is given, because that room may have shrunk since. */
+  #hasUsedItsCredit(): boolean {
+    const { receivedMessages, granted, received, handled } = this.streams;
+    return receivedMessages >= granted || received - handled > this.#owner.maxQueueBytes / 2 + CONGESTED_BYTES;
   }
 
   #readStatus(status: Status): void {

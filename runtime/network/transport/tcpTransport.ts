@@ -24,7 +24,7 @@ import { Admission } from "./admission.ts";
 import { Budget } from "./budget.ts";
 import type { Draining } from "./control.ts";
 import { dial, rateLimited, type Connection, type Security } from "./connection.ts";
-import { greetingOf, readGreeting, readHello, refuse, RefusedError, type Hello } from "./handshake.ts";
+import { compareInTime, greetingOf, readGreeting, readHello, refuse, RefusedError, type Hello } from "./handshake.ts";
 import { Link, MAX_QUEUE_BYTES, TICK_MILLISECONDS, type LinkOwner, type Streams } from "./link.ts";
 import { findClient, numberingOf, type Peer } from "./linkCodec.ts";
 import { identityOf, permitsClient } from "./security.ts";
@@ -574,7 +574,8 @@ export class TcpTransport implements Transport {
 
   #findIncompatibility(peer: Peer, { contract }: Hello): string | undefined {
     const own = partyOf(this.#options.contract, this.#options.instances);
-    const problem = findIncompatibility(own, partyOf(contract, peer.kind === "sibling" ? [] : peer.instances));
+    const other = partyOf(contract, peer.kind === "sibling" ? [] : peer.instances);
+    const problem = compareInTime(() => findIncompatibility(own, other));
     return problem && problem + SEE_DIFF;
   }
 

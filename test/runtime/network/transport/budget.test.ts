@@ -39,6 +39,14 @@ it("cuts off the slowest client, tells it, and gives the others credit again", a
   expect(bank.transport.budget.used).toBe(linkOf(bank, other).queuedBytes);
 });
 
+it("cuts off a slow client whose input fills the budget", async () => {
+  bank.depth = slow.depth = Infinity;
+  send(slow, bank, "deposit", new Uint8Array(2e6));
+  send(bank, slow, "confirmed", ...blocks(1));
+  await until(() => resets.length > 0);
+  expect([bank.transport.slowClients, bank.transport.budget.used]).toEqual([1, 0]);
+});
+
 it("does not cut off a client that reads a burst", async () => {
   send(bank, slow, "confirmed", ...blocks(30));
   await until(() => bank.transport.budget.used === 0);

@@ -1,3 +1,4 @@
+import { contractOf, type Contract } from "../../../../runtime/network/cluster/contract.ts";
 import fc from "fast-check";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
@@ -301,6 +302,30 @@ describe("a process logs a reason and closes only the offending connection on", 
     await intrude(await network.intruder(bank), customer, named, ...numbers(10_000).map(() => deposit));
     await until(() => bank.log.length > 0);
     expect(bank.log).toEqual([expect.stringMatching(/a message without credit/)]);
+  });
+
+  it("bytes beyond a client's room", async () => {
+    const bank = await network.start(deployment, "Bank", { maxQueueBytes: 1e6 });
+    bank.depth = Infinity;
+    const large = Buffer.concat([deposit, Buffer.alloc(3e6)]);
+    large.writeUInt32BE(large.length - 4);
+    await intrude(await network.intruder(bank), customer, named, large, large, large);
+    await until(() => bank.log.length > 0);
+    expect([bank.log, bank.received.length]).toEqual([[expect.stringMatching(/a message without credit/)], 2]);
+  });
+
+  it("types whose comparison would not end", async () => {
+    const reference = (n: number) => ({ kind: "reference", name: String(n) });
+    const unions = numbers(60).map((_, n) => ({ kind: "union", members: [reference(n + 1), reference(n + 1)] }));
+    const definitions = Object.fromEntries([...unions, { kind: "string" }].entries());
+    const taking = (schema: object): Contract => {
+      const handlers = { deposit: { senders: ["Customer"], route: "main", message: { schema, merges: [] } } };
+      return { ...contractOf(deployment, ""), definitions, roles: { Bank: { external: false, handlers } } } as never;
+    };
+    const bank = await network.start(deployment, "Bank", { contract: taking({ kind: "string" }) });
+    const hello = handshake(deployment, "Customer/customer-1#main.0", { contract: taking(reference(0)) });
+    await intrude(await network.intruder(bank), undefined, hello);
+    expect(bank.log).toEqual([expect.stringMatching(/take too long to compare/)]);
   });
 
   it("a second client with the id of a connected one", async () => {

@@ -61,6 +61,7 @@ export class Agency {
     const trip = randomUUID();
     this.trips.set(trip, { ...m, status: "pending" });
     try {
+      // riven-disable-next-line RVN167 -- this sample does not resume trips after a crash; see README.md
       const places = await Promise.all([
         this.hotels.reserve({ trip, item: m.hotel }),
         this.flights.reserve({ trip, item: m.flight }),

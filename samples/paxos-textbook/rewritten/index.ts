@@ -26,7 +26,7 @@ const rewritten: RewrittenSystem = {
     stack: new Error().stack,
     digests: {
       "samples/paxos-textbook/riven.plan.ts": "71027c85e5dd217f",
-      "samples/paxos-textbook/protocol.ts": "e8245e828e24aa25",
+      "samples/paxos-textbook/protocol.ts": "952ebea2a7459aab",
     },
   },
 };

@@ -28,6 +28,7 @@ export class ProposerMain {
     const ballot = (Math.floor(this.highest / size) + 1) * size + ids.indexOf(this.self.id);
     this.highest = ballot;
     const requests = [...this.acceptors].map((acceptor) => acceptor.prepare({ ballot }));
+    // riven-disable-next-line RVN167 -- a crash only wastes the ballot
     const promises = await quorum(this.majority, requests);
     this.highest = Math.max(this.highest, ...promises.map(({ promised }) => promised));
     if (this.highest > ballot) return false;

@@ -26,7 +26,7 @@ const rewritten: RewrittenSystem = {
     stack: new Error().stack,
     digests: {
       "samples/saga/riven.plan.ts": "dbf53eaa18622eb4",
-      "samples/saga/protocol.ts": "0f1f0a3f4214810a",
+      "samples/saga/protocol.ts": "c8f38a03c110299f",
     },
   },
 };

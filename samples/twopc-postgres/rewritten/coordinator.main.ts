@@ -19,6 +19,7 @@ export class CoordinatorMain {
   @Ask() async transfer({ id, source, target, cents }: Transfer): Promise<boolean> {
     if (this.transfers.has(id)) return this.decide(id, false);
     this.transfers.set(id, "pending");
+    // riven-disable-next-line RVN167 -- `resolve` aborts a transfer that a crash has left pending
     const votes = await Promise.allSettled([
       this.banks.at(source.bank).prepare({ id, account: source.account, cents: -cents }),
       this.banks.at(target.bank).prepare({ id, account: target.account, cents }),

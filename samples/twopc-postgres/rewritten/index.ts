@@ -24,7 +24,7 @@ const rewritten: RewrittenSystem = {
     stack: new Error().stack,
     digests: {
       "samples/twopc-postgres/riven.plan.ts": "1bab2eaf50445259",
-      "samples/twopc-postgres/protocol.ts": "fc0162ec7d958143",
+      "samples/twopc-postgres/protocol.ts": "939c053b8793be82",
     },
   },
 };

@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { OutputGate } from "../../../../runtime/durable/durability/outputGate.ts";
 import { ApplicationClient, NotSent, type Client } from "../../../../runtime/kernel/client/client.ts";
 import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
@@ -213,10 +214,23 @@ describe("a role as the sender", () => {
 
   it("keeps its order while the first message waits for a sync", async () => {
     const server = await connect();
-    await server.reset(step("clear")); // all output waits for the first record of a log
     await Promise.all([server.reset(step("clear")), ...puts.map((put) => server.fill(put))]);
     expect(await server.run({ steps: [], last: step("size") })).toBe(6);
   });
+});
+
+it("lets no message to a partition overtake one to its coordinator that waits for the log", () => {
+  const deployment = deploy(register, { rewritten: rewrittenRegister() });
+  const released: number[] = [];
+  const gate = new OutputGate((_, activation) => released.push(activation));
+  const to = (instance: string): readonly Outgoing[] =>
+    select(deployment, `Register/register#${instance}`).map((destination) => {
+      return { destination, handler: "", from: destination.node, payload: new Uint8Array(), internal: false };
+    });
+  gate.pass(1, to("coordinator.0"), 1);
+  gate.pass(0, to("main.0"), 2);
+  gate.advance(1);
+  expect(released).toEqual([1, 2]);
 });
 
 it("keeps the order over TCP", async () => {

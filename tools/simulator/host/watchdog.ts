@@ -17,7 +17,7 @@ const ACTIVATION_LIMIT = 400;
 const MAX_ATTEMPTS = 6;
 
 /** The time for a whole run, once a run of the same campaign has turned out to consist of many short activations. */
-const LONG_RUN_LIMIT = 4000;
+const LONG_RUN_LIMIT = 12_000;
 const MANY_ACTIVATIONS = 200;
 const withLongRuns = new WeakSet<object>();
 

@@ -371,4 +371,11 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
   RVN375: {
     client: { request: 'for (const id of ["a", "b", "c", "d"]) this.store.add({ id }).catch(() => undefined);' },
   },
+  RVN385: {
+    client: {
+      request:
+        'for (const call of [this.leases.close(), this.leases.take({ name: "n" + n })]) call.catch(() => undefined);',
+    },
+    faults: true,
+  },
 };

@@ -37,7 +37,7 @@ const PLANTED: Record<
     only: { fault: "stop", victims: /east/ },
     plant: replacing(
       /const \{ suspension \} = silence;/,
-      "$& if (silence.trouble.misses) return this.#restart(current);",
+      "$& if (silence.trouble.misses) return this.#restart(this.#current);",
     ),
     symptom: /only a crash frees a lease early.*The original keeps/,
   },

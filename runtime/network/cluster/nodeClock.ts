@@ -30,10 +30,15 @@ const MAX_LAG = 100;
 /** The elapsed time at the start. Code may take 0 for "never", which no real reading is. */
 const START = 1;
 
+interface Siblings extends Pick<NodeShape, "processes" | "volatile"> {
+  /** True if they send each other forwards, votes or decisions. */
+  readonly exchangeMessages: boolean;
+}
+
 export class NodeClock implements Clocks {
   /** True once a handler of the node has read the time. Until then, only heartbeats need to carry it. */
   isUsed = false;
-  readonly #node: Pick<NodeShape, "processes" | "volatile">;
+  readonly #node: Siblings;
   readonly #machine: Clocks;
   readonly #leads = new Map<string, number>();
   #era = 0;
@@ -44,7 +49,7 @@ export class NodeClock implements Clocks {
   #isStarted = false;
   #hasMeasured = false;
 
-  constructor(node: Pick<NodeShape, "processes" | "volatile">, machine = MACHINE_CLOCKS) {
+  constructor(node: Siblings, machine = MACHINE_CLOCKS) {
     this.#node = node;
     this.#machine = machine;
   }
@@ -78,6 +83,7 @@ export class NodeClock implements Clocks {
   hear(sibling: string, reading: ClockReading): void {
     this.isUsed ||= reading.isUsed;
     this.#adoptElapsed(reading);
+    if (this.#keepsOwnTime) return void this.#leads.set(sibling, this.#machine.now() - reading.time);
     if (reading.era < this.#era) return;
     if (reading.era > this.#era) this.#beginEra(reading.era);
     this.#advanceTo(reading.time);
@@ -86,7 +92,7 @@ export class NodeClock implements Clocks {
     if (Math.min(this.read().lead, ...this.#leads.values()) > MAX_LEAD) this.#beginEra(this.#era + 1);
   }
 
-  /** How far the machine of each sibling is ahead of this one. A late heartbeat does not distort it. */
+  /** How far the machine of each sibling is ahead of this one. Without a shared time, it includes the latency. */
   get skews(): readonly (readonly [sibling: string, milliseconds: number])[] {
     const own = this.read().lead;
     return [...this.#leads].map(([sibling, lead]) => [sibling, own - lead]);
@@ -96,7 +102,16 @@ export class NodeClock implements Clocks {
     return this.#isStarted ? this.#machine.elapsed() + this.#elapsedOffset : START;
   }
 
+  /**
+   * A process that serves without its siblings may grant a lease before it meets one whose machine is ahead. A jump would
+   * end that lease, and no message needs it.
+   */
+  get #keepsOwnTime(): boolean {
+    return this.#node.volatile.length === 0 && !this.#node.exchangeMessages;
+  }
+
   #advanceTo(least: number): number {
+    if (this.#keepsOwnTime) return least;
     const run = RATE * this.#machine.elapsed();
     this.#timeOffset = Math.max(this.#timeOffset, least - run);
     return Math.max(least, run + this.#timeOffset);

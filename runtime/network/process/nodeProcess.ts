@@ -239,7 +239,9 @@ export class NodeProcess {
     if (store === undefined || this.#stopping !== undefined) return;
     const { name, deployment, instances, onFailure, log } = this.#options;
     const number = await store.beginIncarnation();
-    const nodeClock = this.shape.processes.length > 1 ? new NodeClock(this.shape) : undefined;
+    const role = deployment.roles.get((instances[0] as DeployedInstance).role) as DeployedRole;
+    const exchangeMessages = [...role.handlers.values()].some(({ internal }) => internal);
+    const nodeClock = this.shape.processes.length > 1 ? new NodeClock({ ...this.shape, exchangeMessages }) : undefined;
     const created = createTcpRuntime({
       ...this.#options,
       nodeClock,
@@ -257,7 +259,6 @@ export class NodeProcess {
         onReport: (from, report) => this.#advance(incarnation, { from, report }),
       },
     });
-    const role = deployment.roles.get((instances[0] as DeployedInstance).role) as DeployedRole;
     const canWork = (): boolean =>
       incarnation === this.#current && incarnation.isStarted && this.suspension === undefined;
     const drain: Drain = new Drain(created, role, this.shape.stopsTogether, canWork);

@@ -14,7 +14,7 @@ function siblings(skews: Record<Name, number>, volatile: readonly string[] = NAM
   let time = 0;
   const create = (name: Name): NodeClock =>
     new NodeClock(
-      { processes: NAMES, volatile },
+      { processes: NAMES, volatile, exchangeMessages: volatile.length > 0 },
       { now: () => TODAY + time + skews[name], elapsed: () => time + DAY * NAMES.indexOf(name) },
     );
   const clocks = { a: create("a"), b: create("b"), c: create("c") };
@@ -98,6 +98,12 @@ it("does not end the leases of a process that has restarted alone when it meets 
   const granted = b.elapsed();
   beat();
   expect([b.elapsed(), c.elapsed()]).toEqual([granted, a.elapsed()]);
+});
+
+it("only measures the skew between partitions that serve without each other", () => {
+  const { a, b, beat } = siblings({ a: 30_000, b: 0, c: 0 }, []);
+  beat();
+  expect([a.now(), b.now(), b.skews[0]]).toEqual([TODAY + 30_000, TODAY, ["a", 30_000]]);
 });
 
 describe("on a link", () => {

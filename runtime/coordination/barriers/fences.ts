@@ -10,6 +10,7 @@
  * delay a fence, and their messages wait for none, so there is no deadlock. Waiting is network delay to every proof.
  */
 import { randomUUID } from "node:crypto";
+import { isAbandoned, withDeadline } from "../../kernel/host/openRequests.ts";
 import type { Fences, FencesOptions } from "../../kernel/parts/coordinationPart.ts";
 import type { HostCoordination } from "../../kernel/parts/participant.ts";
 import type { Deployment } from "../../kernel/system/deployment.ts";
@@ -63,7 +64,7 @@ class ProcessFences implements Fences {
     if (lane.waiting.size === 0 && this.#tryToLeave(lane, message)) return true;
     if (lane.waiting.bytes >= MAX_WAITING_BYTES && this.#hasFailed(lane))
       this.#options.onDrop(sender, `dropped message ${message.handler}, because ${describeStall(lane)}.`);
-    else lane.waiting.push(message);
+    else lane.waiting.push(withDeadline(this.#options.deployment, message));
     this.#blocked.add(lane);
     this.#timer ??= setInterval(() => this.#tick(), REPEAT_SECONDS * 1000).unref();
     return false;
@@ -122,11 +123,13 @@ class ProcessFences implements Fences {
   }
 
   /**
-   * Tests for a wide message that needs a missing process. While it stays here, a client can withdraw it at its
-   * deadline, and reach the other partitions again.
+   * Tests for a wide message that needs a missing process. While it stays here, it can expire or be withdrawn, and
+   * its sender then reaches the other partitions again.
    */
   #wouldStrand(lane: Lane, message: Outgoing): boolean {
-    if (!lane.isWide(message) || this.#options.deployment.roles.get(lane.sender.role)?.external !== true) return false;
+    if (!lane.isWide(message)) return false;
+    const isClient = this.#options.deployment.roles.get(lane.sender.role)?.external === true;
+    if (!isClient && message.ask === undefined) return false;
     const { escalating, members } = lane.group;
     return (escalating.has(message.handler) ? [message.destination] : members).some(this.#isDisconnected);
   }
@@ -143,9 +146,11 @@ class ProcessFences implements Fences {
     const { transport } = this.#options;
     const { waiting, sender } = lane;
     let next = waiting.at(0);
-    for (; next !== undefined && this.#tryToLeave(lane, next); next = waiting.at(0)) {
+    for (; next !== undefined; next = waiting.at(0)) {
+      const hasExpired = isAbandoned(next);
+      if (!hasExpired && !this.#tryToLeave(lane, next)) break;
       waiting.delete(next);
-      transport.send([next]);
+      if (!hasExpired) transport.send([next]);
     }
     if (next === undefined) return void this.#blocked.delete(lane);
     for (const awaited of lane.awaitedBy(next)) {

@@ -1,12 +1,21 @@
 /** The lifetime of requests at the process that handles them. */
 import { DEFAULT_DEADLINE } from "../../../decorators/markers.ts";
-import type { Incoming } from "../wire/message.ts";
+import type { Deployment } from "../system/deployment.ts";
+import type { Incoming, Outgoing } from "../wire/message.ts";
 
 type Lifetime = Pick<Incoming, "expires" | "caller">;
 
 /** Tests whether a request has passed its deadline, or the incarnation that has sent it has ended. */
 export function isAbandoned({ expires, caller }: Lifetime): boolean {
   return expires !== undefined && (caller?.hasEnded === true || performance.now() >= expires);
+}
+
+/** Adds the deadline to the request of a host, which reads no clock. */
+export function withDeadline({ roles }: Deployment, message: Outgoing): Outgoing {
+  if (message.ask === undefined || message.internal || message.expires !== undefined) return message;
+  const route = roles.get(message.destination.role)?.handlers.get(message.handler);
+  if (route?.ask === undefined || route.isOrdered === true) return message;
+  return { ...message, expires: performance.now() + route.ask.deadline };
 }
 
 /** The longest that a clean stop waits for open requests. Kubernetes kills a process after thirty seconds. */

@@ -21,6 +21,7 @@ import { printLogical, type DeployedInstance, type LogicalAddress } from "../../
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import { Admission } from "./admission.ts";
+import { withDeadline } from "../../kernel/host/openRequests.ts";
 import { Budget } from "./budget.ts";
 import type { Draining } from "./control.ts";
 import { dial, rateLimited, type Connection, type Security } from "./connection.ts";
@@ -293,7 +294,7 @@ export class TcpTransport implements Transport {
 
   send(messages: readonly Outgoing[]): void {
     for (const given of messages) {
-      const message = this.#withDeadline(given);
+      const message = withDeadline(this.#options.deployment, given);
       const { destination } = message;
       const link = this.#linkTo(destination);
       if (link !== undefined) this.#sendOn(link, message);
@@ -379,14 +380,6 @@ export class TcpTransport implements Transport {
   #deliver(delivery: Delivery, peer?: Peer): void {
     this.#deliveries++;
     this.#options.receive(delivery, peer);
-  }
-
-  /** Adds the deadline to the request of a host, which reads no clock. */
-  #withDeadline(message: Outgoing): Outgoing {
-    if (message.ask === undefined || message.internal || message.expires !== undefined) return message;
-    const route = this.#options.deployment.roles.get(message.destination.role)?.handlers.get(message.handler);
-    if (route?.ask === undefined || route.isOrdered === true) return message;
-    return { ...message, expires: performance.now() + route.ask.deadline };
   }
 
   #noteWork(link: Link): void {

@@ -197,6 +197,25 @@ it("exerts back-pressure at a fence, and omits messages only for a failed receiv
   expect(runtime.counters.shed).toBe(1);
 });
 
+it("lets a server's round expire while a partition is down, and then reaches the others", async () => {
+  jest.useFakeTimers();
+  const links = new Links();
+  await Promise.all([links.call([step("size"), step("get")]), links.run()]);
+  const server = select(deploy(prices.system, prices), "Server")[0] as DeployedInstance;
+  const [size, get] = ["size", "get"].map((handler) => {
+    const { destination, payload, ask } = links.sent.find((one) => one.handler === handler) as Outgoing;
+    return { destination, handler, payload, ask, from: server.node, internal: false };
+  }) as [Outgoing, Outgoing];
+  links.isDown = ({ component, partition }) => component === "main" && partition !== get.destination.partition;
+  links.sent.length = 0;
+  const runtime = links.runtimes.get(links.self.number) as NodeRuntime;
+  runtime.send(server, [size, get]);
+  jest.advanceTimersByTime(60_000);
+  expect(links.sent).toEqual([]);
+  runtime.send(server, [get]);
+  expect(links.sent).toEqual([get]);
+});
+
 describe("a role as the sender", () => {
   async function connect() {
     const started = await start(prices);

@@ -1,5 +1,6 @@
 /** Reports where a plan gives up the order that the original's links keep, and where keeping it is expensive. */
-import { findReordering, type PlannedRole, type Reordering } from "./analysis/paths/findReordering.ts";
+import { findAlternation } from "./analysis/paths/findAlternation.ts";
+import { findReordering, type Message, type PlannedRole, type Reordering } from "./analysis/paths/findReordering.ts";
 import type { Hop } from "./analysis/paths/hops.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Fix } from "./diagnostics/diagnostic.ts";
@@ -32,25 +33,30 @@ export function warnOfReordering(
     if (role === undefined || plans.every((plan) => plan.role !== name)) return [];
     const planned = { protocol, role, components, sendersOf };
     const reordering = findReordering(planned);
-    const diagnostics = [...(reordering === undefined ? [] : [describe(name, reordering)]), ...hintAtFences(planned)];
+    const hints = [...hintAtEscalation(planned), ...hintAtAlternation(planned)];
+    const diagnostics = [...(reordering === undefined ? [] : [describe(name, reordering)]), ...hints.slice(0, 1)];
     return diagnostics.map((one) => ({ ...one, fixes: [fix] }));
   });
 }
 
-function describe(role: string, { earlier, later, sender, receiver, field, fork }: Reordering): Diagnostic {
-  const first = `${earlier.name === later.name ? "an earlier " : ""}\`${earlier.name ?? ""}\``;
-  const second = later.name === undefined ? "a reply" : `\`${later.name}\``;
+function describe(role: string, reordering: Reordering): Diagnostic {
+  const { earlier, later, sender, receiver, observer = receiver, field, fork } = reordering;
+  const nameOf = ({ name }: Message): string => (name === undefined ? "a reply" : `\`${name}\``);
+  const second = nameOf(later);
+  const first =
+    earlier.name === later.name ? `an earlier ${later.name === undefined ? "one" : second}` : nameOf(earlier);
   const message = headline(
     `the plan of \`${role}\` may reorder ${second} and ${first}`,
     `the plan may reorder ${second} and ${first}`,
     "the plan may reorder two messages",
   );
+  const onward = observer === receiver ? "" : `, which passes their order on to \`${observer}\``;
   const shared = field === undefined ? "" : `, where both use \`${field}\``;
   return createDiagnostic("RVN380", message, later.span, {
     label: `this ${describeHop(fork[1], fork[0])}`,
     related: earlier === later ? [] : [{ message: `this ${describeHop(fork[0], fork[1])}`, span: earlier.span }],
     scenario: [
-      `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`${shared}. With it, either may arrive first.`,
+      `without the plan, one link takes both from \`${sender}\` to \`${receiver}\`${onward}${shared}. With it, either may arrive first.`,
     ],
   });
 }
@@ -66,12 +72,30 @@ function describeHop(hop: Hop | undefined, other: Hop | undefined): string {
 
 const PLACES = { any: "any instance", each: "any partition", sealed: "all partitions", coordinator: "the coordinator" };
 
+function hintAtAlternation(planned: PlannedRole): readonly Diagnostic[] {
+  const alternation = findAlternation(planned);
+  if (alternation === undefined) return [];
+  const { wide, keyed } = alternation;
+  const message = headline(
+    `a loop waits at a fence between \`${keyed.message}\` and \`${wide.message}\``,
+    "a loop waits at a fence between its messages",
+  );
+  return [
+    createDiagnostic("RVN381", message, wide.span, {
+      label: "this goes to the coordinator",
+      related: [{ message: "this goes to one partition", span: keyed.span }],
+      scenario: ["to keep its order, the sender waits a round trip at each change between the two."],
+      help: `move one of the sends out of the loop. If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`,
+    }),
+  ];
+}
+
 /** A sender cannot know which of its messages will escalate, so it must treat each like a replicated one. */
-function hintAtFences({ role, components }: PlannedRole): readonly Diagnostic[] {
+function hintAtEscalation({ role, components }: PlannedRole): readonly Diagnostic[] {
   const escalating = components
     .flatMap(({ partitioning }) => Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}))
     .flatMap(([name, { escalates }]) => (escalates && findHandler(role, name)) ?? []);
-  return escalating.slice(0, 1).map(({ name, nameSpan }) =>
+  return escalating.map(({ name, nameSpan }) =>
     createDiagnostic(
       "RVN381",
       headline(`a sender of \`${name}\` uses one partition at a time`, "a sender uses one partition at a time"),

@@ -12,3 +12,5 @@ export default [
     acker: { moves: ["commit", "abort"], by: "id", into: 3 },
   }),
 ];
+
+export const network = "unordered";

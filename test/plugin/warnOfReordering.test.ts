@@ -7,8 +7,8 @@ import { planFile, suggestUnordered } from "../../plugin/withPlan.ts";
 import { openInMemory } from "../support/openInMemory.ts";
 import { roleOf } from "../support/protocolInMemory.ts";
 
-const protocolWith = (members: string): string => `
-import { Ask, On, Role, peer, pure, type Ref } from "riven";
+const protocolWith = (members: string, gateway: string): string => `
+import { Ask, On, Role, peer, peers, pure, type Ref } from "riven";
 export const check = pure((n: number): boolean => n % 7 === 0);
 export interface Row { key: number; value: number }
 @Role({ external: true }) export abstract class Client {
@@ -23,7 +23,17 @@ export interface Row { key: number; value: number }
   @On() ping(_: Row): void {}
   @Ask() get(m: Row): number { return this.rows.get(m.key) ?? 0; }
 }
+@Role() export class Gateway {
+  private readonly seen = new Map<number, number>();
+  private count = 0;
+  private readonly server = peer(() => Server);
+  private readonly mirror = peer(() => Mirror);
+  private readonly gateways = peers(() => Gateway);
+  private readonly clients = peers(() => Client);
+  ${gateway}
+}
 @Role() export class Server {
+  private readonly gateway = peer(() => Gateway);
   private readonly rows = new Map<number, number>();
   private readonly mirror = peer(() => Mirror);
   @On() put(m: Row): void { this.rows.set(m.key, m.value); }
@@ -33,8 +43,8 @@ export interface Row { key: number; value: number }
 const planWith = (components: string): string =>
   `import { plan } from "riven"; import { Server } from "./protocol.ts";\nexport default plan(Server, { ${components} });\n`;
 
-function compile(members: string, plan: string) {
-  const open = openInMemory({ "protocol.ts": protocolWith(members), "riven.plan.ts": plan });
+function compile(members: string, plan: string, gateway = "") {
+  const open = openInMemory({ "protocol.ts": protocolWith(members, gateway), "riven.plan.ts": plan });
   const { diagnostics, protocol } = compileProject(open, { emit: false });
   return {
     open,
@@ -99,6 +109,67 @@ it.each([
   expect(compile(members, planWith(components)).found).toEqual([]);
 });
 
+describe("with another server", () => {
+  const messagesOf = (members: string, gateway: string): readonly string[] =>
+    compile(members, planWith(BY_KEY), gateway).found.map(({ message }) => message);
+  const pass = (body: string): string => `@On() pass(m: Row): void { ${body} }`;
+  const read = (body: string): string => `@Ask() async read(m: Row): Promise<boolean> { ${body} return true; }`;
+  const PASS = act("this.gateway.pass(m);");
+  const SWAPPED = "this.mirror.set({ key: m.value, value: m.key });";
+  const TO_CLIENT = pass('this.clients.at("a").row(m);');
+  const CACHE = read("const value = await this.server.get(m); this.seen.set(m.key, value);");
+  const cycle = (body: string): string =>
+    `${pass('this.gateways.at("a").next(m);')} @On() next(m: Row): void { this.gateways.at("b").pass(m); ${body} }`;
+
+  it.each([
+    [
+      "rows and their end that it passes to a client",
+      dump("for (const [key, value] of this.rows) this.gateway.pass({ key, value }); this.gateway.end({});"),
+      `${TO_CLIENT} @On() end(_: object): void { this.clients.at("a").end({}); }`,
+      "`end` and `pass`",
+    ],
+    ["writes that it passes on", PASS, pass(SWAPPED), "`pass` and an earlier `pass`"],
+    ["writes behind a cycle", PASS, cycle(SWAPPED), "`pass` and an earlier `pass`"],
+    [
+      "a flush that overtakes a reply",
+      dump("this.rows.clear(); this.gateway.flush({});"),
+      `${CACHE} @On() flush(_: object): void { this.seen.clear(); }`,
+      "`flush` and a reply",
+    ],
+    [
+      "two replies that set one field",
+      "",
+      read("this.count = await this.server.get(m);"),
+      "a reply and an earlier one",
+    ],
+  ])("warns of %s", (_, members, gateway, pair) => {
+    expect(messagesOf(members, gateway)).toEqual([`the plan of \`Server\` may reorder ${pair}`]);
+  });
+
+  it.each([
+    ["writes that keep their key through a cycle", PASS, cycle("this.mirror.set(m);")],
+    ["separate activations that reach a client", PASS, TO_CLIENT],
+    ["an invalidation from the partition that replies", PASS, CACHE + pass("this.seen.delete(m.key);")],
+    [
+      "state that is used only before the request",
+      "",
+      read("this.seen.set(this.count++, 0); await this.server.get(m);"),
+    ],
+  ])("does not warn of %s", (_, members, gateway) => {
+    expect(messagesOf(members, gateway)).toEqual([]);
+  });
+
+  const LOOP = "for (let key = 0; key < m.key; key++)";
+  const [PUT, WIPE] = ["this.server.put({ key, value: 0 });", "this.server.wipe({});"];
+  it.each([
+    [pass(`${LOOP} { ${PUT} ${WIPE} }`), ["a loop waits at a fence between `put` and `wipe`"]],
+    [pass(`${LOOP} ${PUT} ${LOOP} ${WIPE}`), []],
+    [pass(`${LOOP} { ${PUT} ${PUT} } ${WIPE}`), []],
+  ])("hints only at a loop that alternates keyed and replicated messages: %#", (gateway, hints) => {
+    expect(messagesOf("@On() wipe(_: object): void { this.rows.clear(); }", gateway)).toEqual(hints);
+  });
+});
+
 describe("the declaration", () => {
   const [members, plan] = [dump(ROWS + END), planWith(BY_KEY)];
 
@@ -106,6 +177,12 @@ describe("the declaration", () => {
     const fixes = compile(members, plan).found.flatMap((one) => one.fixes);
     expect(fixes.filter(isAutomatic)).toEqual([]);
     expect(compile(members, applyEdits(plan, fixes[0]?.edits ?? [])).found).toEqual([]);
+  });
+
+  it.each(["", UNORDERED])("reaches the route of a coordinated component without loans: %j", (declaration) => {
+    const { files } = compileProject(compile(dump("this.rows.clear();"), plan + declaration).open);
+    const routing = files.find(({ path }) => path.endsWith("routing.ts"));
+    expect(routing?.text.includes('network: "unordered"')).toBe(declaration !== "");
   });
 
   it("has one value", () => {

@@ -6,12 +6,20 @@ import type { Component } from "../../model/component.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { findColumn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { writtenKey, type Term } from "../../model/term.ts";
-import { receiversOf } from "../../model/variants.ts";
+import { sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
 import { sentAs } from "../dependencies/inferDependencies.ts";
-import { inferFootprint } from "../footprints/inferFootprints.ts";
 import { areMutuallyExclusive } from "../footprints/mutualExclusion.ts";
+import {
+  addresseeOf,
+  conflictsOf,
+  productOf,
+  SENDER,
+  sendsOf,
+  targetsOf,
+  transitiveConflictsOf,
+  type Target,
+} from "./conflicts.ts";
 import { findFork, hopsOfOutput, hopsTo, meet, type Equalities, type Hop } from "./hops.ts";
 
 export interface Message {
@@ -27,6 +35,8 @@ export interface Reordering {
   readonly receiver: string;
   /** The state that both use, if it is known. */
   readonly field?: string | undefined;
+  /** The role that observes the order, to which the receiver may pass it on. @defaultValue the receiver */
+  readonly observer?: string;
   readonly fork: readonly [Hop | undefined, Hop | undefined];
 }
 
@@ -41,8 +51,6 @@ export function findReordering(planned: PlannedRole): Reordering | undefined {
   return findAmongInputs(planned) ?? findAmongOutputs(planned);
 }
 
-const SENDER: Term = { kind: "sender" };
-
 function findAmongInputs({ role, components, sendersOf }: PlannedRole): Reordering | undefined {
   // Within one component, the keys and the fences keep the order of all messages that share state.
   if (components.length === 1) return undefined;
@@ -51,7 +59,7 @@ function findAmongInputs({ role, components, sendersOf }: PlannedRole): Reorderi
     .map((handler) => ({ handler, name: handler.name, span: handler.nameSpan, hops: hopsTo(components, handler) }));
   const downstream = fieldsWrittenInOrder(role, components);
   for (const [earlier, later] of pairsOf(inputs)) {
-    for (const { field, equalities } of conflictsOf(role, earlier.handler, later.handler)) {
+    for (const { field, equalities } of conflictsOf(role, earlier, later)) {
       const isOwner = ({ component }: Hop): boolean => component.ahead === undefined && !downstream.has(field);
       const fork = findFork(
         earlier.hops,
@@ -89,9 +97,11 @@ function findAmongOutputs(planned: PlannedRole): Reordering | undefined {
   for (const receiver of planned.protocol.roles) {
     const outputs = planned.role.handlers.flatMap((handler) => outputsOf(planned, handler, receiver.name));
     for (const [earlier, later] of pairsOf(outputs)) {
-      // The state that a client, or the code after a reply, uses is unknown.
-      const isStateKnown = !receiver.external && earlier.send !== undefined && later.send !== undefined;
-      const found = isStateKnown ? forkOfConflict(planned, receiver, earlier, later) : forkInActivation(earlier, later);
+      // The state of a client is unknown, and the code after a reply may answer one.
+      const mayReachClient = receiver.external || later.send === undefined;
+      const found =
+        (mayReachClient ? forkInActivation(earlier, later) : undefined) ??
+        (receiver.external ? undefined : forkOfConflict(planned, receiver, earlier, later));
       if (found !== undefined) return { earlier, later, sender: planned.role.name, receiver: receiver.name, ...found };
     }
   }
@@ -101,10 +111,8 @@ function findAmongOutputs(planned: PlannedRole): Reordering | undefined {
 /** Lists the sends of a handler to a role, and then the reply that may follow them. */
 function outputsOf({ components, sendersOf }: PlannedRole, handler: Handler, receiver: string): readonly Output[] {
   const { body, trigger, nameSpan } = handler;
-  const sends = (body?.effects ?? [])
-    .filter((one) => one.kind === "send")
-    .filter(({ roles }) => roles.includes(receiver));
-  const replies = sends.length > 0 && "replies" in trigger && sendersOf(handler).includes(receiver);
+  const sends = sendsOf({ handler }).filter(({ roles }) => roles.includes(receiver));
+  const replies = "replies" in trigger && sendersOf(handler).includes(receiver);
   return [...sends, ...(replies ? [undefined] : [])].map((send) => ({
     handler,
     send,
@@ -114,7 +122,7 @@ function outputsOf({ components, sendersOf }: PlannedRole, handler: Handler, rec
   }));
 }
 
-type Found = Pick<Reordering, "fork" | "field"> | undefined;
+type Found = Pick<Reordering, "fork" | "field" | "observer"> | undefined;
 
 function forkInActivation(earlier: Output, later: Output): Found {
   const { handler } = earlier;
@@ -146,48 +154,29 @@ function excludes({ handler: { body }, send }: Output, other: Output): boolean {
 function forkOfConflict({ protocol }: PlannedRole, receiver: Role, earlier: Output, later: Output): Found {
   const forkGiven = (equalities: Equalities): Reordering["fork"] | undefined =>
     findFork(earlier.hops, later.hops, (a, b) =>
-      meet(a, b, [...equalities, [addresseeOf(earlier), addresseeOf(later)]]),
+      meet(a, b, [...equalities, [addresseeOf(earlier.send), addresseeOf(later.send)]]),
     );
   if (forkGiven([]) === undefined) return undefined;
-  const targetsOf = ({ handler, send }: Output): readonly Handler[] =>
-    send === undefined ? [] : receiversOf(protocol, handler, { ...send, roles: [receiver.name] });
-  const atSender = ({ send }: Output, key: Term | undefined): Term | undefined => send && key && sentAs(send, key);
-  for (const one of targetsOf(earlier)) {
-    for (const other of targetsOf(later)) {
-      for (const { field, equalities } of conflictsOf(receiver, one, other)) {
-        const fork = forkGiven(equalities.map(([a, b]) => [atSender(earlier, a), atSender(later, b)]));
-        if (fork !== undefined) return { fork, field };
-      }
+  const startedBy = ({ handler, send }: Output): readonly Target[] => targetsOf(protocol, handler, send, receiver);
+  for (const [one, other] of productOf(startedBy(earlier), startedBy(later))) {
+    for (const { role, field, equalities } of transitiveConflictsOf(protocol, receiver, [one, other])) {
+      const fork = role.external
+        ? forkInActivation(earlier, later)?.fork
+        : forkGiven(equalities.map(([a, b]) => [a && atSender(earlier, one, a), b && atSender(later, other, b)]));
+      if (fork !== undefined) return { fork, field, observer: role.name };
     }
   }
   return undefined;
 }
 
-function addresseeOf({ send }: Output): Term | undefined {
-  if (send?.destination.kind === "one") return send.destination.id;
-  return send?.destination.kind === "reply" ? SENDER : undefined;
-}
-
-/** Yields the ways in which two activations may use one cell, with the keys that are then equal. */
-function* conflictsOf(
-  role: Role,
-  first: Handler,
-  second: Handler,
-): Generator<{ field?: string; equalities: Equalities }> {
-  const [one, other] = [inferFootprint(role, first), inferFootprint(role, second)];
-  for (const a of one.accesses) {
-    for (const b of other.accesses) {
-      if (a.cell.field !== b.cell.field || (a.write ?? b.write) === undefined) continue;
-      const equalities = a.cell.keys.map((key, i) => [key, b.cell.keys[i]] as const);
-      if (!equalities.some(areDifferentNames)) yield { field: a.cell.field, equalities };
-    }
-  }
-  if (one.opaque.length + other.opaque.length > 0) yield { equalities: [] };
-}
-
-function areDifferentNames(keys: Equalities[number]): boolean {
-  const [a, b] = keys.map((key) => key && writtenKey(key));
-  return a !== undefined && b !== undefined && a !== b;
+/** Translates a key of the target. For a reply, that is the part of the routing key which the request set to it. */
+function atSender({ send, hops }: Output, { request }: Target, key: Term): Term | undefined {
+  if (send !== undefined) return sentAs(send, key);
+  const parts = hops.flatMap(({ at }) => (typeof at === "string" ? [] : [...at, ...at.flatMap(leavesOf)]));
+  return parts.find((part) => {
+    const sent = request && sentAs(request, part);
+    return sent !== undefined && sameTerm(sent, key);
+  });
 }
 
 /** Yields the pairs of different items first, because they make the clearer example. */

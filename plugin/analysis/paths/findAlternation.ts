@@ -1,0 +1,36 @@
+/** Finds a loop that sends both to a coordinator and to its partitions, and so waits at a fence in each iteration. */
+import type { Component } from "../../model/component.ts";
+import type { SendEffect } from "../../model/effect.ts";
+import { lookUp } from "../../model/lookUp.ts";
+import type { Handler } from "../../model/protocol.ts";
+import { productOf, sendsOf, targetsOf } from "./conflicts.ts";
+import type { PlannedRole } from "./findReordering.ts";
+
+export function findAlternation({
+  protocol,
+  role,
+  components,
+}: PlannedRole): { readonly wide: SendEffect; readonly keyed: SendEffect } | undefined {
+  for (const sender of protocol.roles.flatMap(({ handlers }) => handlers)) {
+    const sends = sendsOf({ handler: sender })
+      .filter(({ roles }) => roles.includes(role.name))
+      .flatMap((send) => targetsOf(protocol, sender, send, role).map(({ handler }) => ({ send, handler })));
+    for (const component of components) {
+      const own = sends.filter(({ handler }) => component.handlers.includes(handler.name));
+      for (const [wide, keyed] of productOf(own, own)) {
+        if (!beginsRound(component, wide.handler) || beginsRound(component, keyed.handler)) continue;
+        const sharesLoop = wide.send.iterations?.some((loop) => keyed.send.iterations?.includes(loop)) === true;
+        // A loop of requests usually awaits each reply, and then needs no fence.
+        const areRequests = [wide, keyed].every(({ handler }) => "replies" in handler.trigger);
+        if (sharesLoop && !areRequests) return { wide: wide.send, keyed: keyed.send };
+      }
+    }
+  }
+  return undefined;
+}
+
+function beginsRound({ partitioning }: Component, { name }: Handler): boolean {
+  const { handlers, borrowing } = partitioning?.replication ?? {};
+  const loan = lookUp(borrowing?.handlers, name);
+  return loan === undefined ? lookUp(handlers, name) !== undefined : loan.escalates === undefined;
+}

@@ -13,4 +13,5 @@ export default [
   }),
 ];
 
+// Votes and acknowledgements are collected in sets, and a commit may be repeated.
 export const network = "unordered";

@@ -60,6 +60,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           coordinator: "coordinator",
           replicates: ["promised"],
+          network: "unordered",
           state: { log: { at: [0] } },
           iterates: { p1a: ["log"] },
         },

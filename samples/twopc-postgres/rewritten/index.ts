@@ -23,7 +23,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/twopc-postgres/riven.plan.ts": "1bab2eaf50445259",
+      "samples/twopc-postgres/riven.plan.ts": "0397e33ce6bb8383",
       "samples/twopc-postgres/protocol.ts": "939c053b8793be82",
     },
   },

@@ -32,7 +32,7 @@ const rewritten: RewrittenSystem = {
   sources: {
     stack: new Error().stack,
     digests: {
-      "samples/twopc/riven.plan.ts": "411c509219b4fef5",
+      "samples/twopc/riven.plan.ts": "db90ac263d829e7e",
       "samples/twopc/protocol.ts": "1458d5c9b05a97c0",
     },
   },

@@ -18,7 +18,8 @@ export function warnOfReordering(
   plans: readonly RequestedPlan[],
   rewrite: Rewrite,
 ): readonly Diagnostic[] {
-  if (open.plan === undefined || plans.some(({ isUnordered }) => isUnordered)) return [];
+  if (open.plan === undefined) return [];
+  const isUnordered = plans.some((plan) => plan.isUnordered);
   const end = open.plan.getFullText().trimEnd().length;
   const fix: Fix = {
     title: "Declare that the protocol tolerates reordering",
@@ -32,10 +33,15 @@ export function warnOfReordering(
     const role = findRole(protocol, name);
     if (role === undefined || plans.every((plan) => plan.role !== name)) return [];
     const planned = { protocol, role, components, sendersOf };
+    // The declaration does not remove the fences at a coordinator, so it neither fixes nor hides this hint.
+    const alternation = hintAtAlternation(planned);
+    if (isUnordered) return alternation;
     const reordering = findReordering(planned);
-    const hints = [...hintAtEscalation(planned), ...hintAtAlternation(planned)];
-    const diagnostics = [...(reordering === undefined ? [] : [describe(name, reordering)]), ...hints.slice(0, 1)];
-    return diagnostics.map((one) => ({ ...one, fixes: [fix] }));
+    const diagnostics = [
+      ...(reordering === undefined ? [] : [describe(name, reordering)]),
+      ...hintAtEscalation(planned),
+    ];
+    return [...diagnostics.map((one) => ({ ...one, fixes: [fix] })), ...alternation];
   });
 }
 
@@ -85,7 +91,7 @@ function hintAtAlternation(planned: PlannedRole): readonly Diagnostic[] {
       label: "this goes to the coordinator",
       related: [{ message: "this goes to one partition", span: keyed.span }],
       scenario: ["to keep its order, the sender waits a round trip at each change between the two."],
-      help: `move one of the sends out of the loop. If the whole protocol tolerates reordering, add \`${UNORDERED}\` to the plan.`,
+      help: `send \`${wide.message}\` once, outside the loop.`,
     }),
   ];
 }
@@ -95,7 +101,7 @@ function hintAtEscalation({ role, components }: PlannedRole): readonly Diagnosti
   const escalating = components
     .flatMap(({ partitioning }) => Object.entries(partitioning?.replication?.borrowing?.handlers ?? {}))
     .flatMap(([name, { escalates }]) => (escalates && findHandler(role, name)) ?? []);
-  return escalating.map(({ name, nameSpan }) =>
+  return escalating.slice(0, 1).map(({ name, nameSpan }) =>
     createDiagnostic(
       "RVN381",
       headline(`a sender of \`${name}\` uses one partition at a time`, "a sender uses one partition at a time"),

@@ -38,7 +38,8 @@ export function suggestUnordered(open: OpenProject, protocol: Protocol, file: Pl
   const review = (planned: OpenProject): readonly Diagnostic[] => {
     reuseAnalysis(open, planned);
     const { plans } = readPlans(planned, roleDeclarations(planned.sources));
-    return warnOfReordering(planned, protocol, plans, applyPlans(protocol, plans).rewrite);
+    const all = warnOfReordering(planned, protocol, plans, applyPlans(protocol, plans).rewrite);
+    return all.filter(({ fixes }) => fixes.length > 0);
   };
   const found = file === undefined ? review(open) : withPlan(open, file, review);
   if (found.length === 0) return [];

@@ -179,10 +179,16 @@ describe("the declaration", () => {
     expect(compile(members, applyEdits(plan, fixes[0]?.edits ?? [])).found).toEqual([]);
   });
 
-  it.each(["", UNORDERED])("reaches the route of a coordinated component without loans: %j", (declaration) => {
-    const { files } = compileProject(compile(dump("this.rows.clear();"), plan + declaration).open);
-    const routing = files.find(({ path }) => path.endsWith("routing.ts"));
-    expect(routing?.text.includes('network: "unordered"')).toBe(declaration !== "");
+  it.each(["", UNORDERED])("neither fixes nor hides the hint at a loop: %j", (declaration) => {
+    const gateway =
+      "@On() load(m: { rows: Row[] }): void { for (const row of m.rows) { this.server.put(row); this.server.wipe({}); } }";
+    const { open, protocol, found } = compile(
+      "@On() wipe(_: object): void { this.rows.clear(); }",
+      plan + declaration,
+      gateway,
+    );
+    expect(found).toMatchObject([{ code: "RVN381", fixes: [{ title: "Disable RVN381 for this line" }] }]);
+    expect(suggestUnordered(open, protocol, undefined)).toEqual([]);
   });
 
   it("has one value", () => {

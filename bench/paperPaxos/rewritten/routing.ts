@@ -60,7 +60,6 @@ export const routing: RoutingTable = {
           partitioned: true,
           coordinator: "coordinator",
           replicates: ["promised"],
-          network: "unordered",
           state: { log: { at: [0] } },
           iterates: { p1a: ["log"] },
         },

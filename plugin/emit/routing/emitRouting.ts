@@ -186,7 +186,7 @@ function printComponent(
     ...(component.restartsAlone ? ['restart: "alone"'] : []),
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),
-    ...printReplication(role, component),
+    ...printReplication(role, partitioning?.replication),
     ...printLending(role, component, names),
     ...shares,
   ]);

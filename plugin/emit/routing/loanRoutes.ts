@@ -7,7 +7,11 @@ import { printList, printObject } from "../text/objects.ts";
 import type { RoutingNames } from "./routingNames.ts";
 
 /** Prints properties such as `lent: ["staged"]` and `merges: { committed: "sum" }`. */
-export function printLending(role: Role, { partitioning }: Component, names: RoutingNames): readonly string[] {
+export function printLending(
+  role: Role,
+  { partitioning, isUnordered }: Component,
+  names: RoutingNames,
+): readonly string[] {
   if (partitioning?.replication?.borrowing === undefined) return [];
   const { handlers, lent, ordered, merges } = partitioning.replication.borrowing;
   const classes = Object.values(handlers)
@@ -22,6 +26,7 @@ export function printLending(role: Role, { partitioning }: Component, names: Rou
     ...(merged.length === 0 ? [] : [`merges: ${printObject(merged)}`]),
     ...(classes.length === 0 ? [] : [`classes: () => [${[...new Set(classes)].join(", ")}]`]),
     "copiesShared: true",
+    ...(isUnordered === true ? ['network: "unordered"'] : []),
   ];
 }
 

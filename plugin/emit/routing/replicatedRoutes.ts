@@ -1,13 +1,12 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
-import type { Component, ReplicatedHandler, SealedColumn } from "../../model/component.ts";
+import type { Component, ReplicatedHandler, Replication, SealedColumn } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findStateField, type Role } from "../../model/protocol.ts";
 import { printList, printObject } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
 
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
-export function printReplication(role: Role, { partitioning, isUnordered }: Component): readonly string[] {
-  const replication = partitioning?.replication;
+export function printReplication(role: Role, replication: Replication | undefined): readonly string[] {
   if (replication === undefined) return [];
   const { coordinator, fields, startsEmpty, anyOrder } = replication;
   const flat = fields.filter((field) => isFlatCollection(role, field));
@@ -18,7 +17,6 @@ export function printReplication(role: Role, { partitioning, isUnordered }: Comp
     ...(flat.length === 0 ? [] : [`flat: ${print(flat)}`]),
     ...(startsEmpty === undefined ? [] : [`startsEmpty: ${print(startsEmpty)}`]),
     ...(anyOrder === undefined ? [] : ['order: "any"']),
-    ...(isUnordered === true ? ['network: "unordered"'] : []),
   ];
 }
 

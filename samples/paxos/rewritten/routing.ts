@@ -98,7 +98,6 @@ export const routing: RoutingTable = {
           owners: { log: (keys: readonly [number]) => keys[0] },
           coordinator: "coordinator",
           replicates: ["promised", "settled"],
-          network: "unordered",
           state: { log: { at: [0] } },
           iterates: { p1a: ["log"], truncate: ["log"] },
         },

@@ -38,7 +38,6 @@ export const routing: RoutingTable = {
           partitioned: true,
           coordinator: "coordinator",
           replicates: ["lowestView", "lowestSlot", "entered", "firstFree"],
-          network: "unordered",
           state: {
             early: { at: [0] },
             accepted: { at: [0] },

@@ -30,7 +30,6 @@ export const routing: RoutingTable = {
           owners: { elements: (keys: readonly [string]) => keys[0] },
           coordinator: "coordinator",
           replicates: ["round"],
-          network: "unordered",
           state: { elements: { at: [0] } },
         },
         coordinator: { partitions: 1, partitioned: false, coordinates: "main" },

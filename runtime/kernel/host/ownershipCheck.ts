@@ -122,7 +122,7 @@ export class OwnershipCheck implements StateGuard {
     if (undoesWrites) return true;
     const replicas = fields.filter(({ name, value }) => this.#rules.get(name) === "replica" && Object(value) === value);
     const isFlat = ({ name, value }: Field): boolean =>
-      this.field(name) instanceof FlatReplicaPlace && (isMap(value as object) || isSet(value as object));
+      this.field(name) instanceof FlatReplicaPlace && (isMap(value) || isSet(value));
     // Another field that holds the collection would bypass its view.
     const hasReplicatedObject =
       replicas.length > 0 && (!replicas.every(isFlat) || shareContainers(fields.map(({ value }) => value)));

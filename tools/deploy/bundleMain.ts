@@ -25,6 +25,7 @@ Options:
   --retry               after a failure, stay reachable for data commands, and start again
   --data <dir>          for the data commands of a stopped cluster: the parent of its data directories
   --old-cluster <file>  the cluster file in use, if the new one omits some of its processes
+  --foreign-backup      let restore replace existing data with that of another cluster, or of riven run
   --migrate             convert the durable fields, with the module of riven bundle --migration
   --wait <seconds>      let init and the data commands wait for processes that do not answer yet
   --json                print the result as JSON
@@ -44,6 +45,7 @@ const OPTIONS = {
   "insecure-loopback": { type: "boolean", default: false },
   "accept-data-loss": { type: "boolean", default: false },
   "old-cluster": { type: "string" },
+  "foreign-backup": { type: "boolean", default: false },
   wait: { type: "string", default: "0" },
   migrate: { type: "boolean", default: false },
   retry: { type: "boolean", default: false },
@@ -93,6 +95,7 @@ function execute(program: BuiltProgram, args: readonly string[]): Result | Promi
     data,
     wait,
     migrate,
+    foreignBackup: values["foreign-backup"],
     oldCluster: values["old-cluster"],
     acceptDataLoss: values["accept-data-loss"],
   };

@@ -36,7 +36,8 @@ const COMMANDS = `usage="Usage: sh cluster.sh <command>
   reshard [--migrate] [--accept-data-loss]
                                make the data fit these files, and then apply them
   backup <name>                copy all data to the claim $cluster-backups
-  restore <name> [--migrate]   return to that backup
+  restore <name> [--migrate] [--foreign-backup]
+                               return to that backup, and then apply these files
   status                       query every process
   replace <process...> [--accept-data-loss]
                                readmit processes that lost their disks
@@ -95,6 +96,8 @@ publish() {
   kube apply --filename "$here/cluster.yaml"
   kube delete statefulset,configmap --selector "riven/cluster=$cluster,riven/revision,riven/revision!=$revision"
 }
+# A Job converts the data for its own image, and the previous image may refuse the result.
+switch_all() { each_node apply_node; each_node await_node; publish; }
 require_placement() {
   placement=$(published placement)
   case $placement in '' | "$planned") return ;; esac
@@ -136,15 +139,13 @@ case \${1-}:$# in
     # The running processes keep their version until the data has moved, so they resume if the Job refuses.
     each_node add_processes
     run_job "$@"
-    each_node apply_node
-    each_node await_node
-    publish
+    switch_all
     ;;
   backup:[2-9] | restore:[2-9])
     require_placement
     kube get pvc $cluster-backups >/dev/null 2>&1 || kube create --filename "$here/backups.yaml" >&2
     run_job "$@"
-    each_node await_node >&2
+    if [ "$1" = restore ]; then switch_all; else each_node await_node; fi >&2
     ;;
   status:* | replace:*) run_job "$@" ;;
   --help:1) echo "$usage" ;;

@@ -1,5 +1,6 @@
 /** `cluster backup`, `restore` and `reshard`, for `riven` and every bundle. They convert copies, never the data itself. */
-import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
+import { constants } from "node:os";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import {
   type ClusterFile,
@@ -11,8 +12,10 @@ import {
   type ProcessRecord,
   type Program,
   readClusterFile,
+  readProcessRecord,
   temporaryDirectory,
 } from "../../runtime/index.ts";
+import { SIGNALS } from "../cluster/heldSignals.ts";
 import { migrate, type Migration } from "../maintenance/migrate.ts";
 import { copyWholeSystem, gather, scatter } from "../maintenance/transfer.ts";
 import { type HeldVolume, PREVIOUS } from "../maintenance/volume.ts";
@@ -28,8 +31,8 @@ export interface DataOptions extends VolumeOptions {
 }
 
 export interface ConversionOptions extends DataOptions {
-  /** The cluster file in use, which has the addresses of the processes that the new one omits. */
-  readonly oldCluster?: string | undefined;
+  /** Lets `restore` replace existing data with that of another cluster, or of `riven run`. */
+  readonly foreignBackup?: boolean | undefined;
   readonly acceptDataLoss?: boolean | undefined;
   /** Converts the durable fields for a build. Without a migration, their values must have its types already. */
   readonly migrate?: { readonly build: string; readonly migration: Migration | undefined } | undefined;
@@ -41,15 +44,19 @@ export function backup(options: DataOptions, directory: string): Promise<Result>
     const [file, target] = [readClusterFile(options.cluster), resolve(directory)];
     if (existsSync(target)) throw new Error(`${directory} exists already. Nothing was changed. Choose another name.`);
     diskFiles.makeDirectory(dirname(target));
-    const draft = mkdtempSync(join(dirname(target), `.${basename(target)}.partial-`));
+    // Unlike death by a signal, an exit removes the temporary directories.
+    const exit = (signal: NodeJS.Signals): never => process.exit(128 + constants.signals[signal]);
+    for (const signal of SIGNALS) process.on(signal, exit);
+    const draft = temporaryDirectory(`.${basename(target)}.partial-`, dirname(target));
     try {
       await withVolumes(file, options, (volumes) => fetchVolumes(volumes, scratch.fetched));
-      const logs = await gather(file, scratch.fetched, draft);
-      diskFiles.rename(draft, target);
+      const logs = await gather(file, scratch.fetched, draft.path);
+      diskFiles.rename(draft.path, target);
       diskFiles.syncDirectory(dirname(target));
       return { text: `Wrote the backup ${directory}.`, result: { backup: directory, logs }, failed: false };
     } finally {
-      diskFiles.remove(draft);
+      draft.release();
+      for (const signal of SIGNALS) process.off(signal, exit);
     }
   });
 }
@@ -59,10 +66,35 @@ export function restore(program: Program, options: ConversionOptions, directory:
   return withScratch(async (scratch) => {
     const target = openTarget(program, options, scratch);
     await copyWholeSystem(directory, scratch.whole);
+    const isForeign = readProcessRecord(scratch.whole)?.cluster !== target.file.id;
     const { moves } = await convert(target);
-    const previous = await withVolumes(target.involved, options, (...held) => distribute(target, ...held));
+    const previous = await withVolumes(target.involved, options, async (volumes, records) => {
+      if (isForeign && records.length > 0 && options.foreignBackup !== true)
+        throw new Error(
+          `${directory} is not a backup of this cluster. Nothing was changed. ` +
+            "To replace the cluster's data with it anyway, add --foreign-backup.",
+        );
+      await requireAllHeld(target, volumes);
+      return distribute(target, volumes, records);
+    });
     return report(`Restored ${directory}.`, moves, previous);
   });
+}
+
+/** A process that a restore omitted would keep serving the replaced data, and acknowledge writes that are lost. */
+async function requireAllHeld({ file, old }: Target, volumes: readonly HeldVolume[]): Promise<void> {
+  const states = await Promise.all(
+    volumes.map(async (one) => ({ name: one.process, ...(await one.call("describe")) })),
+  );
+  const plannedFor = (name: string): readonly string[] =>
+    [...old.processes, ...file.processes].find((one) => one.name === name)?.instances ?? [];
+  const held = states.flatMap(({ name, record }) => record?.instances ?? plannedFor(name));
+  const absent = new Set(states.flatMap(({ storing }) => storing).filter((one) => !held.includes(one)));
+  if (absent.size > 0)
+    throw new Error(
+      `The cluster file omits the processes of ${[...absent].join(", ")}, which would keep serving the old data. ` +
+        "Nothing was changed. Name the cluster file in use with --old-cluster.",
+    );
 }
 
 /** Makes the state of all processes fit the program and the cluster file. */
@@ -111,6 +143,7 @@ interface Target {
   readonly options: ConversionOptions;
   readonly scratch: Scratch;
   readonly file: ClusterFile;
+  readonly old: ClusterFile;
   /** The file with the removed processes too. */
   readonly involved: ClusterFile;
   readonly deployment: Deployment;
@@ -122,7 +155,7 @@ function openTarget(program: Program, options: ConversionOptions, scratch: Scrat
   placeProcesses(deployment, file);
   const old = readClusterFile(options.oldCluster ?? options.cluster);
   const removed = old.processes.filter(({ name }) => !file.processes.some((one) => one.name === name));
-  return { options, scratch, file, deployment, involved: { ...file, processes: [...file.processes, ...removed] } };
+  return { options, scratch, file, old, deployment, involved: { ...file, processes: [...file.processes, ...removed] } };
 }
 
 async function convert({

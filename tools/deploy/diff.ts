@@ -54,10 +54,13 @@ export function compareVersions(before: Release, after: Release): Upgrade {
       (field) =>
         `the durable field ${field} is new or has a wider type, so going back will need cluster reshard --migrate`,
     ),
-    ...(differ(({ file }) => file.roles)
+    ...(differ(({ file }) => [
+      file.roles,
+      file.processes.flatMap(({ name, budgetMiB }) => (budgetMiB === undefined ? [] : [name, budgetMiB])),
+    ])
       ? ["the configuration differs, so the processes of each node must restart together"]
       : []),
-    ...(differ(({ file }) => file.processes)
+    ...(differ(({ file }) => file.processes.map((one) => ({ ...one, budgetMiB: undefined })))
       ? ["the placement differs; riven cluster move transfers an instance's data"]
       : []),
   ];

@@ -28,7 +28,7 @@ export interface ServeOptions extends StartNodeOptions {
 }
 
 type Phase =
-  | { readonly kind: "serving"; readonly cluster: StartNodeOptions["cluster"] }
+  | { readonly kind: "serving"; readonly cluster: StartNodeOptions["cluster"]; readonly previous?: ClusterFile }
   | { readonly kind: "held"; readonly file: ClusterFile; readonly connection: Connection }
   | { readonly kind: "failed"; readonly file: ClusterFile; readonly error: Error }
   | { readonly kind: "ended"; readonly failed: boolean };
@@ -50,7 +50,7 @@ export async function serve(options: ServeOptions, interrupted: Promise<void>): 
   for (;;) {
     switch (phase.kind) {
       case "serving":
-        phase = await run({ ...context, cluster: phase.cluster });
+        phase = await run({ ...context, cluster: phase.cluster }, phase.previous);
         break;
       case "held":
         phase = await lend(context, phase.file, phase.connection);
@@ -80,8 +80,15 @@ function expectHold(file: ClusterFile): { held: Promise<Phase>; onHold: (connect
   };
 }
 
-async function run(context: Context): Promise<Phase> {
+async function run(context: Context, previous: ClusterFile | undefined): Promise<Phase> {
   const { file } = openAccess(context);
+  const waits = (): boolean => context.retry === true || existsSync(join(context.data, PREPARED_FILE));
+  if (previous !== undefined && !file.processes.some(({ name }) => name === context.process)) {
+    const error = new Error("The cluster file no longer lists this process.");
+    context.log(error.message, "info");
+    // A repeated data command looks for it at its previous address.
+    return waits() ? { kind: "failed", file: previous, error } : { kind: "ended", failed: false };
+  }
   const { held, onHold } = expectHold(file);
   let node;
   try {
@@ -92,11 +99,10 @@ async function run(context: Context): Promise<Phase> {
     await node.stopped;
     return next;
   } catch (error) {
-    const waits = context.retry === true || existsSync(join(context.data, PREPARED_FILE));
-    if (!waits && node === undefined) throw error;
+    if (!waits() && node === undefined) throw error;
     context.log((error as Error).message, "error");
     const failed = Promise.resolve<Phase>({ kind: "failed", file, error: error as Error });
-    return waits ? Promise.race([held, failed]) : { kind: "ended", failed: true };
+    return waits() ? Promise.race([held, failed]) : { kind: "ended", failed: true };
   }
 }
 
@@ -119,7 +125,10 @@ async function lend(context: Context, file: ClusterFile, connection: Connection)
   // After a refused `reshard`, the file on disk describes partitions that the data does not have.
   const keepsFile = !isReplaced && hasChanged(context, file);
   if (keepsFile) log("The previous cluster file remains in use until a restart.");
-  return Promise.race([ended, Promise.resolve<Phase>({ kind: "serving", cluster: keepsFile ? file : cluster })]);
+  return Promise.race([
+    ended,
+    Promise.resolve<Phase>({ kind: "serving", cluster: keepsFile ? file : cluster, previous: file }),
+  ]);
 }
 
 /** Tests whether the cluster file has changed in a way that a running process would not adopt. */
@@ -137,6 +146,6 @@ async function awaitRepair(context: Context, file: ClusterFile, { message }: Err
   const close = await standBy({ ...context, cluster: file, problem: message, onHold });
   // The new file may omit this process, which the repeated command must still reach.
   const cluster = existsSync(join(context.data, PREPARED_FILE)) ? file : context.cluster;
-  const again = elapse<Phase>(RETRY_MILLISECONDS, { kind: "serving", cluster }, { ref: false });
+  const again = elapse<Phase>(RETRY_MILLISECONDS, { kind: "serving", cluster, previous: file }, { ref: false });
   return Promise.race([context.ended, held, again]).finally(close);
 }

@@ -384,7 +384,7 @@ function mergeLayouts(from: string, sources: readonly Source[]): Layout {
   };
 }
 
-function listStoringInstances({ components }: Layout): readonly InstanceAddress[] {
+export function listStoringInstances({ components }: Layout): readonly InstanceAddress[] {
   return Object.entries(components).flatMap(([name, layout]) => {
     const { coordinator: component } = layout;
     const partitions = listPartitions(name, layout);

@@ -11,10 +11,13 @@ import {
   findLogs,
   lockDirectory,
   PREPARED_FILE,
+  printInstance,
   type ProcessRecord,
+  readLayout,
   readProcessRecord,
   replaceFile,
 } from "../../runtime/index.ts";
+import { listStoringInstances } from "./transfer.ts";
 
 const NEXT = dirname(PREPARED_FILE);
 const [INCOMING, OUTGOING] = [`${NEXT}/incoming`, `${NEXT}/outgoing`];
@@ -31,6 +34,8 @@ export interface Intent {
 export interface VolumeState {
   /** Undefined if the directory is empty, or its record is damaged. */
   readonly record: ProcessRecord | undefined;
+  /** The instances of the whole cluster that have durable state, according to this directory. */
+  readonly storing: readonly string[];
   readonly prepared: Intent | undefined;
   /** The generations whose installation has at least begun. */
   readonly committed: readonly string[];
@@ -88,12 +93,14 @@ export function openVolume(directory: string): Volume {
   return {
     discard,
     describe: () => {
-      const record = readIntactRecord(directory);
+      const record = unlessDamaged(() => readProcessRecord(directory));
+      const layout = unlessDamaged(() => readLayout(directory));
+      const storing = layout === undefined ? [] : listStoringInstances(layout).map(printInstance);
       const isPrepared = existsSync(at(PREPARED_FILE));
       const prepared = isPrepared ? (JSON.parse(readFileSync(at(PREPARED_FILE), "utf8")) as Intent) : undefined;
       const begun = existsSync(at(OUTGOING)) ? prepared?.generation : undefined;
       const committed = [begun, record?.generation, ...namesIn(at(PREVIOUS))].filter((one) => one !== undefined);
-      return { record, prepared, committed };
+      return { record, storing, prepared, committed };
     },
     list: () =>
       [".", ...findLogs(directory)]
@@ -136,10 +143,10 @@ export function inside(directory: string, path: string): string {
   return join(directory, path);
 }
 
-/** A restore must be able to replace a directory whose record is damaged. */
-function readIntactRecord(directory: string): ProcessRecord | undefined {
+/** A restore must be able to replace a directory whose files are damaged. */
+function unlessDamaged<T>(read: () => T): T | undefined {
   try {
-    return readProcessRecord(directory);
+    return read();
   } catch {
     return undefined;
   }

@@ -16,6 +16,8 @@ import { type HeldVolume, holdDirectory, inside, openVolume, type StoredFile } f
 export interface VolumeOptions extends AccessOptions {
   /** The parent of the directories of a stopped cluster. Without it, the running processes are asked. */
   readonly data?: string | undefined;
+  /** The cluster file in use, which has the addresses of the processes that the new one omits. */
+  readonly oldCluster?: string | undefined;
   /** The seconds to wait for processes that do not answer yet. */
   readonly wait?: number | undefined;
 }
@@ -53,18 +55,28 @@ async function all<T>(promises: readonly Promise<T>[]): Promise<readonly T[]> {
 async function holdProcesses(file: ClusterFile, options: VolumeOptions): Promise<readonly Promise<HeldVolume>[]> {
   const access = openOperator(options);
   // A process that an earlier command has just released is still opening its port.
-  await requireReachable(access, file.processes, Math.max(options.wait ?? 0, 2));
+  await requireReachable(access, file.processes, Math.max(options.wait ?? 0, 2)).catch((error: unknown) => {
+    if (options.oldCluster === undefined) throw error;
+    const help = "If an earlier run has removed that process, omit --old-cluster instead.";
+    throw new Error(`${(error as Error).message} ${help}`, { cause: error });
+  });
   return file.processes.map((process) => holdProcess(access, process));
 }
 
 function holdDirectories({ processes }: ClusterFile, data: string): readonly Promise<HeldVolume>[] {
   if (!existsSync(data) || holdsOneProcess(data))
     throw new Error(`${data} must be the parent of the data directories, each of which is named like its process.`);
+  const entries = readdirSync(data).filter((name) => !name.startsWith(".") && name !== "lost+found");
   // The file no longer lists the processes that a smaller partition count removes.
-  const found = readdirSync(data).filter(
+  const found = entries.filter(
     (name) => holdsOneProcess(join(data, name)) || existsSync(join(data, name, PREPARED_FILE)),
   );
   const names = new Set([...processes.map(({ name }) => name), ...found]);
+  if (entries.length > 0 && !entries.some((name) => names.has(name)))
+    throw new Error(
+      `${data} holds the data directory of no process. Nothing was changed. ` +
+        "Name their parent with --data or, to restore after the loss of all disks, an empty directory.",
+    );
   return [...names].map((name) => holdDirectory(name, join(data, name)));
 }
 

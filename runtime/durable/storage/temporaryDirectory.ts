@@ -9,8 +9,8 @@ export interface TemporaryDirectory {
 }
 
 /** Creates a directory that is removed on release, or when this process exits. */
-export function temporaryDirectory(prefix: string): TemporaryDirectory {
-  const path = mkdtempSync(join(tmpdir(), prefix));
+export function temporaryDirectory(prefix: string, parent = tmpdir()): TemporaryDirectory {
+  const path = mkdtempSync(join(parent, prefix));
   const remove = (): void => {
     rmSync(path, { recursive: true, force: true });
   };

@@ -20,6 +20,7 @@ export function siblingDigest(file: ClusterFile, process: ClusterProcess): strin
     const id = described.nodes.find((one) => `${role}/${one}` === node);
     return [role, described.nodes, id && [configurationOf(described, id), described.stopsTogether]];
   });
+  const own = file.processes.find(({ name }) => name === process.name);
   return digest([
     file.name,
     file.id,
@@ -28,6 +29,7 @@ export function siblingDigest(file: ClusterFile, process: ClusterProcess): strin
     roles,
     file.clients,
     placementOfNode(file, node),
+    [own?.address, own?.monitor, own?.budgetMiB],
   ]);
 }
 

@@ -118,6 +118,15 @@ it("serves HTTP and a relay from a bundle and from riven start, and stops with e
   expect(logs.map((path) => readPartitionState(path)?.fields.get("counts"))).toContainEqual(new Map([["only", 7]]));
 });
 
+it("leaves nothing behind when a backup is interrupted", async () => {
+  const parent = mkdtempSync(join(cwd, "interrupted-"));
+  const args = ["cluster", "backup", join(parent, "backup"), "--tls", "certs/operator", "--wait", "60"];
+  const child = node(["deploy/bundle.mjs", ...args], { TMPDIR: parent });
+  await until(() => readdirSync(parent).some((name) => name.includes(".partial-")));
+  child.kill("SIGINT");
+  expect([await once(child, "close"), readdirSync(parent)]).toEqual([[130, null], []]);
+});
+
 it("writes a bundle without the compiler, and keys that only their owner can read", () => {
   expect(read("deploy/bundle.mjs").match(/^\/\/ .*(\/plugin\/|ts-morph|esbuild|x509).*/gm)).toBeNull();
   for (const key of ["certs/ca.key", "certs/operator/tls.key"]) expect(statSync(join(cwd, key)).mode & 0o077).toBe(0);

@@ -1,5 +1,5 @@
 /** Backs up, restores and reshards clusters, and interrupts those commands at every step. */
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type ClusterFile,
@@ -118,6 +118,48 @@ describe("a running cluster", () => {
     await reshard(program, { ...running(), oldCluster: at("old.json") });
     expect(await increment()).toEqual([3]);
     expect((await reshard(program, running())).text).toBe("The data fits the cluster already.");
+  });
+
+  it("leaves no process out of a restore, and keeps the removed ones reachable", async () => {
+    await backup(running(), at("backup"));
+    await plan(3);
+    serveAll();
+    await reshard(program, running());
+    await increment();
+    await plan(2);
+    await expect(restore(program, running(), at("backup"))).rejects.toThrow(/main\.2, .*--old-cluster/);
+    const old = { ...cluster.operator, cluster: at("old.json") };
+    await until(async () => !(await status(old)).failed);
+    const options = { ...running(), oldCluster: old.cluster };
+    await restore(program, options, at("backup"));
+    expect(await increment()).toEqual([2]);
+    await until(async () => (await status(old)).text.includes("no longer lists this process"));
+    expect((await reshard(program, options)).text).toBe("The data fits the cluster already.");
+    await servers.get("counters-main-2")?.();
+    await expect(reshard(program, { ...options, wait: 0 })).rejects.toThrow("omit --old-cluster");
+  });
+
+  it("restores neither into a wrong parent nor, unless told to, another cluster's backup over data", async () => {
+    await backup(running(), at("backups/1"));
+    await stopAll();
+    const into = (data: string, foreignBackup = false) =>
+      restore(program, { cluster: cluster.path, data: at(data), foreignBackup }, at("backups/1"));
+    await expect(into("backups")).rejects.toThrow("the data directory of no process");
+    expect(readdirSync(at("backups"))).toEqual(["1"]);
+    cluster.file = { ...cluster.file, id: "another" };
+    mkdirSync(at("empty"));
+    await into("empty");
+    await expect(into("empty")).rejects.toThrow("--foreign-backup");
+    await into("empty", true);
+  });
+
+  it("logs that another budget needs a restart", async () => {
+    await stopAll();
+    const lines: string[] = [];
+    await cluster.start(FIRST, { log: (line) => void lines.push(line) });
+    cluster.file = { ...cluster.file, processes: cluster.file.processes.map((one) => ({ ...one, budgetMiB: 8 })) };
+    await until(() => /needs a restart|Adopted/.test(lines.join()));
+    expect(lines.join()).not.toContain("Adopted");
   });
 
   it("restores damaged and lost directories, but not from a damaged backup", async () => {

@@ -34,3 +34,18 @@ it("does not apply files whose placement differs from that of the cluster", () =
   expect([result.status, result.stdout]).toEqual([2, ""]);
   expect(result.stderr).toContain("Run: sh cluster.sh reshard");
 });
+
+it("changes the pod templates when the budget changes", () => {
+  const changed = { ...planned, processes: planned.processes.map((one) => ({ ...one, budgetMiB: 8 })) };
+  expect(new Set([planned, changed].flatMap(templatesOf)).size).toBe(4);
+});
+
+it.each([
+  ["restore", ["logs", "nodes/counters.yaml", "rollout", "rollout", "cluster.yaml"]],
+  ["backup", ["logs", "rollout", "rollout"]],
+])("follows the Job of %s with the steps %j", (command, steps) => {
+  const stubs = 'sleep() { :; }; fake() { case "$*" in "get job"*) echo Complete ;; *) echo "$*" >&2 ;; esac; }';
+  const script = `${stubs}; KUBECTL=fake\n${fileOf("cluster.sh")}`;
+  const { status, stderr } = spawnSync("sh", ["-c", script, "cluster.sh", command, "monday"], { encoding: "utf8" });
+  expect([status, stderr.match(/logs|nodes\/\S+|rollout|cluster\.yaml/g)]).toEqual([0, steps]);
+});

@@ -93,6 +93,8 @@ export function declareDataCommands(cluster: Command, run: Run): void {
     .summary("return all processes to a backup")
     .argument("<backup>", "a backup, or the data directory of riven run, with any partition count")
     .argument("[folder]", "the protocol's folder", ".")
+    .option("--old-cluster <file>", "the cluster file in use, if the new one omits some of its processes")
+    .option("--foreign-backup", "replace existing data with that of another cluster, or of riven run")
     .action((from: string, folder: string, _: unknown, command: Command) =>
       execute(command, async (options, io) => restore(await load(folder, options, io), options, resolve(io.cwd, from))),
     );

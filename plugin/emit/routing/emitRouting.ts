@@ -111,7 +111,7 @@ function printRole(
   const members = new Map(components.map((component) => [component, membersOf(role, component)]));
   const membersIn = (component: Component): ReadonlySet<string> => members.get(component) ?? new Set();
   const sharesOf = (component: Component): readonly string[] => [
-    ...[(component.partitioning && keyCode(component.partitioning)) ?? []].flat().map((code) => `keyCode: "${code}"`),
+    ...(component.partitioning === undefined ? [] : printKeyCode(keyCode(component.partitioning))),
     // The ownership check is what makes a handler escalate.
     ...(checksOwnership || component.partitioning?.replication?.borrowing
       ? printShares(role, component, components, names, membersIn)
@@ -146,6 +146,14 @@ function printRole(
       components.flatMap((component) => printTimers(role, component, names)),
     ),
     "    },",
+  ];
+}
+
+function printKeyCode({ ofState, ofMessages }: ReturnType<KeyCode>): readonly string[] {
+  const entries = ofMessages.map(([name, code]) => `${printTableKey(name)}: "${code}"`);
+  return [
+    ...(ofState === undefined ? [] : [`keyCode: "${ofState}"`]),
+    ...(entries.length === 0 ? [] : [`messageKeyCode: ${printObject(entries)}`]),
   ];
 }
 

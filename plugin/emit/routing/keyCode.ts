@@ -9,14 +9,17 @@ import { ts } from "ts-morph";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { analyseProject } from "../../frontend/read/analyseRoles.ts";
 import { isReference, isWrapper, referencedSymbol } from "../../frontend/syntax/references.ts";
-import type { Partitioning } from "../../model/component.ts";
+import type { Partitioning, RoutingKey } from "../../model/component.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 import { classRoles, type Protocol } from "../../model/protocol.ts";
 import { ModuleGraph, type Item } from "../source/moduleGraph.ts";
 import { Sources } from "../source/sources.ts";
 
-/** Returns undefined if the keys use no declaration of a module. */
-export type KeyCode = (partitioning: Partitioning) => string | undefined;
+/** Returns the digests for the owners of all entries, and for each message whose key uses a declaration of a module. */
+export type KeyCode = (partitioning: Partitioning) => {
+  readonly ofState: string | undefined;
+  readonly ofMessages: readonly (readonly [name: string, digest: string])[];
+};
 
 export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
   let scope: { readonly sources: Sources; readonly graph: ModuleGraph } | undefined;
@@ -26,9 +29,9 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
     const roles = classRoles(protocol).map((role) => sources.classOf(role));
     return { sources, graph: new ModuleGraph(sources, roles, analyseProject(open).loading) };
   };
-  return ({ keys }) => {
+  const codeOf = (keys: readonly RoutingKey[]): string | undefined => {
     // The names in a key omit their modules, so each distinct key lists its own declarations.
-    const uses = Object.values(keys).map((key) => {
+    const uses = keys.map((key) => {
       const used: (readonly [file: string, name: string])[] = [];
       const declared = (file: string, name: string): string => (used.push([file, name]), name);
       for (const segment of key) printKeySegment(segment, { column: () => "column", declared });
@@ -44,8 +47,31 @@ export function keyCodeOf(open: OpenProject, protocol: Protocol): KeyCode {
       return sources.target(symbol);
     };
     const texts = distinct.map((used) => JSON.stringify(describeReach(used.map(exported), sources, graph)));
-    return createHash("sha256").update(texts.sort().join()).digest("hex").slice(0, 16);
+    return digestOf(texts);
   };
+  return ({ keys, owners = {}, unknownOwners = [] }) => {
+    const all = Object.values(keys);
+    return {
+      // Where no function gives an entry's owner, any key may have placed it, and none can be added safely.
+      ofState:
+        unknownOwners.length === 0 ? codeOf(Object.values(owners)) : digestOf([codeOf(all) ?? "", ...all.map(textOf)]),
+      ofMessages: Object.entries(keys).flatMap(([name, key]) => {
+        const code = codeOf([key]);
+        return code === undefined ? [] : [[name, code] as const];
+      }),
+    };
+  };
+}
+
+function textOf(key: RoutingKey): string {
+  return key.map((segment) => printKeySegment(segment, { column: String, declared: (_, name) => name })).join(";");
+}
+
+function digestOf(texts: readonly string[]): string {
+  return createHash("sha256")
+    .update([...new Set(texts)].sort().join())
+    .digest("hex")
+    .slice(0, 16);
 }
 
 /** Describes declarations and all that they reach, without comments, formatting, types and file names. */

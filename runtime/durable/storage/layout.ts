@@ -51,8 +51,10 @@ export interface ComponentLayout {
   readonly partitions: number;
   /** The source text of the component's routing keys. */
   readonly keys: readonly string[];
-  /** The digest of the code that the keys reach. */
+  /** The digest of the code that decides the owners of entries. */
   readonly keyCode?: string | undefined;
+  /** The digests of the code that each of the keys reaches, if any does. */
+  readonly codeByKey?: Readonly<Record<string, string>> | undefined;
   /** The result of `sampleOwners`. */
   readonly owners?: Readonly<Record<string, string>> | undefined;
   /** The fields of which every partition has a replica. */
@@ -130,6 +132,9 @@ function componentLayout(
     component === name && by !== undefined ? [by] : [],
   );
   const { replicates = [], coordinator, logsForwardsTo, keyCode, owners } = routes?.components[name] ?? {};
+  const codes = Object.entries(route.messageKeyCode ?? {});
+  const codeOf = (key: string): string =>
+    [...new Set(codes.flatMap(([handler, code]) => (routes?.handlers[handler]?.by === key ? code : [])))].sort().join();
   const { lent = [], merges = {}, ordered = [] } = route;
   const shares = Object.entries(merges).sort(([a], [b]) => (a < b ? -1 : 1));
   const lending = { lent: lent.toSorted(), merges: Object.fromEntries(shares), ordered: ordered.toSorted() };
@@ -138,6 +143,7 @@ function componentLayout(
     ...(lent.length + shares.length + ordered.length > 0 && { lending }),
     keys: [...new Set(keys)].sort(),
     ...(keyCode !== undefined && { keyCode }),
+    ...(codes.length > 0 && { codeByKey: Object.fromEntries(keys.toSorted().map((key) => [key, codeOf(key)])) }),
     ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
@@ -219,7 +225,7 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   if (JSON.stringify(before.lending) !== JSON.stringify(now.lending))
     return `${name} now lends, shares or orders other fields`;
   if (now.partitions === 1) return undefined; // one partition holds every key
-  if (before.keys.join() !== now.keys.join()) {
+  if (before.keys.join() !== now.keys.join() && !onlyAddsOrRemovesKeys(before, now)) {
     return `${name} was partitioned by ${list(before.keys)}, and is now partitioned by ${list(now.keys)}`;
   }
   if (before.replicates.join() !== now.replicates.join()) {
@@ -237,13 +243,26 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   return undefined;
 }
 
+/**
+ * An added handler may reach the same entries by a key of its own, such as `m.name` beside `m.key`, and a rollback
+ * removes that key. Every field must keep an owner, against which a start checks each stored entry.
+ */
+function onlyAddsOrRemovesKeys(before: ComponentLayout, now: ComponentLayout): boolean {
+  const shared = before.keys.filter((key) => now.keys.includes(key));
+  const keepsOwners = Object.keys(before.owners ?? {}).every((field) => Object.hasOwn(now.owners ?? {}, field));
+  return keepsOwners && shared.length > 0 && shared.length === Math.min(before.keys.length, now.keys.length);
+}
+
 /** Describes a change to the code behind a component's keys, if there is one. */
 export function compareKeyCode(name: string, before: ComponentLayout, now: ComponentLayout): string | undefined {
   if (now.partitions === 1) return undefined;
   const hasMoved = Object.entries(now.owners ?? {}).some(
     ([field, owner]) => (before.owners?.[field] ?? owner) !== owner,
   );
-  if (before.keyCode === now.keyCode && !hasMoved) return undefined;
+  const hasOtherCode = before.keys.some(
+    (key) => now.keys.includes(key) && (before.codeByKey?.[key] ?? "") !== (now.codeByKey?.[key] ?? ""),
+  );
+  if (before.keyCode === now.keyCode && !hasOtherCode && !hasMoved) return undefined;
   return `the key function of ${name}, or something that it calls or reads, has changed`;
 }
 

@@ -190,8 +190,10 @@ export interface ComponentRoute {
    * the entry.
    */
   readonly owners?: { readonly [field: string]: (keys: never) => KeyValue };
-  /** A digest of the functions and constants that the component's keys reach, if there are any. */
+  /** A digest of the functions and constants that decide the owners of entries, if there are any. */
   readonly keyCode?: string;
+  /** The same for the key of each message, so that adding a handler changes no existing digest. */
+  readonly messageKeyCode?: { readonly [handler: string]: string };
   /** The component that orders this component's replicated activations and loans. Present exactly when there are any. */
   readonly coordinator?: string;
   /**

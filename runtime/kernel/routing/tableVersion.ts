@@ -26,6 +26,10 @@ function canonicalRole(routes: RoleRoutes): unknown {
       ...(ahead === undefined ? [] : ["ahead", sorted(ahead, ({ by }) => by ?? null)]),
       ...(coordinates === undefined ? [] : ["coordinates", coordinates]),
     ]),
+    sorted(
+      routes.components,
+      ({ partitions, messageKeyCode = {} }) => partitions > 1 && sorted(messageKeyCode, String),
+    ),
     sorted(routes.handlers, (route) => [
       route.component,
       route.by ?? null,

@@ -68,9 +68,21 @@ export function contractOf(deployment: Deployment, build: string): Contract {
   };
 }
 
-function describeLayout({ name: role, nodes, isOpen, components }: DeployedRole): (readonly [string, string])[] {
+function describeLayout({
+  name: role,
+  nodes,
+  isOpen,
+  components,
+  handlers,
+}: DeployedRole): (readonly [string, string])[] {
   const keys = components.flatMap(({ name, route, partitions }) => {
-    const digests = partitions > 1 ? Object.entries({ "its messages": route.keyCode, ...sampleOwners(route) }) : [];
+    if (partitions === 1) return [];
+    const codes = new Map(Object.entries(route.messageKeyCode ?? {}));
+    const own = [...handlers.values()].filter((one) => codes.has(one.name) || components[one.component]?.name === name);
+    const digests = [
+      ...Object.entries({ "its state": route.keyCode, ...sampleOwners(route) }),
+      ...own.map((handler) => [`the message ${handler.name}`, codes.get(handler.name)] as const),
+    ];
     return digests.map(([part, code = "none"]) => [`the key functions of ${role}.${name} for ${part}`, code] as const);
   });
   return [

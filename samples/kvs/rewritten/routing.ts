@@ -43,7 +43,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["table"],
           owners: { table: (keys: readonly [string]) => keys[0] },
-          keyCode: "69c7f87b85c1c9be",
+          messageKeyCode: { store: "69c7f87b85c1c9be", find: "69c7f87b85c1c9be" },
           state: { table: { at: [0] } },
         },
       },

@@ -69,3 +69,11 @@ it("finds an object that the entries of two partitions share", () => {
   const linked = { n: 0 };
   expect([separates(() => linked), separates(() => ({ n: 0 }))]).toEqual([true, false]);
 });
+
+it("accepts fewer keys only while every field keeps an owner", () => {
+  const before = { partitions: 2, keys: ["m.a", "m.b"], replicates: [], owners: { coats: "x", hats: "x" } };
+  const fewer = { ...before, keys: ["m.a"] };
+  expect(compareComponents("main", before, fewer)).toBeUndefined();
+  expect(compareComponents("main", before, { ...fewer, owners: { coats: "x" } })).toContain("was partitioned by");
+  expect(compareComponents("main", before, { ...before, keys: ["m.a", "m.c"] })).toContain("was partitioned by");
+});

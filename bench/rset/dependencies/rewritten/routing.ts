@@ -27,7 +27,7 @@ export const routing: RoutingTable = {
           partitioned: true,
           durable: ["table"],
           owners: { table: (keys: readonly [string]) => keys[0] },
-          keyCode: "18a6beade76b15ac",
+          messageKeyCode: { store: "18a6beade76b15ac", find: "18a6beade76b15ac" },
           state: { table: { at: [0] } },
         },
       },

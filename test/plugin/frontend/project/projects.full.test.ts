@@ -303,7 +303,7 @@ describe("the digest of the code that a key reaches", () => {
   };
   const digestWith = (changes: Parameters<typeof writeFiles>[1] = {}): string | undefined => {
     writeFiles(root, { ...FILES, ...storeProtocol({ keys: 'import { normal } from "../app/keys.js";' }), ...changes });
-    return /keyCode: "(\w+)"/.exec(emitted("routing.ts") ?? "")?.[1];
+    return /messageKeyCode: \{ add: "(\w+)"/.exec(emitted("routing.ts") ?? "")?.[1];
   };
   const keysWith = (old: string, text: string) => ({ "app/keys.ts": FILES["app/keys.ts"].replace(old, text) });
 

@@ -44,10 +44,10 @@ async function replan(next: Release, options: PlanOptions = {}): Promise<void> {
   rmSync(cluster.dataOf(""), { recursive: true });
 }
 
-function diff(next: Release): string {
+function diff(next: Release, old = first): string {
   const { file } = cluster;
   const describe = ({ program }: Release) => ({ ...describeVersion(program(), file, ""), file });
-  const { verdict, reasons } = compareVersions(describe(first), describe(next));
+  const { verdict, reasons } = compareVersions(describe(old), describe(next));
   return [verdict, ...reasons].join();
 }
 
@@ -76,6 +76,32 @@ describe("an upgrade", () => {
     expect(await addToAll(modern, next)).toEqual([3]);
     await restartAs(next);
     expect(await store.has({ key: "a" })).toBe(true);
+  });
+
+  const lookingUp = (key: string, body = "name.toLowerCase()"): Release =>
+    release({
+      'by: "key",': "",
+      "@Role()": `export function normal(name: string): string { return ${body}; }\n@Role()`,
+      "// members": `@Ask() has(m: { name: string }): boolean { return this.counts.has(${key}); }`,
+    });
+
+  it.each(["m.name", "m.name.toLowerCase()", "normal(m.name)"])(
+    "adds and removes a handler with the key %s",
+    async (key) => {
+      const next = lookingUp(key);
+      expect(diff(next)).toMatch(/^node by node/);
+      await restartAs(next);
+      expect(await addToAll(client, first)).toEqual([2]);
+      const store = (await cluster.connect(next.Client, next.program())).at(next.Store, "store", { deadline: 60_000 });
+      for (const name of "abcdefgh") expect(await store.has({ name } as never)).toBe(true);
+      await restartAs(first);
+      expect(await addToAll(client, first)).toEqual([3]);
+    },
+  );
+
+  it("stops everything when the code behind an existing key changes", () => {
+    const [old, next] = [lookingUp("normal(m.name)"), lookingUp("normal(m.name)", "name.trim()")];
+    expect(diff(next, old)).toMatch(/^stop everything,.*for the message has differ.*needs cluster reshard/);
   });
 
   it("relaxes one payload, and names the other that it breaks", async () => {

@@ -2,7 +2,6 @@
  * The first two frames in each direction of a connection. Processes that disagree about the routing or the membership
  * must not exchange any message, or one system would be routed by two tables.
  */
-import { createContext, runInContext, type Context } from "node:vm";
 import { objectOf } from "../cluster/clusterFile.ts";
 import { WIRE_VERSION, type Contract } from "../cluster/contract.ts";
 import { TESTIMONY, type Testimony } from "../cluster/history.ts";
@@ -73,23 +72,6 @@ const LONGEST_REASON = 1000;
 export function refuse(connection: Connection, reason: string): never {
   connection.writeJson({ refused: reason.slice(0, LONGEST_REASON) });
   throw new RefusedError(reason);
-}
-
-const COMPARISON_MILLISECONDS = 1000;
-let comparisons: Context | undefined;
-
-/**
- * Compares a peer's contract within a time limit. Forty types of the form `A1 = A2 | A2` would otherwise take for ever.
- *
- * @throws Error at the limit. That is no refusal, because a pause of this process has the same effect.
- */
-export function compareInTime<T>(compare: () => T): T {
-  comparisons = Object.assign(comparisons ?? createContext(), { compare });
-  try {
-    return runInContext("compare()", comparisons, { timeout: COMPARISON_MILLISECONDS }) as T;
-  } catch (cause) {
-    throw new Error("the types of its messages are malformed, or take too long to compare", { cause });
-  }
 }
 
 export function greetingOf(cluster: string): Greeting {

@@ -22,10 +22,11 @@ import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
 import { Admission } from "./admission.ts";
 import { withDeadline } from "../../kernel/host/openRequests.ts";
+import { ComparisonLimit } from "./comparisonLimit.ts";
 import { Budget } from "./budget.ts";
 import type { Draining } from "./control.ts";
 import { dial, rateLimited, type Connection, type Security } from "./connection.ts";
-import { compareInTime, greetingOf, readGreeting, readHello, refuse, RefusedError, type Hello } from "./handshake.ts";
+import { greetingOf, readGreeting, readHello, refuse, RefusedError, type Hello } from "./handshake.ts";
 import { Link, MAX_QUEUE_BYTES, TICK_MILLISECONDS, type LinkOwner, type Streams } from "./link.ts";
 import { findClient, numberingOf, type Peer } from "./linkCodec.ts";
 import { identityOf, permitsClient } from "./security.ts";
@@ -137,6 +138,7 @@ export class TcpTransport implements Transport {
   slowClients = 0;
   /** The time that the messages of the latest turn waited, in milliseconds. */
   delay = 0;
+  readonly #comparisons = new ComparisonLimit();
   readonly #options: TcpTransportOptions;
   readonly #owner: LinkOwner;
   readonly #log: Log;
@@ -545,7 +547,7 @@ export class TcpTransport implements Transport {
     if (neighbour === undefined) return refuse(connection, `the two cluster files differ about ${name}`);
     const { link, placement } = neighbour;
     requireNodes(connection, placement);
-    const incompatibility = this.#findIncompatibility(link.peer, hello);
+    const incompatibility = this.#findIncompatibility(connection, link.peer, hello);
     if (incompatibility !== undefined) refuse(connection, incompatibility);
     if (!hasInstances(placement, instances)) refuse(connection, `the two cluster files differ about ${name}`);
     if (link.peer.kind === "sibling") this.#requireSameNode(connection, hello);
@@ -565,10 +567,10 @@ export class TcpTransport implements Transport {
     return link;
   }
 
-  #findIncompatibility(peer: Peer, { contract }: Hello): string | undefined {
+  #findIncompatibility({ identities }: Connection, peer: Peer, { contract }: Hello): string | undefined {
     const own = partyOf(this.#options.contract, this.#options.instances);
     const other = partyOf(contract, peer.kind === "sibling" ? [] : peer.instances);
-    const problem = compareInTime(() => findIncompatibility(own, other));
+    const problem = this.#comparisons.run(String(identities), () => findIncompatibility(own, other));
     return problem && problem + SEE_DIFF;
   }
 
@@ -593,7 +595,7 @@ export class TcpTransport implements Transport {
       return findClient(this.#options.deployment, client) ?? refuse(connection, `there is no ${printLogical(client)}`);
     });
     const peer: Peer = { name, instances, kind: "client" };
-    const incompatibility = this.#findIncompatibility(peer, hello);
+    const incompatibility = this.#findIncompatibility(connection, peer, hello);
     if (incompatibility !== undefined) {
       // The client follows the topology in this answer, or else draws the same conclusion from it.
       connection.writeJson(greetingOf(this.#options.cluster), this.#helloFor({ token: "", peer }, connection));

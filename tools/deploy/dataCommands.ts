@@ -82,10 +82,16 @@ export function restore(program: Program, options: ConversionOptions, directory:
 }
 
 /** A process that a restore omitted would keep serving the replaced data, and acknowledge writes that are lost. */
-async function requireAllHeld({ file, old }: Target, volumes: readonly HeldVolume[]): Promise<void> {
+async function requireAllHeld({ file, old, options }: Target, volumes: readonly HeldVolume[]): Promise<void> {
   const states = await Promise.all(
     volumes.map(async (one) => ({ name: one.process, ...(await one.call("describe")) })),
   );
+  const isUnconfirmed = options.data === undefined && options.oldCluster === undefined;
+  if (isUnconfirmed && states.every(({ storing }) => storing.length === 0))
+    throw new Error(
+      "No listed process has data that tells which other processes run. Nothing was changed. " +
+        "Name the cluster file in use with --old-cluster, even if it is the same file.",
+    );
   const plannedFor = (name: string): readonly string[] =>
     [...old.processes, ...file.processes].find((one) => one.name === name)?.instances ?? [];
   const held = states.flatMap(({ name, record }) => record?.instances ?? plannedFor(name));

@@ -58,7 +58,8 @@ USER ${String(USER)}:${String(USER)}
 ENTRYPOINT ["node", "/app/bundle.mjs"]
 `;
 
-const ACCESS = ["--cluster", `/etc/riven/cluster/${CLUSTER_FILE}`, "--tls", "/etc/riven/tls"];
+const MOUNTED_FILE = `/etc/riven/cluster/${CLUSTER_FILE}`;
+const ACCESS = ["--cluster", MOUNTED_FILE, "--tls", "/etc/riven/tls"];
 
 function nodeOf(process: ClusterProcess): LogicalAddress {
   const [role = "", ...id] = nodeOfProcess(process).split("/");
@@ -143,6 +144,8 @@ function job(file: ClusterFile, command: (typeof JOBS)[number], options: TargetO
       mountPath: "/backups",
       source: { persistentVolumeClaim: { claimName: `${cluster}-backups` } },
     });
+  // The script has checked that this file has the placement in use.
+  if (command === "restore") args.push("--old-cluster", MOUNTED_FILE);
   if (command === "reshard") {
     mounts.push({ name: "old", mountPath: "/etc/riven/old", source: { configMap: { name: cluster } } });
     args.push("--old-cluster", `/etc/riven/old/${CLUSTER_FILE}`);

@@ -176,6 +176,16 @@ describe("a running cluster", () => {
     expect(await increment()).toEqual([2]);
   });
 
+  it("asks for the cluster file in use when all disks are lost", async () => {
+    await backup(running(), at("backup"));
+    await stopAll();
+    rmSync(at("data"), { recursive: true });
+    serveAll();
+    await expect(restore(program, running(), at("backup"))).rejects.toThrow("even if it is the same file");
+    await restore(program, { ...running(), oldCluster: cluster.path }, at("backup"));
+    expect(await increment()).toEqual([2]);
+  });
+
   it("migrates once, and keeps the old build off the migrated data", async () => {
     const tenfold = ({ counts }: Record<string, unknown>) => ({
       counts: new Map([...(counts as Map<string, number>)].map(([key, count]) => [key, count * 10])),

@@ -8,7 +8,7 @@
  * timers that several cuts of one activation start.
  */
 import { isDeepStrictEqual } from "node:util";
-import type { Activation, RecordedInput, SimulatedRun } from "../../simulator/index.ts";
+import type { Activation, RecordedInput, SimulatedRun, Step } from "../../simulator/index.ts";
 import { isPerEntry } from "../replication.ts";
 import type { ReplayEvidence } from "./evidence.ts";
 import { hasCuts, type ReplayAction } from "./replayOriginal.ts";
@@ -55,10 +55,33 @@ function* swapsOf(
     const areAlike = (i: number, j: number): boolean =>
       step.inputs[i]?.kind !== "origin" && isDeepStrictEqual(step.inputs[i]?.named, step.inputs[j]?.named);
     const inputs = step.inputs.map(({ kind, value }) => ({ kind, value }));
+    const renamed = isLoop ? withMatchedRequests(activation, step, inputs) : inputs;
+    if (!isDeepStrictEqual(renamed, inputs)) yield giving(activation, renamed);
     for (const [i, one] of inputs.entries()) {
       for (const [j, other] of inputs.slice(0, i).entries())
         if (one.kind === other.kind && (isLoop || areAlike(i, j)))
           yield giving(activation, inputs.with(i, other).with(j, one));
     }
   }
+}
+
+/** Gives each request the name of an equal one of the rewritten system. Single swaps would not sort a long loop in time. */
+function withMatchedRequests(
+  { fragments }: Activation,
+  original: Step,
+  inputs: readonly RecordedInput[],
+): readonly RecordedInput[] {
+  const unmatched = fragments.flatMap(({ sent }) => sent);
+  const renamed = [...inputs];
+  const indexOf = (id: string | undefined): number => renamed.findIndex(({ value }) => String(value) === id);
+  const requests = original.sent.map((message) => [indexOf(message.ask?.id), message] as const);
+  for (const [i, { destination, handler, payload }] of requests) {
+    const found = unmatched.findIndex(
+      (one) => one.to.id === destination.id && one.handler === handler && Buffer.compare(one.payload, payload) === 0,
+    );
+    const j = found < 0 ? -1 : indexOf(unmatched.splice(found, 1)[0]?.ask?.id);
+    const [one, other] = [renamed[i], renamed[j]];
+    if (one !== undefined && one.kind === other?.kind) [renamed[i], renamed[j]] = [other, one];
+  }
+  return renamed;
 }

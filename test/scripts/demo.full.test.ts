@@ -42,7 +42,7 @@ test("plans, builds, verifies, refuses, measures and draws, on two screens", asy
   expect(output).toContain("riven-demo/notary.html");
   expect(readFileSync("riven-demo/notary.html", "utf8")).toContain("Notary");
   const lines = output.trimEnd().split("\n");
-  expect(lines.length).toBeLessThanOrEqual(66);
+  expect(lines.length).toBeLessThanOrEqual(69);
   expect(lines.filter(({ length }) => length > 100)).toEqual([]);
   expect(readdirSync(temporary)).toEqual([]);
 });

@@ -95,6 +95,8 @@ it.each(
     @Every(50) age() { for (const [id, n] of this.seen) { this.seen.delete(id); this.bank.note({ n }); } }`,
     "a recovery beside loans": `${BORROWING} ${recover(each("o.tries++; void this.drive(id);"))}`,
     "two recovery handlers": `${recover(each("o.tries++;"))} @OnRecover() tell() { ${each("this.bank.note({ n: o.tries });")} }`,
+    "a periodic timer for each key of a copy":
+      "@Every(50) age() { for (const id of [...this.orders.keys()]) setTimeout(() => this.place({ id }), 5); }",
     "a periodic retry": `@Every(50) retry() { ${each("if (o.open && o.tries++ < 4) void this.drive(id);")} }`,
     "a periodic retry of volatile entries": `/* volatile */ @Every(50) retry() { ${each("if (o.open) void this.drive(id);")} }`,
     "a periodic wake-up": `/* volatile */ private readonly waiters = new Map<string, (n: number) => void>();

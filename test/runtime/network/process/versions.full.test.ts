@@ -93,7 +93,7 @@ describe("an upgrade", () => {
       await restartAs(next);
       expect(await addToAll(client, first)).toEqual([2]);
       const store = (await cluster.connect(next.Client, next.program())).at(next.Store, "store", { deadline: 60_000 });
-      for (const name of "abcdefgh") expect(await store.has({ name } as never)).toBe(true);
+      for (const name of "abcdefgh") expect(await store.has({ name })).toBe(true);
       await restartAs(first);
       expect(await addToAll(client, first)).toEqual([3]);
     },

@@ -6,7 +6,6 @@ const campaigns = {
     command: [JEST],
     env: { RIVEN_TIER: "long" },
   },
-  page: { about: "the `riven viz` page in Chromium", command: [JEST, "--testMatch=**/*.page.ts"] },
   vscode: {
     about: "the packaged extension in VS Code; needs micromamba and Chromium",
     command: tsx("test/integrations/vscode/driveEditor.ts"),

@@ -1,14 +1,12 @@
-/**
- * Tests the page in a real browser: `npm run test:long -- page`. It needs Chromium on the PATH or in the CHROMIUM
- * variable, and saves screenshots in test/.tmp/page.
- */
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { delimiter, join } from "node:path";
+/** Tests the page in Chromium, and saves screenshots in test/.tmp/page. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { chromium, type Browser, type Page } from "playwright-core";
+import type { Browser, Page } from "playwright-core";
 import { builtPage } from "../../../tools/viz/builtPage.ts";
 import { fillPage } from "../../../tools/viz/fillPage.ts";
 import { computeLayout } from "../../../tools/viz/layout/computeLayout.ts";
+import { launchChromium } from "../../support/browser.ts";
 import { repository, riven } from "../cli/riven.ts";
 import { pictureOf } from "./pictureOf.ts";
 
@@ -24,8 +22,8 @@ beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
   const picture = pictureOf("voting");
   writeFileSync(file, fillPage(builtPage().page, picture, await computeLayout(picture)));
-  browser = await chromium.launch({ executablePath: findChromium() });
-}, 60_000);
+  browser = await launchChromium();
+});
 afterAll(() => browser.close());
 
 beforeEach(async () => {
@@ -43,19 +41,6 @@ afterEach(async () => {
   await page.close();
   expect(problems).toEqual([]);
 });
-
-function findChromium(): string {
-  const names = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
-  const folders = (process.env["PATH"] ?? "").split(delimiter);
-  const found =
-    process.env["CHROMIUM"] ??
-    folders.flatMap((folder) => names.map((name) => join(folder, name))).find((path) => existsSync(path));
-  if (found === undefined)
-    throw new Error(
-      "These tests need Chromium: install it (Debian: apt-get install chromium), or name it in CHROMIUM.",
-    );
-  return found;
-}
 
 const details = (): ReturnType<Page["locator"]> => page.locator(".details");
 /** Waits for text, because the page renders asynchronously. */
@@ -88,8 +73,8 @@ test("supports search by keyboard alone", async () => {
   await page.locator("input:focus").waitFor();
   await page.keyboard.type("collec");
   await shows("Leader.collector");
-  await page.keyboard.press("Tab"); // // The theme switch.
-  await page.keyboard.press("Tab"); // // The diagram's scroll region or its first link.
+  await page.keyboard.press("Tab"); // The theme switch.
+  await page.keyboard.press("Tab"); // The diagram's scroll region or its first link.
   await page.locator(".details a").first().press("Enter");
   expect(page.url()).toContain("#card/Leader.collector");
 });
@@ -116,7 +101,7 @@ test("steps through a run with buttons and keys", async () => {
   await page.keyboard.press("ArrowLeft");
   await isAt(8);
   expect(await details().innerText()).toBe(before);
-}, 60_000);
+});
 
 test("does not overflow a narrow screen", async () => {
   await page.setViewportSize({ width: 380, height: 800 });

@@ -6,7 +6,7 @@ import type { Browser, Page } from "playwright-core";
 import { builtPage } from "../../../tools/viz/builtPage.ts";
 import { fillPage } from "../../../tools/viz/fillPage.ts";
 import { computeLayout } from "../../../tools/viz/layout/computeLayout.ts";
-import { launchChromium } from "../../support/browser.ts";
+import { launchChromium } from "../../../scripts/lib/browser.ts";
 import { repository, riven } from "../cli/riven.ts";
 import { pictureOf } from "./pictureOf.ts";
 

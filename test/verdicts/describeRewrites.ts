@@ -1,4 +1,5 @@
-import { buildBudget, verifyOutput } from "../../tools/build/verifyOutput.ts";
+import { buildBudget } from "../../tools/build/verificationJob.ts";
+import { verifyOutput } from "../../tools/build/verifyOutput.ts";
 import { verifySystem } from "../../tools/verify/index.ts";
 import { fixturePath } from "../support/fixtureFolders.ts";
 import {

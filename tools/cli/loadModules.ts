@@ -11,7 +11,7 @@ import {
   type SystemDefinition,
 } from "../../runtime/index.ts";
 import { compileCached } from "../build/compilation.ts";
-import { jobFor } from "../build/verifyOutput.ts";
+import { jobFor } from "../build/verificationJob.ts";
 import { openProgram, type Program } from "../verify/worker/openProgram.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";

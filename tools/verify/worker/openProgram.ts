@@ -3,37 +3,25 @@ import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
 import { bundleModules } from "../../cluster/supervisor/bundleModules.ts";
-import { defaultOf } from "../../cluster/supervisor/childProgram.ts";
 import { isProjectModule } from "../../loader/bindModule.ts";
 import { PROBE, probeBranches } from "../../loader/probeBranches.ts";
-import type { LoadedCode } from "../../simulator/index.ts";
 import { BranchCounter } from "../branches.ts";
-import { generateWorkload, workloadsOf, type Workload } from "../campaign/workloads.ts";
-import type { VerificationJob } from "./job.ts";
+import { loadProgram, type Loader, type Program, type Sources } from "./loadProgram.ts";
 
-type Module = { readonly default?: unknown };
-/** Loads a module of one copy of the program. Only `import` completes a module that awaits at its top level. */
-type Loader = (path: string) => { import(): Promise<Module>; require?(): Module };
-type Sources = Omit<VerificationJob, "budget" | "shrink">;
 type ImportFile = (file: string) => Promise<unknown>;
-
-export interface Program {
-  readonly workloads: readonly Workload[];
-  /** Rejects if the output does not compile or load. */
-  readonly loadRewritten: () => Promise<RewrittenSystem>;
-  readonly counter: BranchCounter;
-  readonly inputs: readonly string[];
-}
 
 /**
  * @param outfile The path at which the modules are bundled.
  * @param importFile Imports Riven and the installed packages, which all copies share.
  * @throws Error if the original does not compile or load.
  */
-export async function openProgram(job: Sources, outfile: string, importFile: ImportFile): Promise<Program> {
-  const { spec, roleModules, runModule, rewrittenModule, tsconfig, overlay } = job;
+export async function openProgram(
+  job: Sources,
+  outfile: string,
+  importFile: ImportFile,
+): Promise<Program & { readonly inputs: readonly string[] }> {
+  const { roleModules, runModule, rewrittenModule, tsconfig, overlay } = job;
   const counter = new BranchCounter();
   const folder = dirname(dirname(rewrittenModule));
   // The output is probed too, because V8 quotes code in messages such as `(a || b).f is not a function`.
@@ -53,33 +41,8 @@ export async function openProgram(job: Sources, outfile: string, importFile: Imp
   const all = [...originals, rewrittenModule];
   const complete = bundle(all, "import", "require").catch(() => bundle(all, "import"));
   const inputs = await complete.catch(() => bundle(originals, "import"));
-  const evaluate = await compile(outfile, counter, importFile);
-
-  const first = evaluate();
-  const load = (path: string): Promise<Module> => first(path).import();
-  const declared = runModule === undefined ? undefined : systemIn(await load(runModule));
-  const modules: object[] = [];
-  for (const path of roleModules) modules.push(await load(path));
-  const reload: LoadedCode["reload"] = (isRewritten) => {
-    const copy = evaluate();
-    const require = (path: string): Module => copy(path).require?.() ?? {};
-    const requireDefault = (path: string): unknown => {
-      const value = defaultOf(require(path));
-      if (value === undefined) throw new Error("A module awaits at its top level.");
-      return value;
-    };
-    const rewritten = isRewritten ? (requireDefault(rewrittenModule) as RewrittenSystem) : undefined;
-    const own = runModule === undefined ? undefined : (requireDefault(runModule) as SystemDefinition);
-    return { system: generateWorkload(spec, roleModules.map(require), "long", own), rewritten };
-  };
-  // Loading takes longer than a short run does.
-  const workloads = workloadsOf(spec, modules, declared).map(({ name, system }) => ({
-    name,
-    system: { ...system, code: { cover: counter.cover, ...(name === "long" && { reload }) } },
-  }));
-  const loadRewritten = (): Promise<RewrittenSystem> =>
-    complete.then(async () => defaultOf(await load(rewrittenModule)) as RewrittenSystem);
-  return { workloads, loadRewritten, counter, inputs };
+  const program = await loadProgram(job, await compile(outfile, counter, importFile), counter);
+  return { ...program, loadRewritten: () => complete.then(program.loadRewritten), inputs };
 }
 
 /** Node evaluates an ES module asynchronously and never frees it, so the bundle becomes the body of a function. */
@@ -108,11 +71,4 @@ async function compile(bundle: string, { probe }: BranchCounter, importFile: Imp
     `"use strict"; ${outputFiles[0]?.text ?? ""}\nreturn module.exports.default;`,
   );
   return () => Reflect.apply(body, undefined, [{}, (path: string) => shared.get(path), probe]) as Loader;
-}
-
-function systemIn(module: Module): SystemDefinition {
-  const value = defaultOf(module);
-  if (typeof value === "object" && value !== null && "roles" in value && "name" in value)
-    return value as SystemDefinition;
-  throw new Error("Its default export is not a system.");
 }

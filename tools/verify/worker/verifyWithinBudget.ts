@@ -1,5 +1,10 @@
 /** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
-import { type ExternalEvent, printPayload, type RewrittenSystem } from "../../../runtime/index.ts";
+import {
+  type ExternalEvent,
+  printPayload,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
 import { withHostTraps } from "../../simulator/index.ts";
 import { explainCounterexample, shrinkViolation, type Counterexample } from "../counterexample/counterexample.ts";
 import { mergeReach } from "../reach.ts";
@@ -24,10 +29,14 @@ const MAX_STEPS = 6000;
 /** Only handlers that are slow by design, such as those that hash passwords, reach this limit before the budget. */
 const MILLISECONDS = 90_000;
 
+/** Receives a counterexample together with the systems on which it can be replayed. */
+export type OnShrunk = (run: Counterexample & { system: SystemDefinition; rewritten: RewrittenSystem }) => void;
+
 export function verifyWithinBudget(
   workloads: readonly Workload[],
   rewritten: RewrittenSystem,
   { budget, shrink: shrinkRuns, fatal = [] }: Pick<VerificationJob, "budget" | "shrink" | "fatal">,
+  onShrunk?: OnShrunk,
 ): Omit<VerificationReport, "inputs"> {
   let report: Omit<VerificationReport, "inputs"> = {
     workloads: [],
@@ -78,8 +87,10 @@ export function verifyWithinBudget(
         caveats: [...report.caveats, ...caveats.filter(isNew).map((caveat) => ({ ...caveat, workload: name }))],
       };
       const [violation] = violations;
-      if (violation !== undefined)
-        return { ...report, counterexample: explain(workload, options, violation, shrinkRuns) };
+      if (violation === undefined) continue;
+      const shrunk = shrink(options, violation, shrinkRuns);
+      if (shrunk !== undefined) onShrunk?.({ ...shrunk, system, rewritten });
+      return { ...report, counterexample: explain(workload, options, violation, shrunk) };
     }
   }
   return report;
@@ -89,10 +100,9 @@ function explain(
   { name }: Workload,
   options: VerifyOptions,
   violation: Violation,
-  budget: number,
+  counterexample: Counterexample | undefined,
 ): FoundCounterexample {
   const found = { workload: name, seed: violation.seed, faults: options.faults === true };
-  const counterexample = shrink(options, violation, budget);
   if (counterexample === undefined) {
     const summary = `${violation.summary} The run could not be repeated, so some state outlives the nodes.`;
     return { ...found, problem: { ...violation, summary }, handlers: [], history: [] };

@@ -1,0 +1,58 @@
+/** Loads the workloads and the rewritten system from an author's compiled modules. */
+import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
+import { defaultOf } from "../../cluster/supervisor/childProgram.ts";
+import type { LoadedCode } from "../../simulator/index.ts";
+import { generateWorkload, workloadsOf, type Workload } from "../campaign/workloads.ts";
+import type { VerificationJob } from "./job.ts";
+import type { BranchCounter } from "../branches.ts";
+
+type Module = { readonly default?: unknown };
+/** Loads a module of one copy of the program. Only `import` completes a module that awaits at its top level. */
+export type Loader = (path: string) => { import(): Promise<Module>; require?(): Module };
+export type Sources = Omit<VerificationJob, "budget" | "shrink">;
+
+export interface Program {
+  readonly workloads: readonly Workload[];
+  /** Rejects if the output does not compile or load. */
+  readonly loadRewritten: () => Promise<RewrittenSystem>;
+  readonly counter: BranchCounter;
+}
+
+/**
+ * @param evaluate Creates a copy of the program, with module variables of its own.
+ * @throws Error if the original does not load.
+ */
+export async function loadProgram(job: Sources, evaluate: () => Loader, counter: BranchCounter): Promise<Program> {
+  const { spec, roleModules, runModule, rewrittenModule } = job;
+  const first = evaluate();
+  const load = (path: string): Promise<Module> => first(path).import();
+  const declared = runModule === undefined ? undefined : systemIn(await load(runModule));
+  const modules: object[] = [];
+  for (const path of roleModules) modules.push(await load(path));
+  const reload: LoadedCode["reload"] = (isRewritten) => {
+    const copy = evaluate();
+    const require = (path: string): Module => copy(path).require?.() ?? {};
+    const requireDefault = (path: string): unknown => {
+      const value = defaultOf(require(path));
+      if (value === undefined) throw new Error("A module awaits at its top level.");
+      return value;
+    };
+    const rewritten = isRewritten ? (requireDefault(rewrittenModule) as RewrittenSystem) : undefined;
+    const own = runModule === undefined ? undefined : (requireDefault(runModule) as SystemDefinition);
+    return { system: generateWorkload(spec, roleModules.map(require), "long", own), rewritten };
+  };
+  // Loading takes longer than a short run does.
+  const workloads = workloadsOf(spec, modules, declared).map(({ name, system }) => ({
+    name,
+    system: { ...system, code: { cover: counter.cover, ...(name === "long" && { reload }) } },
+  }));
+  const loadRewritten = async (): Promise<RewrittenSystem> => defaultOf(await load(rewrittenModule)) as RewrittenSystem;
+  return { workloads, loadRewritten, counter };
+}
+
+function systemIn(module: Module): SystemDefinition {
+  const value = defaultOf(module);
+  if (typeof value === "object" && value !== null && "roles" in value && "name" in value)
+    return value as SystemDefinition;
+  throw new Error("Its default export is not a system.");
+}

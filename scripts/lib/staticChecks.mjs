@@ -1,7 +1,17 @@
 import { spawn } from "node:child_process";
 import { root, TSC } from "./commands.mjs";
 
-const SOURCE_FOLDERS = ["decorators", "runtime", "plugin", "tools", "samples", "scripts", "bench", "test"];
+const SOURCE_FOLDERS = [
+  "decorators",
+  "runtime",
+  "plugin",
+  "tools",
+  "samples",
+  "scripts",
+  "bench",
+  "test",
+  "docs/playground",
+];
 
 /** The slowest checks come first, so that the two lanes finish together. */
 export const STATIC_CHECKS = {
@@ -12,6 +22,7 @@ export const STATIC_CHECKS = {
   // Each further checker repeats much of the work.
   types: [TSC, "-p", "tsconfig.json", "--checkers", "1"],
   "page-types": [TSC, "-p", "tools/viz/page/tsconfig.json"],
+  "playground-types": [TSC, "-p", "docs/playground/tsconfig.json", "--checkers", "1"],
   vocabulary: ["scripts/checkVocabulary.mjs"],
 };
 

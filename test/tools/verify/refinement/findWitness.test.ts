@@ -1,6 +1,6 @@
 import { checkFixture, removeScratchFolder } from "../../../support/fixtures.ts";
 import { verifyGenerated } from "../../../support/generatedClients.ts";
-import { buildBudget } from "../../../../tools/build/verifyOutput.ts";
+import { buildBudget } from "../../../../tools/build/verificationJob.ts";
 
 afterAll(removeScratchFolder);
 

@@ -1,0 +1,106 @@
+/** Answers the page with the engine of the editors. Nothing here executes the visitor's code. */
+import { helpOf, labelOf, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { describeAt } from "../../../../plugin/editor/engine/describeAt.ts";
+import { describeStep, proveStep } from "../../../../plugin/editor/engine/planSteps.ts";
+import { StepSearch } from "../../../../plugin/editor/engine/stepSearch.ts";
+import { offerFixes } from "../../../../plugin/fixes/offerFixes.ts";
+import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
+import { inferRewrites } from "../../../../plugin/planner/inferRewrites.ts";
+import { computeLayout } from "../../../../tools/viz/layout/computeLayout.ts";
+import { describePicture } from "../../../../tools/viz/picture/describePicture.ts";
+import type { LegalRewrite, Verdict } from "../api.ts";
+import { loadError } from "../download.ts";
+import type { Operations } from "../messages.ts";
+import { FOLDER, type Project } from "./project.ts";
+import { conclude, prepare } from "./verification.ts";
+
+export interface Progress {
+  readonly report: (stage: string) => void;
+  /** Also lets the worker receive a cancellation, and then rejects. */
+  readonly pause: (stage: string) => Promise<void>;
+  readonly found: (rewrite: LegalRewrite) => void;
+}
+
+export function operationsOn(project: Project, progress: Progress): Operations {
+  const { engine } = project;
+  /** A summary proves the present plan, but supports fewer further steps. */
+  const analysePrecisely = (): CompileResult | undefined => {
+    const result = engine.analyse(FOLDER, { precise: true });
+    return hasProtocol(result) ? result : undefined;
+  };
+  return {
+    analyse: () => engine.analyse(FOLDER).diagnostics.map(withDefaults),
+    generate() {
+      progress.report("Generating the components");
+      const { diagnostics, files } = engine.check(FOLDER);
+      return { diagnostics: diagnostics.map(withDefaults), files: files.filter(({ path }) => !path.endsWith(".map")) };
+    },
+    async draw() {
+      if (analysePrecisely() === undefined) return undefined;
+      const result = engine.check(FOLDER);
+      await progress.pause("Exploring the rewrites");
+      const names = { name: "playground", folder: ".", file: (file: string) => file };
+      const picture = describePicture({ ...result, exploration: inferRewrites(result.protocol) }, names);
+      await progress.pause("Drawing");
+      await import("@hpcc-js/wasm-graphviz").catch(() => Promise.reject(loadError("Graphviz")));
+      return { picture, layouts: await computeLayout(picture) };
+    },
+    fixes({ code, message, span }) {
+      const result = engine.check(FOLDER);
+      if (!hasProtocol(result)) return [];
+      const isWanted = (one: Diagnostic): boolean =>
+        one.code === code && one.message === message && one.span.file === span.file && one.span.start === span.start;
+      const compile: Parameters<typeof offerFixes>[3] = (edited) => {
+        progress.report("Testing a fix");
+        return compileProject(edited).diagnostics;
+      };
+      return offerFixes(engine.open(FOLDER), result.diagnostics, result, compile, isWanted).find(isWanted)?.fixes ?? [];
+    },
+    async rewrites() {
+      const result = analysePrecisely();
+      return result === undefined ? [] : findRewrites(project, result, progress);
+    },
+    hover(file, offset) {
+      const result = analysePrecisely();
+      return result && describeAt(result, file, offset);
+    },
+    async prepare(force) {
+      progress.report("Building the rewrite");
+      const prepared = await prepare(project, force);
+      return "kind" in prepared ? explained(prepared) : prepared;
+    },
+    conclude: (json) => explained(conclude(json, engine.analyse(FOLDER))),
+  };
+}
+
+/** Finds the steps that an editor offers as code lenses, and proves each as an editor does when it is taken. */
+async function findRewrites({ engine }: Project, result: CompileResult, progress: Progress): Promise<LegalRewrite[]> {
+  const search = new StepSearch();
+  const rewrites: LegalRewrite[] = [];
+  for (const role of result.protocol.roles.filter(({ external }) => !external)) {
+    while (search.stepsOf(result, role) === undefined && search.advance(result, role.file))
+      await progress.pause(`Searching the rewrites of ${role.name}`);
+    for (const { step, rules } of search.stepsOf(result, role) ?? []) {
+      await progress.pause(`Proving the rewrites of ${role.name}`);
+      const fix = proveStep(engine.open(FOLDER), result, role, step, {});
+      if (fix === undefined) continue;
+      const rewrite = { ...fix, title: describeStep(role, step), role: role.name, rules };
+      rewrites.push(rewrite);
+      progress.found(rewrite);
+    }
+  }
+  return rewrites;
+}
+
+function hasProtocol({ isUnreadable, protocol }: CompileResult): boolean {
+  return !isUnreadable && protocol.roles.length > 0;
+}
+
+/** Spares the page the catalog. */
+function withDefaults(diagnostic: Diagnostic): Diagnostic {
+  return { ...diagnostic, label: labelOf(diagnostic), help: helpOf(diagnostic) };
+}
+
+function explained(verdict: Verdict): Verdict {
+  return { ...verdict, diagnostics: verdict.diagnostics.map(withDefaults) };
+}

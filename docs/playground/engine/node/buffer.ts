@@ -1,0 +1,46 @@
+/** The package `buffer`, corrected where it differs from the class of Node 20. */
+import { Buffer as Packaged } from "buffer/index.js";
+
+export const Buffer = Packaged as unknown as BufferConstructor;
+
+type Method = (this: Uint8Array, ...args: unknown[]) => unknown;
+
+function override(holder: unknown, name: string, create: (original: Method) => Method): void {
+  Reflect.set(holder as object, name, create(Reflect.get(holder as object, name) as Method));
+}
+
+// The package reads a property of its argument, which the membrane would record as an access.
+override(Buffer, "isBuffer", () => (value) => value instanceof Buffer);
+
+override(Buffer, "isEncoding", (original) => {
+  return function (name) {
+    return name === "base64url" || original.call(this, name);
+  };
+});
+
+override(Buffer.prototype, "toString", (original) => {
+  return function (encoding, ...range) {
+    if (encoding !== "base64url") return original.call(this, encoding, ...range);
+    const text = original.call(this, "base64", ...range) as string;
+    return text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  };
+});
+
+/** The package decodes both alphabets of Base64, but knows only one name. */
+function acceptingBase64Url(original: Method): Method {
+  return function (value, ...rest) {
+    return original.call(this, value, ...rest.map((one) => (one === "base64url" ? "base64" : one)));
+  };
+}
+
+override(Buffer, "from", acceptingBase64Url);
+override(Buffer, "byteLength", acceptingBase64Url);
+override(Buffer.prototype, "write", acceptingBase64Url);
+
+for (const name of ["equals", "copy", "indexOf", "lastIndexOf"])
+  override(Buffer.prototype, name, (original) => {
+    return function (other, ...rest) {
+      const given = other instanceof Uint8Array ? Buffer.from(other.buffer, other.byteOffset, other.length) : other;
+      return original.call(this, given, ...rest);
+    };
+  });

@@ -1,6 +1,6 @@
 import { isAutomatic, type Diagnostic, type Edit, type Fix } from "./diagnostics/diagnostic.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
-import { edited, textsOf } from "./frontend/project/withEdits.ts";
+import { textsOf, withEdits } from "./frontend/project/withEdits.ts";
 import { validateParameterLists } from "./frontend/validate/validateLanguage.ts";
 import { cancellationOf, compileProject, type CompileOptions, type CompileResult } from "./pipeline.ts";
 import { fixChecker, isOfLanguage, type Compile } from "./fixes/checkFix.ts";
@@ -23,8 +23,7 @@ export interface FixResult {
 }
 
 /**
- * Applies fixes until none is left, validating each first and recompiling after it. This edits the open project in
- * memory and writes no file.
+ * Applies fixes until none is left, validating each first and recompiling after it. This writes no file.
  */
 export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "fixes"> = {}): FixResult {
   let open = project;
@@ -33,7 +32,7 @@ export function applyFixes(project: OpenProject, options: Omit<CompileOptions, "
   const applyOne = (diagnostics: readonly Diagnostic[], compile: Compile): boolean => {
     const next = applied.length < MAX_APPLIED ? findValidFixes(open, diagnostics, compile) : [];
     if (next.length === 0) return false;
-    open = edited(open, editsOf(next));
+    open = withEdits(open, editsOf(next));
     applied.push(...next);
     return true;
   };

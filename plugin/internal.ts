@@ -21,14 +21,8 @@ export { installedTypeScript, needsMtsInCommonJs } from "./frontend/config/compi
 export { folderWith, nearestConfig } from "./frontend/config/nearestConfig.ts";
 export { PLAN_FILE, findModule, isNamed, isProtocolFolder } from "./frontend/config/protocolFolder.ts";
 export { type NamedImport, findImport, hasDecorator } from "./frontend/project/scanModule.ts";
-export {
-  type InputChange,
-  type InputFiles,
-  changesBetween,
-  hashFiles,
-  readImportedFiles,
-  readInputFiles,
-} from "./frontend/project/inputFiles.ts";
+export { type DiskChange, changesBetween } from "./frontend/project/diskChanges.ts";
+export { type InputFiles, hashFiles, readImportedFiles, readInputFiles } from "./frontend/project/inputFiles.ts";
 export { compilerOptionsIn, openProject } from "./frontend/project/openProject.ts";
 export { deriveSchema, schemaOfFolder } from "./frontend/schema/deriveSchema.ts";
 export { deriveWorkload, roleModules } from "./frontend/schema/deriveWorkload.ts";

@@ -12,7 +12,7 @@ import { withLineEndings } from "./diagnostics/applyEdits.ts";
 import { followsFrom } from "./diagnostics/causes.ts";
 import { createDiagnostic } from "./diagnostics/createDiagnostic.ts";
 import { applyDisablingComments } from "./diagnostics/disabling/applyDisablingComments.ts";
-import type { Diagnostic } from "./diagnostics/diagnostic.ts";
+import { type Diagnostic, isError } from "./diagnostics/diagnostic.ts";
 import { restoreNarrowing } from "./emit/restoreNarrowing.ts";
 import { checkEmitted, type EmittedError } from "./emit/checkEmitted.ts";
 import { EmissionError } from "./emit/emissionError.ts";
@@ -120,8 +120,8 @@ export interface CompileOptions {
    */
   readonly precise?: boolean;
   /**
-   * Searches for fixes and attaches those that work. Each candidate costs one compilation and rebuilds the project's
-   * syntax trees. Without this option, diagnostics carry only the fixes that need no validation.
+   * Searches for fixes and attaches those that work. Each candidate costs one compilation.
+   * Without this option, diagnostics carry only the fixes that need no validation.
    *
    * @defaultValue false
    */
@@ -241,9 +241,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
   const applied = timed("applyPlans", () => applyWrittenPlans(protocol, requested.plans, isForced(options)));
   const unreadable = unreadableCode(open, language);
   const isUnreadable = unreadable.length > 0;
-  const isRefused = [...language, ...requested.diagnostics, ...applied.diagnostics].some(
-    ({ severity }) => severity === "error",
-  );
+  const isRefused = [...language, ...requested.diagnostics, ...applied.diagnostics].some(isError);
   const diagnostics = isUnreadable
     ? unreadable
     : applySuppressions(open, [
@@ -292,7 +290,7 @@ function needsPrecision(result: CompileResult): boolean {
   const hasDoubts = ({ opaque, handlers }: Role): boolean =>
     (opaque.length > 0 || handlers.some(isDoubtful)) && !handlers.some(isTooLong);
   return (
-    result.diagnostics.some(({ severity }) => severity === "error") ||
+    result.diagnostics.some(isError) ||
     result.protocol.roles.some((role) => role.isSummary === true && (hasDoubts(role) || borrows(result.rewrite, role)))
   );
 }
@@ -307,7 +305,7 @@ function borrows({ roles }: Rewrite, { name }: Role): boolean {
 /** Adds the generated files, or the errors from generating them, to a result that has no errors. */
 export function withOutput(open: OpenProject, result: CompileResult, options: CompileOptions = {}): CompileResult {
   const { protocol, plans, rewrite, diagnostics } = result;
-  const refused = diagnostics.some((diagnostic) => diagnostic.severity === "error") && !isForced(options);
+  const refused = diagnostics.some(isError) && !isForced(options);
   if (refused) return result;
   // Riven's own diagnostics about a plan say more than TypeScript's, so those come last.
   const inPlan = open.plan === undefined || isForced(options) ? [] : firstTypeErrors(open, [open.plan.compilerNode]);
@@ -360,7 +358,7 @@ function emit(
 ): { readonly files: readonly EmittedFile[]; readonly diagnostics: readonly Diagnostic[] } {
   const timed = timer(options);
   const folder = relativePath(open.root, `${open.folder}/${OUTPUT_FOLDER}`);
-  const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
+  const ending = defaultEnding(open.program.getCompilerOptions(), open.plan);
   const viaPackage = packageImports(open, folder);
   try {
     let files = timed("emitComponents", () =>

@@ -1,12 +1,11 @@
 /** Compiles a protocol with a plan that is not on disk. */
 import { join } from "node:path";
 import { printPlan, type PlanText } from "./describe/printPlan.ts";
-import type { Diagnostic } from "./diagnostics/diagnostic.ts";
+import { type Diagnostic, isError, isAutomatic } from "./diagnostics/diagnostic.ts";
 import { defaultEnding, importEnding } from "./emit/text/specifiers.ts";
 import { PLAN_FILE } from "./frontend/config/protocolFolder.ts";
 import type { OpenProject } from "./frontend/project/project.ts";
 import { withEdits } from "./frontend/project/withEdits.ts";
-import { withTexts } from "./frontend/project/withTexts.ts";
 import { reuseAnalysis } from "./frontend/read/analyseRoles.ts";
 import { declaresUnordered, readPlans } from "./frontend/read/readPlans.ts";
 import { roleDeclarations } from "./frontend/syntax/riven/roleDeclarations.ts";
@@ -25,7 +24,7 @@ export interface PlanFile {
 
 /** Prints a plan in the style of the project, for the place of its existing plan if it has one. */
 export function planFile(open: OpenProject, protocol: Protocol, plan: PlanText): PlanFile {
-  const options = open.project.getProgram().compilerObject.getCompilerOptions();
+  const options = open.program.getCompilerOptions();
   const ending = importEnding(protocol, defaultEnding(options, open.plan));
   const isMts = protocol.roles.every(({ file }) => file.endsWith(".mts"));
   const path = open.plan?.getFilePath() ?? join(open.folder, isMts ? PLAN_FILE.replace(/ts$/, "mts") : PLAN_FILE);
@@ -35,13 +34,11 @@ export function planFile(open: OpenProject, protocol: Protocol, plan: PlanText):
 
 /** Suggests the declaration about order if a plan, by default the existing one, would need it. */
 export function suggestUnordered(open: OpenProject, protocol: Protocol, file: PlanFile | undefined): readonly string[] {
-  const review = (planned: OpenProject): readonly Diagnostic[] => {
-    reuseAnalysis(open, planned);
-    const { plans } = readPlans(planned, roleDeclarations(planned.sources));
-    const all = warnOfReordering(planned, protocol, plans, applyPlans(protocol, plans).rewrite);
-    return all.filter(({ fixes }) => fixes.length > 0);
-  };
-  const found = file === undefined ? review(open) : withPlan(open, file, review);
+  const planned = file === undefined ? open : withPlan(open, file);
+  reuseAnalysis(open, planned);
+  const { plans } = readPlans(planned, roleDeclarations(planned.sources));
+  const all = warnOfReordering(planned, protocol, plans, applyPlans(protocol, plans).rewrite);
+  const found = all.filter(({ fixes }) => fixes.length > 0);
   if (found.length === 0) return [];
   const reasons = found.map(({ message, code }) => `${message} (${code})`).join("; ");
   const cost = found.some(({ code }) => code === "RVN381") ? " The prediction omits the waiting of such a sender." : "";
@@ -59,17 +56,16 @@ export function compileWithPlan(
   file: PlanFile,
   options?: CompileOptions,
 ): CompileResult {
-  return withPlan(open, file, (planned) => {
-    reuseAnalysis(open, planned);
-    const { plans, diagnostics } = readPlans(planned, roleDeclarations(planned.sources));
-    const applied = applyPlans(protocol, plans);
-    const all = [...diagnostics, ...applied.diagnostics];
-    return withOutput(
-      planned,
-      { ...emptyResult(open.folder, all), root: open.root, protocol, plans, rewrite: applied.rewrite },
-      options,
-    );
-  });
+  const planned = withPlan(open, file);
+  reuseAnalysis(open, planned);
+  const { plans, diagnostics } = readPlans(planned, roleDeclarations(planned.sources));
+  const applied = applyPlans(protocol, plans);
+  const all = [...diagnostics, ...applied.diagnostics];
+  return withOutput(
+    planned,
+    { ...emptyResult(open.folder, all), root: open.root, protocol, plans, rewrite: applied.rewrite },
+    options,
+  );
 }
 
 /** Builds an analysed protocol as it is written, whether or not the project has a plan. */
@@ -86,23 +82,20 @@ export function compileWithFix(
   open: OpenProject,
   file: PlanFile,
 ): { readonly title: string; readonly refusal: Diagnostic; readonly protocol: Protocol } | undefined {
-  return withPlan(open, file, (planned) => {
-    const errorsOf = ({ diagnostics }: CompileResult) => diagnostics.filter(({ severity }) => severity === "error");
-    const planPath = relativePath(open.root, file.path);
-    const fixes = errorsOf(compileProject(planned, { emit: false, fixes: true, precise: true }))
-      .flatMap((refusal) => refusal.fixes.map((fix) => ({ ...fix, refusal })))
-      .filter(({ addsAssumption, suppresses }) => addsAssumption !== true && suppresses !== true)
-      .filter(({ edits }) => edits.some(({ span }) => span.file !== planPath));
-    for (const { title, edits, refusal } of fixes) {
-      const compiled = withEdits(planned, edits, (edited) => compileProject(edited, { emit: false, precise: true }));
-      if (errorsOf(compiled).length === 0) return { title, refusal, protocol: compiled.protocol };
-    }
-    return undefined;
-  });
+  const planned = withPlan(open, file);
+  const errorsOf = ({ diagnostics }: CompileResult) => diagnostics.filter(isError);
+  const planPath = relativePath(open.root, file.path);
+  const fixes = errorsOf(compileProject(planned, { emit: false, fixes: true, precise: true }))
+    .flatMap((refusal) => refusal.fixes.map((fix) => ({ ...fix, refusal })))
+    .filter(isAutomatic)
+    .filter(({ edits }) => edits.some(({ span }) => span.file !== planPath));
+  for (const { title, edits, refusal } of fixes) {
+    const compiled = compileProject(withEdits(planned, edits), { emit: false, precise: true });
+    if (errorsOf(compiled).length === 0) return { title, refusal, protocol: compiled.protocol };
+  }
+  return undefined;
 }
 
-function withPlan<T>(open: OpenProject, { path, text }: PlanFile, run: (planned: OpenProject) => T): T {
-  return withTexts(open, new Map([[path, text]]), (changed) =>
-    run({ ...changed, plan: changed.project.getSourceFile(path) }),
-  );
+function withPlan(open: OpenProject, { path, text }: PlanFile): OpenProject {
+  return open.withTexts(new Map([[path, text]]));
 }

@@ -53,14 +53,13 @@ export function describeField({ name, type, is, durable }: Field): FieldDescript
   switch (is.kind) {
     case "state":
       return { name, is: durable ? `${type}, durable` : type };
-    case "configuration":
-      return { name, is: type };
     case "peers":
       return { name, is: `every ${is.role}` };
     case "peer":
       return { name, is: `the ${is.role}` };
     case "self":
       return { name, is: "the node itself" };
+    case "configuration":
     case "journal":
     case "timers":
       return { name, is: type };

@@ -3,8 +3,9 @@
  * `riven cluster plan` can use it without measuring.
  */
 import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { readText } from "../diagnostics/sourceFiles.ts";
 import { replaceFiles } from "../emit/output/replaceFiles.ts";
 import { folderWith } from "../frontend/config/nearestConfig.ts";
 import type { Protocol } from "../model/protocol.ts";
@@ -133,10 +134,6 @@ export function readPrediction(
   const stored = readCached(folder, "prediction", null) as StoredPrediction | undefined;
   const isCurrent = Object.entries(stored?.modules ?? {}).every(([path, digest]) => hash(textOf(path)) === digest);
   return isCurrent ? stored?.prediction : undefined;
-}
-
-function readText(path: string): string | undefined {
-  return existsSync(path) ? readFileSync(path, "utf8").replace(/^\uFEFF/, "") : undefined;
 }
 
 /** Stores a value under `node_modules/.cache`, if the project has a writable one. */

@@ -1,7 +1,7 @@
 /** One problem gets one diagnostic: that of its cause, and not those of the code that it has made opaque. */
 import { overlap } from "../model/span.ts";
 import { catalog, type Reach } from "./catalog.ts";
-import type { Diagnostic } from "./diagnostic.ts";
+import { type Diagnostic, isError } from "./diagnostic.ts";
 
 /** Tells how far the construct that a diagnostic reports makes code opaque. */
 export function reachOf({ code, severity }: Diagnostic): Reach | undefined {
@@ -14,8 +14,5 @@ export function followsFrom(violations: readonly Diagnostic[], refusal: Diagnost
     reachOf(violation) === "everything" ||
     reachOf(violation) === "uses" ||
     [refusal, ...refusal.related].some(({ span }) => overlap(span, violation.span));
-  return (
-    catalog[refusal.code].reportsOpacity === true &&
-    violations.filter(({ severity }) => severity === "error").some(isCause)
-  );
+  return catalog[refusal.code].reportsOpacity === true && violations.filter(isError).some(isCause);
 }

@@ -1,19 +1,13 @@
 import type { Span } from "../model/span.ts";
 import { catalog, type Code } from "./catalog.ts";
-import type { Diagnostic, Fix, Related } from "./diagnostic.ts";
+import type { Diagnostic } from "./diagnostic.ts";
 
 /** Creates a diagnostic with the severity that the catalog gives its code. */
 export function createDiagnostic(
   code: Code,
   message: string,
   span: Span,
-  details: {
-    readonly label?: string;
-    readonly related?: readonly Related[];
-    readonly scenario?: readonly string[];
-    readonly help?: string;
-    readonly fixes?: readonly Fix[];
-  } = {},
+  details: Partial<Pick<Diagnostic, "label" | "related" | "scenario" | "help" | "fixes">> = {},
 ): Diagnostic {
   return {
     code,

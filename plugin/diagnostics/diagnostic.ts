@@ -64,3 +64,7 @@ export function labelOf({ code, label }: Diagnostic): string {
 export function helpOf({ code, help }: Diagnostic): string {
   return help ?? catalog[code].help;
 }
+
+export function isError({ severity }: Pick<Diagnostic, "severity">): boolean {
+  return severity === "error";
+}

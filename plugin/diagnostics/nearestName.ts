@@ -33,3 +33,9 @@ function editDistance(a: string, b: string): number {
 function at(row: readonly number[], index: number): number {
   return row[index] ?? Infinity;
 }
+
+/** Words the help for a misspelt name, if some candidate is near it. */
+export function suggestName(name: string, candidates: Iterable<string>): string | undefined {
+  const meant = nearestName(name, candidates);
+  return meant === undefined || meant === name ? undefined : `did you mean \`${meant}\`?`;
+}

@@ -23,7 +23,7 @@ export function sourceFiles(root: string, cwd: string): Sources {
 }
 
 /** Returns undefined if `path` is not a readable file. Some diagnostics point at a folder, which may be missing. */
-function readText(path: string): string | undefined {
+export function readText(path: string): string | undefined {
   try {
     // Span offsets do not count the byte order mark.
     return readFileSync(path, "utf8").replace(/^\uFEFF/, "");

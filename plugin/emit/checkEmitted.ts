@@ -7,7 +7,6 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { asDeclared } from "../frontend/config/compilerOptions.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { withTexts } from "../frontend/project/withTexts.ts";
 import { placeIn } from "../frontend/syntax/source/spanOf.ts";
 import { withoutFronts, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol } from "../model/protocol.ts";
@@ -50,43 +49,42 @@ export function checkEmitted(
   );
   const sources = files.filter(({ path }) => !path.endsWith(".map"));
   const texts = new Map(sources.map(({ path, text }) => [posix.join(open.root, path), text]));
-  return withTexts(open, texts, (changed) => {
-    const program = changed.project.getProgram().compilerObject;
-    const check = (
-      find: (file: ts.SourceFile, path: string, map?: TraceMap) => readonly Problem[],
-    ): readonly EmittedError[] =>
-      sources.flatMap(({ path }) => {
-        const file = program.getSourceFile(posix.join(open.root, path));
-        if (file === undefined) throw new Error(`${path} is missing from the program.`);
-        const map = maps.get(`${path}.map`);
-        return find(file, path, map).map(({ code, message, start, end }) => {
-          const emitted = placeIn(file, start, end, path);
-          return { code, message, emitted, original: map && originalSpan(emitted, file, map, program) };
-        });
+  const changed = open.withTexts(texts);
+  const { program } = changed;
+  const check = (
+    find: (file: ts.SourceFile, path: string, map?: TraceMap) => readonly Problem[],
+  ): readonly EmittedError[] =>
+    sources.flatMap(({ path }) => {
+      const file = program.getSourceFile(posix.join(open.root, path));
+      if (file === undefined) throw new Error(`${path} is missing from the program.`);
+      const map = maps.get(`${path}.map`);
+      return find(file, path, map).map(({ code, message, start, end }) => {
+        const emitted = placeIn(file, start, end, path);
+        return { code, message, emitted, original: map && originalSpan(emitted, file, map, program) };
       });
-    const errors = check((file) => typeErrorsIn(file, program));
-    if (errors.length > 0) return errors;
-    const classes = generatedClasses(translation);
-    const misbound = check((file, path, map) => {
-      const { component, rewritten } = classes.find(({ output }) => output.path === path) ?? {};
-      const forwards = rewritten?.components.flatMap((one) =>
-        one.forwards.filter(({ handOff }) => one === component || handOff?.kind === "wait"),
-      );
-      const found = map === undefined ? [] : checkNames(file, map, forwards ?? [], program, open.root);
-      return found.map(({ identifier, message }) => ({ code: undefined, message, ...rangeOf(identifier) }));
     });
-    if (misbound.length > 0 || translation.isProven === false || classes.length === 0) return misbound;
-    const mismatches = checkSummaries(changed, classes);
-    return check((_, path) =>
-      mismatches
-        .filter((mismatch) => mismatch.path === path)
-        .map(({ message, span }) => ({
-          code: undefined,
-          message,
-          ...(span.file === path ? span : { start: 0, end: 0 }),
-        })),
+  const errors = check((file) => typeErrorsIn(file, program));
+  if (errors.length > 0) return errors;
+  const classes = generatedClasses(translation);
+  const misbound = check((file, path, map) => {
+    const { component, rewritten } = classes.find(({ output }) => output.path === path) ?? {};
+    const forwards = rewritten?.components.flatMap((one) =>
+      one.forwards.filter(({ handOff }) => one === component || handOff?.kind === "wait"),
     );
+    const found = map === undefined ? [] : checkNames(file, map, forwards ?? [], program, open.root);
+    return found.map(({ identifier, message }) => ({ code: undefined, message, ...rangeOf(identifier) }));
   });
+  if (misbound.length > 0 || translation.isProven === false || classes.length === 0) return misbound;
+  const mismatches = checkSummaries(changed, classes);
+  return check((_, path) =>
+    mismatches
+      .filter((mismatch) => mismatch.path === path)
+      .map(({ message, span }) => ({
+        code: undefined,
+        message,
+        ...(span.file === path ? span : { start: 0, end: 0 }),
+      })),
+  );
 }
 
 function typeErrorsIn(file: ts.SourceFile, program: ts.Program): readonly Problem[] {

@@ -37,7 +37,7 @@ export interface Mismatch {
 export function checkSummaries(open: OpenProject, classes: readonly GeneratedClass[]): readonly Mismatch[] {
   const subjects = classes.flatMap((generated): readonly (Subject & { generated: GeneratedClass })[] => {
     const { output, role, component } = generated;
-    const node = open.project.getSourceFile(posix.join(open.root, output.path))?.getClass(output.name);
+    const node = open.fileAt(posix.join(open.root, output.path))?.getClass(output.name);
     if (node === undefined) throw new Error(`${output.path} has no class ${output.name}.`);
     if (isCopy(node, generated, open)) return [];
     const forwards = [...new Set(component.forwards.map(({ name }) => name))]

@@ -28,8 +28,7 @@ export type ViaPackage = (imported: ImportedName, original?: ts.Node) => Importe
 
 /** @param folder The output folder, relative to the project root. */
 export function packageImports(open: OpenProject, folder: string): ViaPackage {
-  const program = open.project.getProgram().compilerObject;
-  const checker = program.getTypeChecker();
+  const { program, checker } = open;
   const modules = modulesReached(open, isRelative);
   const output = posix.join(open.root, folder);
   const loads = listLoads(open);

@@ -17,7 +17,7 @@ import type { Protocol } from "../model/protocol.ts";
 export function printSources(open: OpenProject, { roles }: Protocol, folder: string): readonly string[] {
   if (!existsSync(open.folder)) return [];
   const pathOf = (file: string): string => relativePath(open.root, file);
-  const sources = roles.flatMap(({ file }) => open.project.getSourceFile(posix.join(open.root, file)) ?? []);
+  const sources = roles.flatMap(({ file }) => open.fileAt(posix.join(open.root, file)) ?? []);
   const follows = (specifier: string, file: string): boolean =>
     isProjectImport(specifier, file) && !pathOf(file).startsWith(`${folder}/`);
   const digests = [...modulesReached({ ...open, sources }, follows).keys()].map(

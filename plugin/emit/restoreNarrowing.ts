@@ -8,9 +8,9 @@ import { decodedMappings, encodedMappings, originalPositionFor, TraceMap } from 
 import { posix } from "node:path";
 import { ts } from "ts-morph";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { withTexts } from "../frontend/project/withTexts.ts";
-import { FORMAT, isScalar } from "../frontend/regions/types.ts";
+import { FORMAT } from "../frontend/regions/types.ts";
 import { isAssigned, isWrapper } from "../frontend/syntax/references.ts";
+import { isScalar } from "../frontend/types/typeKinds.ts";
 import type { EmittedError } from "./checkEmitted.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { largestNodes } from "./text/ranges.ts";
@@ -34,31 +34,29 @@ export function restoreNarrowing(
 ): readonly EmittedFile[] | undefined {
   const sources = files.filter(({ path }) => !path.endsWith(".map"));
   const texts = new Map(sources.map(({ path, text }) => [posix.join(open.root, path), text]));
-  const changed = withTexts(open, texts, ({ project }) =>
-    sources.flatMap(({ path, text }) => {
-      const program = project.getProgram().compilerObject;
-      const file = program.getSourceFile(posix.join(open.root, path));
-      const map = files.find((one) => one.path === `${path}.map`);
-      const own = errors.filter(({ emitted }) => emitted.file === path);
-      if (file === undefined || own.length === 0) return [];
-      const places = own.map(({ emitted }) => emitted.start);
-      const insertions = (
-        map === undefined
-          ? narrowKeyArguments(program, file, own)
-          : [
-              ...restoreDirectives(program, open.root, file, own),
-              ...findInsertions(program, file, new TraceMap(map.text), places),
-            ]
-      ).toSorted((a, b) => b.at - a.at);
-      const restored = insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text);
-      // Inserted text could join a neighbouring token or statement, and the errors must then stand.
-      if (insertions.length === 0 || behaviourOf(restored) !== behaviourOf(text)) return [];
-      return [
-        { path, text: restored },
-        ...(map === undefined ? [] : [{ path: map.path, text: shiftMap(map.text, insertions) }]),
-      ];
-    }),
-  );
+  const { program } = open.withTexts(texts);
+  const changed = sources.flatMap(({ path, text }) => {
+    const file = program.getSourceFile(posix.join(open.root, path));
+    const map = files.find((one) => one.path === `${path}.map`);
+    const own = errors.filter(({ emitted }) => emitted.file === path);
+    if (file === undefined || own.length === 0) return [];
+    const places = own.map(({ emitted }) => emitted.start);
+    const insertions = (
+      map === undefined
+        ? narrowKeyArguments(program, file, own)
+        : [
+            ...restoreDirectives(program, open.root, file, own),
+            ...findInsertions(program, file, new TraceMap(map.text), places),
+          ]
+    ).toSorted((a, b) => b.at - a.at);
+    const restored = insertions.reduce((all, one) => all.slice(0, one.at) + one.text + all.slice(one.at), text);
+    // Inserted text could join a neighbouring token or statement, and the errors must then stand.
+    if (insertions.length === 0 || behaviourOf(restored) !== behaviourOf(text)) return [];
+    return [
+      { path, text: restored },
+      ...(map === undefined ? [] : [{ path: map.path, text: shiftMap(map.text, insertions) }]),
+    ];
+  });
   if (changed.length === 0) return undefined;
   return files.map((file) => ({ ...file, ...changed.find(({ path }) => path === file.path) }));
 }

@@ -2,6 +2,7 @@
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Effect } from "../model/effect.ts";
 import type { Handler, Role } from "../model/protocol.ts";
+import { isSameSpan } from "../model/span.ts";
 import { termsWithin, type Term } from "../model/term.ts";
 import { termsOf } from "../analysis/footprints/inferFootprints.ts";
 import { insertAt, type FixContext } from "./candidate.ts";
@@ -39,9 +40,7 @@ interface Agreement {
 /** Finds the key of the send's done marker, and the one other column that the send depends on. */
 function agreementsOf(handler: Handler, { span }: Diagnostic): readonly Agreement[] {
   const effects = handler.body?.effects ?? [];
-  const effect = effects.find(
-    (one) => one.span.start === span.start && one.span.end === span.end && one.span.file === span.file,
-  );
+  const effect = effects.find((one) => isSameSpan(one.span, span));
   if (effect === undefined || effect.kind !== "send") return [];
   const guardsSend = ({ guard }: Effect): boolean =>
     guard.length > 0 && guard.every(({ term }) => effect.guard.some((own) => own.term === term));

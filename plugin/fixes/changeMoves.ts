@@ -27,7 +27,7 @@ export function changeMoves(diagnostic: Diagnostic, context: FixContext): readon
       role.handlers.some(({ name }) => !moved.includes(name) && !names.includes(name));
     return [
       ...additions.filter(leavesSome).flatMap((names) => addMoves(context, moves, names)),
-      ...narrowings(role, moves, involved),
+      ...narrowings(moves, involved),
       ...moves.flatMap((move) => removeMove(context, moves, move, involved, fields)),
     ];
   });
@@ -72,7 +72,7 @@ function addMoves(context: FixContext, moves: readonly RequestedMove[], names: r
  * Proposes to move a handler's sends instead of the handler. The values that they need are then computed beside the
  * state and forwarded.
  */
-function narrowings(role: Role, moves: readonly RequestedMove[], involved: readonly Handler[]): readonly Fix[] {
+function narrowings(moves: readonly RequestedMove[], involved: readonly Handler[]): readonly Fix[] {
   return involved.flatMap((handler) => {
     const move = moves.find(({ text }) => text.trim() === handler.name);
     const names = sendsOf([handler]).map(({ name }) => name);

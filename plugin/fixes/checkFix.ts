@@ -1,7 +1,7 @@
 /** Validates a candidate fix by compiling the edited protocol. */
-import { applyEdits, overlap, placeAfter } from "../diagnostics/applyEdits.ts";
+import { overlap, placeAfter } from "../diagnostics/applyEdits.ts";
 import { catalog } from "../diagnostics/catalog.ts";
-import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
+import { type Edit, type Diagnostic, type Fix, isError } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
 
@@ -19,14 +19,12 @@ export function fixChecker(
   before: readonly Diagnostic[],
   compile: Compile,
 ): (diagnostic: Diagnostic, fix: Fix) => boolean {
-  const typeErrors = new Set(typeErrorsOf(open));
+  const tryEdits = editChecker(open);
   const outcomes = new Map<string, readonly Diagnostic[] | undefined>();
-  const outcomeOf = (edits: readonly Edit[]): readonly Diagnostic[] | undefined =>
-    overlap(edits) || !changesSomething(open, edits)
-      ? undefined
-      : withEdits(open, edits, (edited) =>
-          typeErrorsOf(edited).every((error) => typeErrors.has(error)) ? compile(edited) : undefined,
-        );
+  const outcomeOf = (edits: readonly Edit[]): readonly Diagnostic[] | undefined => {
+    const edited = changesSomething(open, edits) ? tryEdits(edits) : undefined;
+    return edited && compile(edited);
+  };
   return (diagnostic, { edits }) => {
     const key = JSON.stringify(edits);
     if (!outcomes.has(key)) outcomes.set(key, outcomeOf(edits));
@@ -52,8 +50,14 @@ export function isOfLanguage({ code }: Diagnostic): boolean {
   return catalog[code].group === "language";
 }
 
-function isError({ severity }: Diagnostic): boolean {
-  return severity === "error";
+/** Returns a function that applies edits, unless they overlap or add a type error. */
+export function editChecker(open: OpenProject): (edits: readonly Edit[]) => OpenProject | undefined {
+  const known = new Set(typeErrorsOf(open));
+  return (edits) => {
+    if (overlap(edits)) return undefined;
+    const edited = withEdits(open, edits);
+    return typeErrorsOf(edited).every((error) => known.has(error)) ? edited : undefined;
+  };
 }
 
 /** Tests whether two diagnostics have the same code and, allowing for the edits, the same position. */
@@ -65,9 +69,5 @@ function isSame(before: Diagnostic, after: Diagnostic, edits: readonly Edit[]): 
 
 function changesSomething(open: OpenProject, edits: readonly Edit[]): boolean {
   const texts = textsOf(open);
-  return edits.some(({ span }) => {
-    const text = texts.get(span.file);
-    const inFile = edits.filter((edit) => edit.span.file === span.file);
-    return text !== undefined && applyEdits(text, inFile) !== text;
-  });
+  return edits.some(({ span, newText }) => (texts.get(span.file)?.slice(span.start, span.end) ?? newText) !== newText);
 }

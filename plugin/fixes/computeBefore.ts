@@ -48,9 +48,8 @@ function statementsAround(context: FixContext, region: Region, span: Span): read
   ]);
 }
 
-function beginsLine({ texts }: FixContext, { file, start }: Span): boolean {
-  const before = texts.get(file)?.slice(0, start) ?? "";
-  return before.slice(before.lastIndexOf("\n") + 1).trim() === "";
+function beginsLine(context: FixContext, span: Span): boolean {
+  return indentAt(context, span).length === span.column - 1;
 }
 
 /** Tests whether no write at or after the start of `statement` changes a field that the expression reads. */

@@ -3,7 +3,7 @@ import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Edit, Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { Condition, Region, SendEffect } from "../model/effect.ts";
 import type { Handler } from "../model/protocol.ts";
-import type { Span } from "../model/span.ts";
+import { type Span, isSameSpan } from "../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../model/term.ts";
 import { componentsConcerned } from "../planner/legalKeys.ts";
 import { indentAt, insertAt, textOf, type FixContext } from "./candidate.ts";
@@ -18,7 +18,7 @@ interface Firing {
 export function deduplicate(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   return componentsConcerned(diagnostic, context).flatMap(({ role, component: { moves } }) => {
     const last = moves?.at(-1)?.span;
-    const send = role.handlers.flatMap(sendsOf).find(({ span }) => isSamePlace(span, diagnostic.span));
+    const send = role.handlers.flatMap(sendsOf).find(({ span }) => isSameSpan(span, diagnostic.span));
     if (last === undefined || send === undefined) return [];
     const firings = role.handlers.flatMap((handler) =>
       sendsOf(handler)
@@ -26,7 +26,7 @@ export function deduplicate(diagnostic: Diagnostic, context: FixContext): readon
         .flatMap((one) => firingOf(handler, one)),
     );
     const places = firings.filter(
-      (one, i) => firings.findIndex(({ condition }) => isSamePlace(condition.span, one.condition.span)) === i,
+      (one, i) => firings.findIndex(({ condition }) => isSameSpan(condition.span, one.condition.span)) === i,
     );
     const [first] = places;
     const field = role.fields.find(({ name }) => name === first?.cell.field);
@@ -64,10 +64,6 @@ function sendsOf({ body }: Handler): readonly SendEffect[] {
   return (body?.effects ?? []).filter((effect): effect is SendEffect => effect.kind === "send");
 }
 
-function isSamePlace(a: Span, b: Span): boolean {
-  return a.file === b.file && a.start === b.start && a.end === b.end;
-}
-
 function firingOf(handler: Handler, send: SendEffect): readonly Firing[] {
   const condition = send.guard.findLast(({ term }) => cellsRead(term).length > 0);
   const cell = condition === undefined ? undefined : cellsRead(condition.term).find(({ keys }) => keys.length > 0);
@@ -77,7 +73,7 @@ function firingOf(handler: Handler, send: SendEffect): readonly Firing[] {
 /** Tests whether the condition guards only sends. The marker would also suppress any other effect under it. */
 function guardsOnlySends({ handler, condition }: Firing): boolean {
   return (handler.body?.effects ?? [])
-    .filter(({ guard }) => guard.some(({ span }) => isSamePlace(span, condition.span)))
+    .filter(({ guard }) => guard.some(({ span }) => isSameSpan(span, condition.span)))
     .every(({ kind }) => kind === "send");
 }
 

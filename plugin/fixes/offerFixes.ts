@@ -1,11 +1,11 @@
 /** Attaches validated fixes to diagnostics. Each candidate costs one compilation. */
-import { overlap, withLineEndings } from "../diagnostics/applyEdits.ts";
+import { withLineEndings } from "../diagnostics/applyEdits.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
 import type { OpenProject } from "../frontend/project/project.ts";
-import { textsOf, typeErrorsOf, withEdits } from "../frontend/project/withEdits.ts";
+import { textsOf } from "../frontend/project/withEdits.ts";
 import { localsAt } from "../frontend/localsAt.ts";
 import type { FixContext } from "./candidate.ts";
-import { fixChecker, type Compile } from "./checkFix.ts";
+import { fixChecker, type Compile, editChecker } from "./checkFix.ts";
 import { proposeFixes } from "./proposeFixes.ts";
 
 /** The number of candidates compiled per run. Later diagnostics get only their help text. */
@@ -34,9 +34,8 @@ export function withoutBrokenFixes(
     ...new Map(diagnostics.flatMap(({ fixes }) => fixes.filter(isTested)).map((fix) => [keyOf(fix), fix])).values(),
   ];
   if (all.length === 0) return diagnostics;
-  const known = new Set(typeErrorsOf(open));
-  const compiles = (edits: Fix["edits"]): boolean =>
-    !overlap(edits) && withEdits(open, edits, (edited) => typeErrorsOf(edited).every((error) => known.has(error)));
+  const tryEdits = editChecker(open);
+  const compiles = (edits: Fix["edits"]): boolean => tryEdits(edits) !== undefined;
   if (compiles(all.flatMap(({ edits }) => edits))) return diagnostics;
   const kept = all
     .slice(0, MAX_CHECKED)
@@ -50,8 +49,6 @@ export function withoutBrokenFixes(
 
 /**
  * Returns the diagnostics with the candidate fixes that passed `fixChecker`.
- *
- * @param open The project. Its syntax trees are rebuilt, which invalidates nodes obtained earlier.
  * @param isSelected Limits the search to some diagnostics, such as the one at an editor's cursor.
  * @param hasTime Ends the search when it returns false.
  */

@@ -3,8 +3,7 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { modulesReached } from "./project/modulesReached.ts";
 import type { OpenProject } from "./project/project.ts";
-import { relativePath } from "./syntax/source/relativePath.ts";
-import { placeIn } from "./syntax/source/spanOf.ts";
+import { spanOf } from "./syntax/source/spanOf.ts";
 
 /** Code of this depth cannot exhaust the stack, so an overflow is then a fault of the compiler. */
 const HARMLESS_DEPTH = 200;
@@ -17,7 +16,7 @@ export function deepNesting(open: OpenProject): Diagnostic | undefined {
     const long = level.filter(ts.isSwitchStatement).find(({ caseBlock }) => caseBlock.clauses.length > HARMLESS_DEPTH);
     if (long !== undefined) {
       const summary = `cannot compile a \`switch\` with ${String(long.caseBlock.clauses.length)} clauses`;
-      return createDiagnostic("RVN431", summary, spanIn(open, long.expression), {
+      return createDiagnostic("RVN431", summary, spanOf(long.expression, open.root), {
         label: "each clause counts as one level of nesting",
         help: "divide the statement, or look the value up in a `Map`.",
       });
@@ -25,7 +24,7 @@ export function deepNesting(open: OpenProject): Diagnostic | undefined {
     const next: ts.Node[] = [];
     for (const node of level) ts.forEachChild(node, (child) => void next.push(child));
     if (next.length === 0 && depth > HARMLESS_DEPTH) {
-      const span = spanIn(open, level[0]);
+      const span = spanOf(level[0], open.root);
       return createDiagnostic("RVN431", `cannot compile code that is nested ${String(depth)} levels deep`, span, {
         label: "this is the innermost part",
         help: "divide the expression or the statement, for example with variables for its parts.",
@@ -34,9 +33,4 @@ export function deepNesting(open: OpenProject): Diagnostic | undefined {
     level = next;
   }
   return undefined;
-}
-
-function spanIn({ root }: OpenProject, node: ts.Node): Diagnostic["span"] {
-  const file = node.getSourceFile();
-  return placeIn(file, node.getStart(file), node.end, relativePath(root, file.fileName));
 }

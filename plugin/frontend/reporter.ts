@@ -2,7 +2,7 @@ import { Node } from "ts-morph";
 import type { Code } from "../diagnostics/catalog.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Fix } from "../diagnostics/diagnostic.ts";
-import type { Span } from "../model/span.ts";
+import { type Span, isSameSpan } from "../model/span.ts";
 import { spanOf } from "./syntax/source/spanOf.ts";
 
 /** The optional details of a diagnostic. */
@@ -29,9 +29,7 @@ export class Reporter {
   readonly report: Report = (code, message, place, more = {}) => {
     const locate = (at: Node | Span): Span => (Node.isNode(at) ? spanOf(at, this.#root) : at);
     const span = locate(place);
-    const same = ({ code: c, span: s }: Diagnostic): boolean =>
-      c === code && s.file === span.file && s.start === span.start && s.end === span.end;
-    if (this.diagnostics.some(same)) return;
+    if (this.diagnostics.some((other) => other.code === code && isSameSpan(other.span, span))) return;
     const { related = [], scenario = NOTES[code] ?? [], ...rest } = more;
     const places = related.map(({ message: text, at }) => ({ message: text, span: locate(at) }));
     this.diagnostics.push(createDiagnostic(code, message, span, { ...rest, scenario, related: places }));

@@ -4,9 +4,12 @@ import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { syntaxErrorsIn, typeErrorsIn, type TypeError } from "./incremental/cachedErrors.ts";
 import type { OpenProject } from "./project/project.ts";
 import { describeTypeError } from "./reporter.ts";
+import { resolveAlias } from "./syntax/declarationOf.ts";
+import { referencedSymbol } from "./syntax/references.ts";
 import { relativePath } from "./syntax/source/relativePath.ts";
 import { placeIn } from "./syntax/source/spanOf.ts";
 import { modulesReached } from "./project/modulesReached.ts";
+import { nodeAround } from "./syntax/walk.ts";
 
 /**
  * Finds the errors that void an analysis: text that does not parse, in the protocol, its plan or the modules that they
@@ -17,20 +20,15 @@ import { modulesReached } from "./project/modulesReached.ts";
  * @returns The TypeScript errors to report in place of all other diagnostics; empty when the code can be analysed.
  */
 export function unreadableCode(open: OpenProject, language: readonly Diagnostic[]): readonly Diagnostic[] {
-  const program = open.project.getProgram().compilerObject;
+  const { program, checker } = open;
   // Further syntax errors in a file usually follow from its first.
-  const syntax = [...modulesReached(open, () => true).keys()].flatMap((file) =>
-    syntaxErrorsIn(file, program)
-      .slice(0, 1)
-      .map((error) => diagnose(open, file, error)),
-  );
+  const syntax = firstTypeErrors(open, [...modulesReached(open, () => true).keys()], syntaxErrorsIn);
   if (syntax.length > 0) return syntax;
   const typeErrors = language.filter(({ code }) => code === "RVN100");
   if (typeErrors.length === 0) return [];
-  const checker = program.getTypeChecker();
   const hasUnresolved = open.sources.some(({ compilerNode: file }) =>
     typeErrorsIn(file, program, open.cache?.errorsIn(file, program)).some(({ start, end }) =>
-      isUnresolved(nodeAt(file, start, end), checker),
+      isUnresolved(nodeAround(file, start, end), checker),
     ),
   );
   return hasUnresolved ? typeErrors : [];
@@ -40,10 +38,13 @@ export function unreadableCode(open: OpenProject, language: readonly Diagnostic[
  * Reports the first of TypeScript's errors in each file. `validateLanguage` covers only the sources in the protocol's
  * folder.
  */
-export function firstTypeErrors(open: OpenProject, files: readonly ts.SourceFile[]): readonly Diagnostic[] {
-  const program = open.project.getProgram().compilerObject;
+export function firstTypeErrors(
+  open: OpenProject,
+  files: readonly ts.SourceFile[],
+  errorsIn = typeErrorsIn,
+): readonly Diagnostic[] {
   return files.flatMap((file) =>
-    typeErrorsIn(file, program)
+    errorsIn(file, open.program)
       .slice(0, 1)
       .map((error) => diagnose(open, file, error)),
   );
@@ -55,23 +56,14 @@ function diagnose({ root }: OpenProject, file: ts.SourceFile, { start, end, text
   return createDiagnostic("RVN100", message, span, { scenario });
 }
 
-/** Finds the innermost node that contains a range. */
-function nodeAt(node: ts.Node, start: number, end: number): ts.Node {
-  const child = ts.forEachChild(node, (one) => (one.pos <= start && end <= one.end ? one : undefined));
-  return child === undefined ? node : nodeAt(child, start, end);
-}
-
 /** Tests whether a node is a name or a module specifier without a declaration. */
 function isUnresolved(node: ts.Node, checker: ts.TypeChecker): boolean {
   const { parent } = node as Partial<ts.Node>;
   if (parent === undefined) return false;
   const isSpecifier = ts.isStringLiteral(node) && (ts.isImportDeclaration(parent) || ts.isExportDeclaration(parent));
   if (!ts.isMemberName(node) && !isSpecifier) return false;
-  const named = ts.isShorthandPropertyAssignment(parent)
-    ? checker.getShorthandAssignmentValueSymbol(parent)
-    : checker.getSymbolAtLocation(node);
-  const isAlias = named !== undefined && (named.flags & ts.SymbolFlags.Alias) !== 0;
-  const symbol = isAlias ? checker.getAliasedSymbol(named) : named;
+  const named = ts.isIdentifier(node) ? referencedSymbol(node, checker) : checker.getSymbolAtLocation(node);
+  const symbol = resolveAlias(named, checker);
   if (symbol === undefined || checker.isUnknownSymbol(symbol)) return true;
   // The checker invents a type alias without a declaration for a type name that it cannot find.
   return (symbol.flags & ts.SymbolFlags.TypeAlias) !== 0 && symbol.declarations === undefined;

@@ -6,9 +6,9 @@ import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 import { printPlace } from "../../plugin/model/span.ts";
 
 /** Prints each function of a protocol that has this name or, without a name, each module. */
-export function listIr({ project, sources, root }: OpenProject, name?: string): readonly string[] {
+export function listIr({ program, sources, root }: OpenProject, name?: string): readonly string[] {
   const entries = sources.map(({ compilerNode }) => compilerNode);
-  const { modules } = desugarProgram(project.getProgram().compilerObject, entries, root);
+  const { modules } = desugarProgram(program, entries, root);
   const selected = name === undefined ? modules : modules.flatMap(functionsIn).filter((code) => code.name === name);
   return selected.map((code) => `// ${printPlace(code.span)}\n${printCode(code)}`);
 }

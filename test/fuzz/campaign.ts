@@ -76,7 +76,6 @@ function examineSeed(seed: number, options: CampaignOptions, tally: Tally): read
     forceRefused(tree, bench, sampleRefused(possible, random, options.forced), options, tally, seed);
     const unstable = isVaried ? findUnstableVerdicts(tree, exploration) : [];
     if (isVaried) tally.varied(findLostInHelpers(tree, exploration).map((one) => `seed ${seed}: ${one}`));
-    // Shrink last, because it opens so many projects that the workbench's project is evicted.
     const [wrong] = tried.flatMap((failed) => failed ?? []);
     return [
       ...unstable.map((summary) => alone({ kind: "unstable verdict", summary })),

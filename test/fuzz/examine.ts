@@ -78,8 +78,7 @@ export class Workbench {
 
   /** Produces the same result as {@link compilePlan}, without reading the protocol again. */
   compile(plan: FuzzedPlan, force = false): Compiled {
-    const open = this.#open;
-    open.plan?.replaceWithText(printPlan(plan, this.#columns));
+    const open = this.#open.withTexts(new Map([[`${this.#open.folder}/${PLAN_FILE}`, printPlan(plan, this.#columns)]]));
     const requested = readPlans(open, roleDeclarations(open.sources));
     const protocol = dropSinks(this.#protocol, requested.plans);
     const { rewrite, diagnostics } = applyPlans(protocol, requested.plans, { force });

@@ -1,46 +1,79 @@
 /**
  * Opens protocols from strings, for tests of the compiler.
  *
- * All protocols share one ts-morph project, each in its own folder, because parsing and binding TypeScript's library
- * dominates the cost. The oldest protocols are evicted to bound memory. Opening a protocol, or checking its output,
- * discards the project's type checker, so it is much faster to open many protocols first and then compile them.
+ * All protocols share the syntax trees of TypeScript's library and of Riven. Those that are opened before any of them is
+ * used also share a type checker, so it is much faster to open many protocols first and then compile them.
  */
 import { readdirSync, readFileSync } from "node:fs";
-import { Project, ts, type SourceFile } from "ts-morph";
+import { posix } from "node:path";
+import { Project, ts } from "ts-morph";
+import { programLike } from "../../plugin/frontend/config/programLike.ts";
+import { openProgram } from "../../plugin/frontend/project/openProgram.ts";
 import { hostDeclarations } from "./hostDeclarations.ts";
 import { isProtocolFile, PLAN_FILE } from "../../plugin/frontend/config/protocolFolder.ts";
-import type { EditableProject } from "../../plugin/frontend/project/project.ts";
+import type { OpenProject } from "../../plugin/frontend/project/project.ts";
 
-/** Opening more protocols than this invalidates the nodes of the oldest. */
+/** The number of protocols that a test should open at once. */
 export const MAX_OPEN = 24;
 
-let shared: Project | undefined;
+let shared: ts.Program | undefined;
 let opened = 0;
-let open: (readonly SourceFile[])[] = [];
+let extraOptions: ts.CompilerOptions = {};
+let batch: { readonly texts: Map<string, string>; program?: ts.Program } = { texts: new Map() };
 
 /**
  * Opens a protocol from file contents keyed by path (`protocol.ts`, `riven.plan.ts`), without checking it. `riven` and
  * the runtime types that generated code uses are real; Node's globals and modules are stubs.
- *
- * The nodes of a protocol remain valid until {@link MAX_OPEN} more protocols have been opened.
  */
-export function openInMemory(files: { readonly [path: string]: string }): EditableProject {
-  const project = (shared ??= createProject());
+export function openInMemory(files: { readonly [path: string]: string }): OpenProject {
   opened += 1;
   const folder = `/protocol-${String(opened)}`;
-  const created = Object.entries(files).map(([path, text]) => ({
-    path,
-    file: project.createSourceFile(`${folder}/${path}`, text),
-  }));
-  open = [...open.filter((one) => !one.every((file) => file.wasForgotten())), created.map(({ file }) => file)];
-  if (open.length > MAX_OPEN) for (const file of open.shift() ?? []) file.forget();
+  const absolute = (path: string): string => posix.join(folder, path);
+  const place = {
+    root: folder,
+    folder,
+    files: Object.keys(files).filter(isProtocolFile).map(absolute),
+    plan: PLAN_FILE in files ? absolute(PLAN_FILE) : undefined,
+  };
+  if (batch.program !== undefined) batch = { texts: new Map() };
+  const own = batch;
+  for (const [path, text] of Object.entries(files)) own.texts.set(absolute(path), text);
+
+  let project: OpenProject | undefined;
+  const open = (): OpenProject => {
+    shared ??= createProject().getProgram().compilerObject;
+    own.program ??= extend(shared, own.texts);
+    return (project ??= openProgram(own.program, place, extend));
+  };
   return {
     root: folder,
     folder,
-    project,
-    sources: created.filter(({ path }) => isProtocolFile(path)).map(({ file }) => file),
-    plan: created.find(({ path }) => path === PLAN_FILE)?.file,
+    get program() {
+      return open().program;
+    },
+    get checker() {
+      return open().checker;
+    },
+    get sources() {
+      return open().sources;
+    },
+    get plan() {
+      return open().plan;
+    },
+    fileAt: (path) => open().fileAt(path),
+    withTexts: (texts) => open().withTexts(texts),
   };
+}
+
+/** Replaces the further compiler options of all later protocols. Test files share them, so each must reset them. */
+export function setCompilerOptions(options: ts.CompilerOptions): void {
+  extraOptions = options;
+}
+
+/** Derives a program with replaced or added files. */
+export function extend(program: ts.Program, texts: ReadonlyMap<string, string>): ts.Program {
+  const roots = new Set([...program.getRootFileNames(), ...texts.keys()]);
+  return programLike(program, [...roots], { ...program.getCompilerOptions(), ...extraOptions }, texts);
 }
 
 function createProject(): Project {
@@ -50,8 +83,8 @@ function createProject(): Project {
     compilerOptions: {
       target: ts.ScriptTarget.ES2022,
       lib: ["lib.es2023.d.ts", "lib.esnext.decorators.d.ts"],
-      module: ts.ModuleKind.NodeNext,
-      moduleResolution: ts.ModuleResolutionKind.NodeNext,
+      module: ts.ModuleKind.Preserve,
+      moduleResolution: ts.ModuleResolutionKind.Bundler,
       moduleDetection: ts.ModuleDetectionKind.Force,
       types: [],
       paths: { riven: ["/decorators/index.ts"], "riven/runtime": ["/runtime/index.ts"] },
@@ -64,7 +97,6 @@ function createProject(): Project {
       skipLibCheck: true,
     },
   });
-  project.getFileSystem().writeFileSync("/package.json", `{ "type": "module" }`);
   const decorators = readdirSync("decorators").filter((name) => name.endsWith(".ts"));
   for (const path of [...decorators.map((file) => `decorators/${file}`), ...NAMED_BY_GENERATED_CODE]) {
     project.createSourceFile(`/${path}`, readFileSync(path, "utf8"));

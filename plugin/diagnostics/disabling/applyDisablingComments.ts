@@ -4,7 +4,7 @@
  */
 import { catalog, isCode, type Code } from "../catalog.ts";
 import { createDiagnostic } from "../createDiagnostic.ts";
-import type { Diagnostic, Fix } from "../diagnostic.ts";
+import { type Diagnostic, type Fix, isError } from "../diagnostic.ts";
 import { nearestName } from "../nearestName.ts";
 import type { DisablingComment, Word } from "./disablingComment.ts";
 
@@ -27,7 +27,7 @@ export function applyDisablingComments(
       ...words.flatMap((word) => {
         const code = word.text;
         if (!isCode(code)) return [unknownCode(comment, word)];
-        if (isError(code)) return [errorDisabled(comment, word, code)];
+        if (isError(catalog[code])) return [errorDisabled(comment, word, code)];
         const hidden = diagnostics.filter((diagnostic) => diagnostic.code === code && isInScope(diagnostic));
         for (const diagnostic of hidden) disabled.add(diagnostic);
         return hidden.length === 0 && comment.own ? [unusedCode(comment, word, code)] : [];
@@ -59,10 +59,6 @@ function codesIn({ words, reason }: DisablingComment): readonly Word[] {
   return reason !== "" || end <= 0 ? words : words.slice(0, end);
 }
 
-function isError(code: Code): boolean {
-  return catalog[code].severity === "error";
-}
-
 function unknownComment({ name, removal }: DisablingComment): Diagnostic {
   const names = [NEXT_LINE, SAME_LINE, WHOLE_FILE];
   const suggestion = nearestName(name.text, names);
@@ -85,7 +81,7 @@ function withoutCodes({ span, removal }: DisablingComment): Diagnostic {
 function unknownCode(comment: DisablingComment, word: Word): Diagnostic {
   const codes = Object.keys(catalog)
     .filter(isCode)
-    .filter((code) => !isError(code));
+    .filter((code) => !isError(catalog[code]));
   const suggestion =
     codes.find((code) => code === word.text.toUpperCase() || catalog[code].name === word.text) ??
     nearestName(word.text, codes);

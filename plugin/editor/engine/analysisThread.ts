@@ -4,8 +4,8 @@
  */
 import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
+import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import type { Assistant } from "./assistant.ts";
-import type { DiskChange } from "./engine.ts";
 
 type Method = {
   [K in keyof Assistant]: Assistant[K] extends (...args: never) => unknown ? K : never;

@@ -4,6 +4,7 @@
  */
 import { basename, join } from "node:path";
 import { ts } from "ts-morph";
+import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import {
   compileProject,
   emptyResult,
@@ -16,11 +17,6 @@ import type { OpenProject } from "../../frontend/project/project.ts";
 import { findProtocol } from "./findProtocol.ts";
 import { filesReached } from "./filesReached.ts";
 import { SharedPrograms } from "./sharedPrograms.ts";
-
-export interface DiskChange {
-  readonly file: string;
-  readonly kind: "written" | "created" | "deleted";
-}
 
 interface Analysed {
   readonly result: CompileResult;

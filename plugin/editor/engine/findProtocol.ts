@@ -1,6 +1,7 @@
 /** Maps a file to the protocol folder that one would pass to `riven check`. */
-import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { basename, dirname, join, relative, sep } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { readText } from "../../diagnostics/sourceFiles.ts";
 import {
   findModule,
   isNamed,
@@ -8,6 +9,7 @@ import {
   isProtocolFolder,
   PLAN_FILE,
 } from "../../frontend/config/protocolFolder.ts";
+import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
 
 /** The editor's unsaved texts, by absolute path. */
 export type UnsavedTexts = ReadonlyMap<string, string>;
@@ -22,7 +24,7 @@ export function findProtocol(file: string, unsaved: UnsavedTexts): string | unde
   const isPlan = isNamed(basename(file), PLAN_FILE);
   let topmost: string | undefined;
   for (let folder = dirname(file); ; folder = dirname(folder)) {
-    const path = relative(folder, file).split(sep).join("/");
+    const path = relativePath(folder, file);
     if (!(isPlan ? isProtocolFolder(path.split("/").slice(0, -1)) : isProtocolFile(path))) return topmost;
     if (findModule(folder, PLAN_FILE, (plan) => unsaved.has(plan) || existsSync(plan)) !== undefined) return folder;
     if (hasRole(folder, unsaved) || (topmost !== undefined && hasSystem(folder))) topmost = folder;
@@ -38,12 +40,12 @@ function hasRole(folder: string, unsaved: UnsavedTexts): boolean {
   const onDisk = readdirSyncOrNone(folder).map((name) => join(folder, name));
   const open = [...unsaved.keys()].filter((file) => dirname(file) === folder);
   return [...new Set([...open, ...onDisk])].some(
-    (file) => isProtocolFile(basename(file)) && seemsToDeclareRole(unsaved.get(file) ?? textOrNone(file)),
+    (file) => isProtocolFile(basename(file)) && seemsToDeclareRole(unsaved.get(file) ?? readText(file) ?? ""),
   );
 }
 
 function hasSystem(folder: string): boolean {
-  return /["']riven\/runtime["']/.test(textOrNone(findModule(folder, "run.ts") ?? ""));
+  return /["']riven\/runtime["']/.test(readText(findModule(folder, "run.ts") ?? "") ?? "");
 }
 
 function seemsToDeclareRole(text: string): boolean {
@@ -55,13 +57,5 @@ function readdirSyncOrNone(folder: string): readonly string[] {
     return readdirSync(folder);
   } catch {
     return [];
-  }
-}
-
-function textOrNone(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
   }
 }

@@ -1,10 +1,20 @@
 /** Selects and names the steps that an editor offers for a role's plan. */
 import { freshName } from "../../analysis/slicing/freshNames.ts";
+import { isError } from "../../diagnostics/diagnostic.ts";
 import type { Component } from "../../model/component.ts";
 import type { Protocol, Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
-import { aheadSteps, handlerSets, moveOf, movesIn, sendsOf, StepTrials } from "../../planner/steps.ts";
-import type { Move, Step, TriedStep } from "../../planner/steps.ts";
+import {
+  aheadSteps,
+  handlerSets,
+  moveOf,
+  movesIn,
+  sendsOf,
+  StepTrials,
+  type Move,
+  type Step,
+  type TriedStep,
+} from "../../planner/steps.ts";
 import { decidePlan, divisionOf, toRequestedPlan } from "../../planner/trial.ts";
 
 /**
@@ -19,7 +29,7 @@ export function* tryNextSteps(
 ): Generator<TriedStep> {
   const plan = given ?? toRequestedPlan(role, []);
   const before = decidePlan(protocol, plan);
-  if (before.refusals.some(({ severity }) => severity === "error")) return;
+  if (before.refusals.some(isError)) return;
   const divisions = new Set([divisionOf(before)]);
   const trials = new StepTrials(protocol, role, { plan, isWanted, allowsWarnings: true, repairs: true });
   for (const step of stepsOf(role, plan, before.components)) {

@@ -1,16 +1,15 @@
 /** Refactorings that add a step to the plan for the role or handler under the cursor. Only safe steps are offered. */
 import { Node, type SourceFile } from "ts-morph";
-import { withLineEndings } from "../../diagnostics/applyEdits.ts";
-import { catalog } from "../../diagnostics/catalog.ts";
-import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
+import { withLineEndings, applyEdits } from "../../diagnostics/applyEdits.ts";
+import { type Edit, type Fix, isError } from "../../diagnostics/diagnostic.ts";
+import { indented } from "../../diagnostics/renderText.ts";
 import { defaultEnding, specifierOf } from "../../emit/text/specifiers.ts";
-import { addsNoError } from "../../fixes/checkFix.ts";
+import { addsNoError, isOfLanguage } from "../../fixes/checkFix.ts";
 import { PLAN_FILE } from "../../frontend/config/protocolFolder.ts";
 import type { OpenProject } from "../../frontend/project/project.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
-import { spanOf } from "../../frontend/syntax/source/spanOf.ts";
+import { spanOf, startOfFile, spanAfter, spanBetween } from "../../frontend/syntax/source/spanOf.ts";
 import { textsOf, withEdits } from "../../frontend/project/withEdits.ts";
-import { withTexts } from "../../frontend/project/withTexts.ts";
 import { printImportOf, type Role } from "../../model/protocol.ts";
 import type { RequestedPlan } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
@@ -55,18 +54,16 @@ export function proveStep(
   options: CompileOptions,
 ): Fix | undefined {
   // A language error invalidates the analysis of every role, and therefore every proof.
-  if (result.diagnostics.some((diagnostic) => isError(diagnostic) && catalog[diagnostic.code].group === "language"))
-    return undefined;
+  if (result.diagnostics.some((diagnostic) => isError(diagnostic) && isOfLanguage(diagnostic))) return undefined;
   const plan = result.plans.find((one) => one.role === role.name);
   const edits = isOpen(step, plan) ? editsFor(open, role, plan, step) : [];
   const fix = withLineEndings({ title: `Plan: ${describeStep(role, step)}`, edits }, textsOf(open));
-  const isProven = (edited: OpenProject): boolean => {
-    const after = compileProject(edited, { ...options, emit: false });
-    if (!isApplied(after, role, step) || !addsNoError(result.diagnostics, after.diagnostics, fix.edits)) return false;
-    // Clear the errors of other plans, which would otherwise skip the check of this step's output.
-    return !withOutput(edited, { ...after, diagnostics: [] }, options).diagnostics.some(isError);
-  };
-  return fix.edits.length > 0 && compiledWith(open, fix.edits, isProven) ? fix : undefined;
+  if (edits.length === 0) return undefined;
+  const edited = withStep(open, fix.edits);
+  const after = compileProject(edited, { ...options, emit: false });
+  if (!isApplied(after, role, step) || !addsNoError(result.diagnostics, after.diagnostics, fix.edits)) return undefined;
+  // Clear the errors of other plans, which would otherwise skip the check of this step's output.
+  return withOutput(edited, { ...after, diagnostics: [] }, options).diagnostics.some(isError) ? undefined : fix;
 }
 
 /** Returns a phrase in the imperative, such as `split collector into 3 partitions`. */
@@ -93,15 +90,10 @@ function isApplied({ rewrite }: CompileResult, role: Role, step: Step): boolean 
   );
 }
 
-function isError({ severity }: Diagnostic): boolean {
-  return severity === "error";
-}
-
-/** Compiles the project with the edits applied, creating the plan file in memory if it does not exist. */
-function compiledWith<T>(open: OpenProject, edits: readonly Edit[], compile: (open: OpenProject) => T): T {
-  if (open.plan !== undefined) return withEdits(open, edits, compile);
-  const text = edits.map(({ newText }) => newText).join("");
-  return withTexts(open, new Map([[`${open.folder}/${PLAN_FILE}`, text]]), compile);
+/** Applies the edits of a step, which may create the plan file. */
+function withStep(open: OpenProject, edits: readonly Edit[]): OpenProject {
+  if (open.plan !== undefined) return withEdits(open, edits);
+  return open.withTexts(new Map([[`${open.folder}/${PLAN_FILE}`, applyEdits("", edits)]]));
 }
 
 function editsFor(open: OpenProject, role: Role, plan: RequestedPlan | undefined, step: Step): readonly Edit[] {
@@ -112,36 +104,26 @@ function editsFor(open: OpenProject, role: Role, plan: RequestedPlan | undefined
   if (own?.span !== undefined && open.plan !== undefined) {
     const last = step.kind === "add" ? own.moves?.at(-1)?.span : undefined;
     if (last !== undefined) return [{ span: endOfSpan(last), newText: `, ${moves}` }];
-    return addProperty(open, nodeAt(open, open.plan, own.span, Node.isObjectLiteralExpression), `${options},`);
+    return addProperty(
+      open,
+      open.plan.getDescendantAtStartWithWidth(own.span.start, own.span.end - own.span.start),
+      `${options},`,
+    );
   }
   if (open.plan === undefined) {
-    const start = { file: relativePath(open.root, `${open.folder}/${PLAN_FILE}`), ...BEGINNING };
+    const start = startOfFile(relativePath(open.root, `${open.folder}/${PLAN_FILE}`));
     const from = `import { ${printImportOf(role)} } from ${JSON.stringify(specifierOfRole(open, role))};`;
     return [
       { span: start, newText: `import { plan } from "riven";\n${from}\n\nexport default ${planCall(role, entry)};\n` },
     ];
   }
-  return plan === undefined ? addPlan(open, open.plan, role, entry) : addComponent(open, open.plan, plan, entry);
+  if (plan === undefined) return addPlan(open, open.plan, role, entry);
+  const call = open.plan.getDescendantAtStartWithWidth(plan.span.start, plan.span.end - plan.span.start);
+  return Node.isCallExpression(call) ? addProperty(open, call.getArguments()[1], entry) : [];
 }
-
-const BEGINNING = { start: 0, end: 0, line: 1, column: 1, endLine: 1, endColumn: 1 };
 
 function planCall({ name }: Role, entry: string): string {
   return `plan(${name}, {\n  ${entry}\n})`;
-}
-
-/** Appends a component to a role's existing plan. */
-function addComponent(open: OpenProject, file: SourceFile, plan: RequestedPlan, entry: string): readonly Edit[] {
-  return addProperty(open, nodeAt(open, file, plan.span, Node.isCallExpression)?.getArguments()[1], entry);
-}
-
-function nodeAt<T extends Node>(
-  { root }: OpenProject,
-  file: SourceFile,
-  { start }: Span,
-  is: (node: Node) => node is T,
-): T | undefined {
-  return file.getDescendants().find((node): node is T => is(node) && spanOf(node, root).start === start);
 }
 
 /** @param entry The text of a property, with a trailing comma. */
@@ -151,7 +133,7 @@ function addProperty(open: OpenProject, object: Node | undefined, entry: string)
   if (last === undefined) return [{ span: spanOf(object, open.root), newText: `{ ${entry.slice(0, -1)} }` }];
   const indent = " ".repeat(last.getStart() - last.getStartLinePos());
   const separator = last.getStartLineNumber() === object.getStartLineNumber() ? " " : `\n${indent}`;
-  return [{ span: endOf(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
+  return [{ span: spanAfter(last, open.root), newText: `,${separator}${entry.slice(0, -1)}` }];
 }
 
 /** Appends a plan for a role that has none. */
@@ -165,15 +147,11 @@ function addPlan(open: OpenProject, file: SourceFile, role: Role, entry: string)
 function placed(exported: Node, text: string, root: string): readonly Edit[] {
   if (!Node.isArrayLiteralExpression(exported)) {
     const span = spanOf(exported, root);
-    return [{ span, newText: `[\n${indented(exported.getText())},\n${indented(text)},\n]` }];
+    return [{ span, newText: `[\n${indented(exported.getText(), "  ")},\n${indented(text, "  ")},\n]` }];
   }
   const last = exported.getElements().at(-1);
-  if (last === undefined) return [{ span: spanOf(exported, root), newText: `[\n${indented(text)},\n]` }];
-  return [{ span: endOf(last, root), newText: `,\n${indented(text)}` }];
-}
-
-function indented(text: string): string {
-  return text.replace(/^(?=.)/gm, "  ");
+  if (last === undefined) return [{ span: spanOf(exported, root), newText: `[\n${indented(text, "  ")},\n]` }];
+  return [{ span: spanAfter(last, root), newText: `,\n${indented(text, "  ")}` }];
 }
 
 /** Imports the role's class into the plan file, unless it is already imported. */
@@ -187,21 +165,17 @@ function importRole(open: OpenProject, file: SourceFile, role: Role): readonly E
   if (locals.includes(role.name)) return [];
   const same = imports.find((one) => one.getModuleSpecifierValue() === specifier && !one.isTypeOnly());
   const last = same?.getNamedImports().at(-1);
-  if (last !== undefined) return [{ span: endOf(last, open.root), newText: `, ${printImportOf(role)}` }];
+  if (last !== undefined) return [{ span: spanAfter(last, open.root), newText: `, ${printImportOf(role)}` }];
   const line = `import { ${printImportOf(role)} } from ${JSON.stringify(specifier)};`;
   const before = imports.at(-1);
-  if (before === undefined) return [{ span: { ...spanOf(file, open.root), ...BEGINNING }, newText: `${line}\n` }];
-  return [{ span: endOf(before, open.root), newText: `\n${line}` }];
+  if (before === undefined) return [{ span: spanBetween(file, 0, 0, open.root), newText: `${line}\n` }];
+  return [{ span: spanAfter(before, open.root), newText: `\n${line}` }];
 }
 
 /** Returns the import specifier of a role's module, with an extension that the project's compiler accepts. */
 function specifierOfRole(open: OpenProject, role: Role): string {
-  const ending = defaultEnding(open.project.getProgram().compilerObject.getCompilerOptions(), open.plan);
+  const ending = defaultEnding(open.program.getCompilerOptions(), open.plan);
   return specifierOf(`${open.root}/${role.file}`, open.folder, ending);
-}
-
-function endOf(node: Node, root: string): Span {
-  return endOfSpan(spanOf(node, root));
 }
 
 function endOfSpan({ end, endLine, endColumn, ...rest }: Span): Span {

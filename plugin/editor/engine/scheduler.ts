@@ -3,9 +3,9 @@
  * and once typing pauses it runs the slower work. The next change ends whatever remains.
  */
 import { setTimeout } from "node:timers/promises";
+import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import type { AnalysisThread } from "./analysisThread.ts";
 import type { Checked } from "./assistant.ts";
-import type { DiskChange } from "./engine.ts";
 
 /** A gap of this length between edits counts as a pause in typing. */
 const PAUSE_MILLISECONDS = 400;

@@ -20,8 +20,8 @@ import {
   type InitializeResult,
 } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
+import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import { AnalysisThread } from "../engine/analysisThread.ts";
-import type { DiskChange } from "../engine/engine.ts";
 import type { Note } from "../engine/notes.ts";
 import { quickFixOf, rangeOf, uriOf, workspaceEditOf, type EditTarget } from "./convert.ts";
 import { Publisher } from "./publisher.ts";

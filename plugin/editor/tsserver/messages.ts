@@ -1,7 +1,7 @@
 /** The messages between the plugin and its analysis process. Files are absolute paths in the platform's notation. */
 import type { Edit } from "../../diagnostics/diagnostic.ts";
+import type { DiskChange } from "../../frontend/project/diskChanges.ts";
 import type { Checked } from "../engine/assistant.ts";
-import type { DiskChange } from "../engine/engine.ts";
 
 export type ToProcess =
   | { readonly kind: "text"; readonly file: string; readonly text: string | undefined }

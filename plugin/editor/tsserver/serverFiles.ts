@@ -3,7 +3,7 @@
  */
 import { normalize } from "node:path";
 import type { ts } from "ts-morph";
-import type { DiskChange } from "../engine/engine.ts";
+import { type DiskChange, changesBetween } from "../../frontend/project/diskChanges.ts";
 import type { ToProcess } from "./messages.ts";
 
 type Texts = ReadonlyMap<string, string>;
@@ -92,10 +92,4 @@ export class ServerFiles {
     this.#texts.set(snapshot, text);
     return text;
   }
-}
-
-function changesBetween(before: Texts, now: Texts): readonly DiskChange[] {
-  return [...new Set([...before.keys(), ...now.keys()])]
-    .filter((file) => before.get(file) !== now.get(file))
-    .map((file) => ({ file, kind: !now.has(file) ? "deleted" : before.has(file) ? "written" : "created" }));
 }

@@ -1,7 +1,7 @@
 /** Conservative tests of what evaluating a piece of code can do to the objects that it names. */
 import { ts } from "ts-morph";
-import { isScalar } from "../../frontend/regions/types.ts";
 import { isAssigned, isWrapper, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
+import { isScalar } from "../../frontend/types/typeKinds.ts";
 import type { Sources } from "./sources.ts";
 
 /**

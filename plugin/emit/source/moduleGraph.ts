@@ -5,8 +5,8 @@
 import { ts } from "ts-morph";
 import type { Loading } from "../../core/declarations.ts";
 import { lineage } from "../../frontend/regions/helpers.ts";
-import { isScalar } from "../../frontend/regions/types.ts";
 import { isReference, referencedSymbol } from "../../frontend/syntax/references.ts";
+import { isScalar } from "../../frontend/types/typeKinds.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { findNodes, rangeOf, type Range } from "../text/ranges.ts";

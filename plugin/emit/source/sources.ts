@@ -19,7 +19,7 @@ export class Sources {
 
   /** @param follows Decides whether an import leads to one of the {@link modules}. */
   constructor(open: OpenProject, follows = isProjectImport) {
-    this.program = open.project.getProgram().compilerObject;
+    this.program = open.program;
     this.checker = this.program.getTypeChecker();
     this.root = open.root;
     const reached = [...modulesReached(open, follows).keys()];

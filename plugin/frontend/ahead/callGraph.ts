@@ -4,8 +4,10 @@
  */
 import { ts } from "ts-morph";
 import { MUTATORS } from "../../../decorators/constants.ts";
+import { cached } from "../../model/lookUp.ts";
 import { memoise } from "../../model/term.ts";
 import { isAccess } from "../desugar/nodes.ts";
+import { resolveAlias } from "../syntax/declarationOf.ts";
 import { callOf, isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
 
@@ -33,18 +35,18 @@ export class CallGraph {
 
   #index(node: ts.Node): void {
     if (isCallee(node)) {
-      append(this.#named, nameOf(node), node);
+      cached(this.#named, nameOf(node), () => []).push(node);
       if (ts.isExpression(node)) this.#callbacks.push(node);
     } else if (ts.isIdentifier(node) || ts.isPropertyAccessExpression(node)) {
       if (isAssigned(node) || isMutated(node))
-        append(this.#writes, (ts.isIdentifier(node) ? node : node.name).text, node);
+        cached(this.#writes, (ts.isIdentifier(node) ? node : node.name).text, () => []).push(node);
     }
   }
 
   /** Resolves a name or a property, following imports. */
   declarationOf(node: ts.Node): ts.Declaration | undefined {
     const found = ts.isIdentifier(node) ? referencedSymbol(node, this.checker) : this.checker.getSymbolAtLocation(node);
-    const symbol = found && (found.flags & ts.SymbolFlags.Alias) !== 0 ? this.checker.getAliasedSymbol(found) : found;
+    const symbol = resolveAlias(found, this.checker);
     const declaration = symbol?.declarations?.find(isCallee) ?? symbol?.valueDeclaration;
     // The method of a reference sends a message, although its mapped type leads to the handler.
     const isMapped =
@@ -110,7 +112,7 @@ export class CallGraph {
   readonly #successors = memoise((code: ts.Node): readonly ts.Node[] => {
     const found: ts.Node[] = [];
     visitTree(code, (node) => {
-      if (!isInvocation(node)) return;
+      if (!ts.isCallOrNewExpression(node)) return;
       const named = [node.expression, ...(node.arguments ?? []).filter(ts.isIdentifier)];
       for (const one of named.flatMap((name) => this.declarationOf(name) ?? []))
         found.push(...(this.pure.has(one) ? [one] : [functionOf(one) ?? []].flat().filter((own) => this.isOwn(own))));
@@ -122,10 +124,6 @@ export class CallGraph {
 
 export function isCallee<T extends ts.Node>(node: T): node is T & Callee {
   return ts.isFunctionLike(node) && "body" in node && node.body !== undefined;
-}
-
-export function isInvocation(node: ts.Node): node is Invocation {
-  return ts.isCallExpression(node) || ts.isNewExpression(node);
 }
 
 /** Returns the function that a declaration is, or is initialised with. */
@@ -152,8 +150,4 @@ export function isMutated(node: ts.Node): boolean {
   if (!isAccess(parent) || parent.expression !== node) return false;
   if (ts.isPropertyAccessExpression(parent) && callOf(parent)) return CHANGING.has(parent.name.text);
   return isAssigned(parent) || ts.isDeleteExpression(parent.parent) || isMutated(parent);
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  if (lists.get(key)?.push(item) === undefined) lists.set(key, [item]);
 }

@@ -3,7 +3,7 @@ import { ts } from "ts-morph";
 import { HIDDEN } from "../../../decorators/ambient.ts";
 import { isAccess, isUpdate, literalKey } from "../desugar/nodes.ts";
 import { isAssignmentOperator, isWrapper, unwrapped } from "../syntax/references.ts";
-import { CHANGING, functionOf, isCallee, isInvocation, isTopLevel, nameOf, type Invocation } from "./callGraph.ts";
+import { CHANGING, functionOf, isCallee, isTopLevel, nameOf, type Invocation } from "./callGraph.ts";
 import { isCallable, isHarmlessCall, isHarmlessLibrary } from "./harmless.ts";
 import { join, parenthesized, path, propertyOf, separated, type PartialRun, type Value } from "./partialRun.ts";
 import { topLevelName } from "./topLevelNames.ts";
@@ -37,7 +37,7 @@ function evaluateAnew(run: PartialRun, node: ts.Node): Value {
   if (ts.isPropertyAccessExpression(node)) return evaluateProperty(run, node);
   if (ts.isObjectLiteralExpression(node)) return evaluateRecord(run, node);
   if (ts.isBinaryExpression(node)) return evaluateBinary(run, node);
-  if (isInvocation(node)) return evaluateCall(run, node);
+  if (ts.isCallOrNewExpression(node)) return evaluateCall(run, node);
   if (isUpdate(node)) return assign(run, node.operand, undefined);
   if (ts.isConditionalExpression(node)) {
     const { condition, whenTrue, whenFalse } = node;

@@ -5,15 +5,7 @@
 import { ts } from "ts-morph";
 import { contains, hasModifier, isAccess } from "../desugar/nodes.ts";
 import { callOf, isAssigned, isReference, unwrapped } from "../syntax/references.ts";
-import {
-  functionOf,
-  isInvocation,
-  isTopLevel,
-  nameOf,
-  type Callee,
-  type CallGraph,
-  type Invocation,
-} from "./callGraph.ts";
+import { functionOf, isTopLevel, nameOf, type Callee, type CallGraph, type Invocation } from "./callGraph.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -117,7 +109,7 @@ export function isHarmlessCall(
   }
 
   function allowsItself(node: ts.Node): boolean {
-    if (isInvocation(node)) return allowsCall(node);
+    if (ts.isCallOrNewExpression(node)) return allowsCall(node);
     if (isAccess(node)) return allowsAccess(node);
     if (ts.isIdentifier(node)) return !isReference(node) || allowsName(node);
     if (ts.isForOfStatement(node)) return !contains(node.expression, mayGrow);

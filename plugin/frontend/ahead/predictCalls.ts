@@ -18,12 +18,12 @@ const MAX_HELPER_DEPTH = 3;
 export function readCallGraph(open: OpenProject): CallGraph | undefined {
   const files = [...modulesReached(open, isProjectImport).keys()];
   const pure = files
-    .flatMap(({ fileName }) => open.project.getSourceFile(fileName)?.getVariableDeclarations() ?? [])
+    .flatMap(({ fileName }) => open.fileAt(fileName)?.getVariableDeclarations() ?? [])
     .filter((declaration) => ["pure", "injective"].includes(rivenCall(declaration.getInitializer()) ?? ""))
     .map(({ compilerNode }) => compilerNode)
     .filter(({ parent }) => (parent.flags & ts.NodeFlags.Const) !== 0);
   if (pure.length === 0) return undefined;
-  return new CallGraph(open.project.getProgram().compilerObject.getTypeChecker(), new Set(files), new Set(pure));
+  return new CallGraph(open.checker, new Set(files), new Set(pure));
 }
 
 /** @param methods The message handlers. The result is undefined if none of them reaches a pure function. */

@@ -2,32 +2,21 @@
 import { ts } from "ts-morph";
 import type { PureDeclaration, TopLevelName } from "../../model/predictor.ts";
 import { contains } from "../desugar/nodes.ts";
+import { valueExports } from "../syntax/declarationOf.ts";
 import { isReference } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { placeIn } from "../syntax/source/spanOf.ts";
-import { visitTree } from "../syntax/walk.ts";
-import {
-  functionOf,
-  isCallee,
-  isInvocation,
-  isTopLevel,
-  nameOf,
-  type CallGraph,
-  type Invocation,
-} from "./callGraph.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
+import { visitTree, nodesIn } from "../syntax/walk.ts";
+import { functionOf, isCallee, isTopLevel, nameOf, type CallGraph } from "./callGraph.ts";
 import { isCallable, isHarmlessLibrary } from "./harmless.ts";
 
 /** Returns undefined if the module neither exports the declaration, nor anything by which the loader could find it. */
 export function topLevelName(graph: CallGraph, declaration: ts.Node, root: string): TopLevelName | undefined {
   const { checker, pure } = graph;
   const source = declaration.getSourceFile();
-  const module = checker.getSymbolAtLocation(source);
-  const exported = (module === undefined ? [] : checker.getExportsOfModule(module)).flatMap((symbol) => {
-    if (symbol.declarations?.some(ts.isTypeOnlyExportDeclaration) === true) return [];
-    const { declarations = [] } =
-      (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
-    return declarations.filter((node) => node.getSourceFile() === source).map((node) => ({ node, name: symbol.name }));
-  });
+  const exported = [...valueExports(source, checker)].flatMap(([{ declarations = [] }, name]) =>
+    declarations.filter((node) => node.getSourceFile() === source).map((node) => ({ node, name })),
+  );
   const own = exported.find(({ node }) => node === declaration);
   // The loader skips a module that declares only functions and literals.
   const variables = source.statements.filter(ts.isVariableStatement).flatMap((one) => one.declarationList.declarations);
@@ -59,7 +48,6 @@ export function describePure(graph: CallGraph, declaration: ts.Node, root: strin
   const closures = reached.filter((one) => ts.isVariableDeclaration(one) && isCallable(graph, one));
   const isHidden = (one: ts.Node): boolean => topLevelName(graph, one, root) === undefined;
   const unstable = foreignWrite ?? findInput(graph, reached) ?? constants.find(isHidden) ?? findDraw(graph, closures);
-  const file = unstable?.getSourceFile();
   const name = topLevelName(graph, declaration, root);
   return (
     name && {
@@ -67,8 +55,7 @@ export function describePure(graph: CallGraph, declaration: ts.Node, root: strin
       captures: [...constants, ...reached.filter(ts.isClassDeclaration)].flatMap(
         (one) => topLevelName(graph, one, root) ?? [],
       ),
-      ...(unstable &&
-        file && { unstableAt: placeIn(file, unstable.getStart(), unstable.end, relativePath(root, file.fileName)) }),
+      ...(unstable && { unstableAt: spanOf(unstable, root) }),
     }
   );
 }
@@ -83,11 +70,15 @@ function findDraw(graph: CallGraph, closures: readonly ts.Node[]): ts.Node | und
     if (isCallee(node) || ts.isTypeNode(node)) return undefined;
     // The argument of `pure` may name a function of a package, for which the author has thereby vouched.
     if (ts.isCallExpression(node) && graph.pure.has(node.parent))
-      return node.arguments.filter((one) => contains(one, isInvocation)).map(find)[0];
-    const used = isInvocation(node) ? node.expression : ts.isIdentifier(node) && isReference(node) ? node : undefined;
+      return node.arguments.filter((one) => contains(one, ts.isCallOrNewExpression)).map(find)[0];
+    const used = ts.isCallOrNewExpression(node)
+      ? node.expression
+      : ts.isIdentifier(node) && isReference(node)
+        ? node
+        : undefined;
     const declaration = used && graph.declarationOf(used);
     if (declaration && !graph.isOwn(declaration) && !isHarmlessLibrary(declaration)) return node;
-    if (isInvocation(node) && !isHarmlessLibrary(declaration)) {
+    if (ts.isCallOrNewExpression(node) && !isHarmlessLibrary(declaration)) {
       const factory = declaration && functionOf(declaration);
       if (factory === undefined) return node;
       for (const code of [...factory.parameters, factory.body]) loading.add(code);
@@ -105,11 +96,7 @@ const INPUTS = ["now", "random", "randomUUID", "randomBytes", "randomInt", "getR
 
 /** Finds a call that contradicts `pure`, such as the reading of the clock in the test of a token's expiry. */
 function findInput(graph: CallGraph, code: readonly ts.Node[]): ts.Node | undefined {
-  const calls: Invocation[] = [];
-  for (const one of code)
-    visitTree(one, (node) => {
-      if (isInvocation(node)) calls.push(node);
-    });
+  const calls = code.flatMap((one) => nodesIn(one)).filter(ts.isCallOrNewExpression);
   return calls.find((call) => {
     const callee = ts.findAncestor(call, isCallee) && graph.declarationOf(call.expression);
     if (callee === undefined || graph.isOwn(callee)) return false;

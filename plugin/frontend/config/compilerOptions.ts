@@ -1,6 +1,7 @@
 /** The compiler options with which Riven reads a project, given those that the project declares. */
 import { join } from "node:path";
 import { ts, type CompilerOptions } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
 import { folderWith } from "./nearestConfig.ts";
 import { programLike } from "./programLike.ts";
 
@@ -103,11 +104,8 @@ export function asDeclared(program: ts.Program): ts.Program {
   const options = program.getCompilerOptions();
   const off = options[DECLARED];
   if (!Array.isArray(off)) return program;
-  const known = lenientPrograms.get(program);
-  if (known !== undefined) return known;
-  const lenient = programLike(program, program.getRootFileNames(), { ...options, ...setAll(off.map(String), false) });
-  lenientPrograms.set(program, lenient);
-  return lenient;
+  const lenient = { ...options, ...setAll(off.map(String), false) };
+  return cached(lenientPrograms, program, () => programLike(program, program.getRootFileNames(), lenient));
 }
 
 function setAll(names: readonly string[], value: boolean): CompilerOptions {

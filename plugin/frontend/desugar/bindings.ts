@@ -1,13 +1,15 @@
 /** Resolves names to slots and to library values, by symbol. */
 import { ts } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
+import { resolveAlias } from "../syntax/declarationOf.ts";
 import { isScalar } from "../types/typeKinds.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import { moduleName } from "../../model/pureForm.ts";
 import { memoise } from "../../model/term.ts";
-import { isAssigned, referencedSymbol } from "../syntax/references.ts";
+import { isAssigned, referencedSymbol, unwrapped } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
 import { projectFile, variableSymbol } from "./modules.ts";
-import { hasModifier, isErased, isStatic, isVar, isVarScope, literalKey, thisContainer, unwrap } from "./nodes.ts";
+import { hasModifier, isErased, isStatic, isVar, isVarScope, literalKey, thisContainer } from "./nodes.ts";
 
 const assignedNames = memoise((file: ts.SourceFile): readonly ts.Identifier[] => {
   const found: ts.Identifier[] = [];
@@ -60,14 +62,12 @@ export class Bindings {
   }
 
   ofName(name: ts.Identifier): Binding {
-    let binding = this.names.get(name);
-    if (binding === undefined) this.names.set(name, (binding = this.lookUp(name)));
-    return binding;
+    return cached(this.names, name, () => this.lookUp(name));
   }
 
   /** Resolves a name, or a member of a namespace or package. Returns undefined for any other expression. */
   ofPath(expression: ts.Expression): Binding | undefined {
-    const node = unwrap(expression);
+    const node = unwrapped(expression);
     if (ts.isIdentifier(node)) return this.ofName(node);
     if (!ts.isPropertyAccessExpression(node)) return undefined;
     const owner = this.ofPath(node.expression);
@@ -86,8 +86,7 @@ export class Bindings {
     const root = ts.isPropertyAccessExpression(node.expression) ? node.expression.expression : node.expression;
     if (!ts.isIdentifier(root)) return undefined;
     // A variable can have the type of an enumeration and still hold another object.
-    const symbol = this.checker.getSymbolAtLocation(node.expression);
-    const target = symbol && symbol.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(symbol) : symbol;
+    const target = resolveAlias(this.checker.getSymbolAtLocation(node.expression), this.checker);
     if (target === undefined || !(target.flags & ts.SymbolFlags.Enum)) return undefined;
     const member = this.checker.getSymbolAtLocation(node.name)?.valueDeclaration;
     return member !== undefined && ts.isEnumMember(member) ? this.checker.getConstantValue(member) : undefined;
@@ -96,7 +95,7 @@ export class Bindings {
   /** Returns the name in `globalThis["name"]`. It is not translated, but a loader binds it like `globalThis.name`. */
   quotedGlobal(node: ts.Node): string | undefined {
     if (!ts.isElementAccessExpression(node)) return undefined;
-    const [owner, key] = [this.ofPath(node.expression), unwrap(node.argumentExpression)];
+    const [owner, key] = [this.ofPath(node.expression), unwrapped(node.argumentExpression)];
     return owner?.kind === "library" && owner.name === "globalThis" && ts.isStringLiteralLike(key)
       ? key.text
       : undefined;
@@ -138,14 +137,12 @@ export class Bindings {
   }
 
   hidden(owner: ts.Node, name: Hidden, scope = owner): Slot {
-    const slots = this.hiddenSlots.get(owner) ?? new Map<Hidden, Slot>();
-    let slot = slots.get(name);
-    if (slot === undefined) {
-      slot = { name, mutable: false };
-      this.hiddenSlots.set(owner, slots.set(name, slot));
+    const slots = cached(this.hiddenSlots, owner, () => new Map<Hidden, Slot>());
+    return cached(slots, name, () => {
+      const slot = { name, mutable: false };
       this.scopes.set(slot, scope);
-    }
-    return slot;
+      return slot;
+    });
   }
 
   /** Returns the slot of `this` at a node, or undefined at the top of a module. Fields share the constructor's. */
@@ -266,8 +263,7 @@ export class Bindings {
     }
     const file = declaration.getSourceFile();
     const outside = this.checker.getSymbolAtLocation(file)?.exports?.get(ts.escapeLeadingUnderscores(name));
-    const isAlias = outside !== undefined && (outside.flags & ts.SymbolFlags.Alias) !== 0;
-    const meant = isAlias ? this.checker.getAliasedSymbol(outside) : outside;
+    const meant = resolveAlias(outside, this.checker);
     const isValue = meant !== undefined && outside?.declarations?.some(ts.isTypeOnlyExportDeclaration) !== true;
     const isExported = name === "default" || (isValue && (meant === symbol || outside === symbol));
     // Two blocks of one namespace may each have a local variable of the same name.

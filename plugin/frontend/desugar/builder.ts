@@ -13,9 +13,9 @@ import type {
 } from "../../core/ir/ir.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { Span } from "../../model/span.ts";
+import { unwrapped } from "../syntax/references.ts";
 import type { Bindings } from "./bindings.ts";
 import type { Mentions } from "./mentions.ts";
-import { unwrap } from "./nodes.ts";
 
 /** What the functions of one program share. The translations recurse into each other through it. */
 export interface Unit {
@@ -101,7 +101,7 @@ export class Builder {
   }
 
   value(node: ts.Expression): Temp {
-    const nodes = [node, unwrap(node)];
+    const nodes = [node, unwrapped(node)];
     // The code of a `finally` block is translated more than once.
     for (const one of nodes) this.evaluated.delete(one);
     const value = this.unit.expression(this, node);
@@ -158,10 +158,7 @@ export class Builder {
 
   opaque(node: ts.Node, why: Reason, values: readonly Temp[] = [], mentions = this.unit.mentions.free(node)): Temp {
     const libraries = this.unit.mentions.libraries(node);
-    const details = {
-      ...(libraries.length > 0 && { libraries }),
-    };
-    return this.compute(node, { op: "opaque", why, values, mentions, ...details });
+    return this.compute(node, { op: "opaque", why, values, mentions, ...(libraries.length > 0 && { libraries }) });
   }
 
   branch(node: ts.Node, test: Temp, then: () => Built, otherwise: () => Built = () => undefined): Temp {

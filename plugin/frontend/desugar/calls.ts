@@ -4,9 +4,9 @@ import { ENVIRONMENT, type Arguments, type Label, type Temp } from "../../core/i
 import { returnsCode } from "../types/typeKinds.ts";
 import type { Builder } from "./builder.ts";
 import { arrayOf } from "./literals.ts";
-import { contains, isAccess, thisContainer, unwrap, type Access } from "./nodes.ts";
+import { contains, isAccess, thisContainer, type Access } from "./nodes.ts";
 import { accessKey, isSuper, loadProperty, loadSuper, readBinding } from "./places.ts";
-import { callOf } from "../syntax/references.ts";
+import { callOf, unwrapped } from "../syntax/references.ts";
 
 type Link = Access | ts.CallExpression;
 
@@ -28,7 +28,7 @@ export function accessOrCall(b: Builder, node: Link): Temp {
 }
 
 export function deletion(b: Builder, node: ts.DeleteExpression): Temp {
-  const target = unwrap(node.expression);
+  const target = unwrapped(node.expression);
   if (!isAccess(target) || isSuper(target.expression) || b.bindings.ofPath(target) !== undefined) {
     return b.opaque(node, "`delete` of something other than a property");
   }
@@ -51,7 +51,7 @@ function link(b: Builder, node: Link, exit: Exit | undefined): Reference {
   const declared = b.bindings.packageEnumValue(node);
   if (declared !== undefined) return { value: b.constant(node, declared) };
   if (b.bindings.quotedGlobal(node) !== undefined) return { value: b.opaque(node, "a quoted member of `globalThis`") };
-  if (isEnvironment(b, unwrap(node.expression)) && callOf(node) === undefined) {
+  if (isEnvironment(b, unwrapped(node.expression)) && callOf(node) === undefined) {
     b.unary(node, "string", accessKey(b, node));
     return { value: b.compute(node, { op: "library", name: ENVIRONMENT }) };
   }
@@ -68,7 +68,7 @@ function isEnvironment(b: Builder, node: ts.Expression): boolean {
 
 /** Evaluates what precedes the dot, bracket or parenthesis of a link, and leaves the chain if `?.` says so. */
 function operand(b: Builder, node: Link, exit: Exit | undefined): Reference {
-  const inner = unwrap(node.expression);
+  const inner = unwrapped(node.expression);
   const continues = ts.isOptionalChain(inner) ? ts.isOptionalChain(node.expression) : isAccess(inner);
   const isLink = isAccess(inner) || ts.isCallExpression(inner);
   const reference = isLink && continues ? link(b, inner, exit) : { value: b.value(inner) };
@@ -80,7 +80,7 @@ function operand(b: Builder, node: Link, exit: Exit | undefined): Reference {
 }
 
 function call(b: Builder, node: ts.CallExpression, exit: Exit | undefined): Temp {
-  const target = unwrap(node.expression);
+  const target = unwrapped(node.expression);
   if (isSuper(target)) return superCall(b, node);
   if (target.kind === ts.SyntaxKind.ImportKeyword) return b.opaque(node, "a dynamic import");
   if (isAccess(target) && ts.isOptionalChain(target) && !ts.isOptionalChain(node.expression)) {
@@ -116,7 +116,7 @@ function isProvided(name: string): boolean {
 function ignoresThis(b: Builder, declaration: ts.Node): boolean {
   let value: ts.Node | undefined = declaration;
   if (ts.isVariableDeclaration(declaration) && !b.bindings.variable(declaration.name as ts.Identifier).mutable) {
-    value = declaration.initializer && unwrap(declaration.initializer);
+    value = declaration.initializer && unwrapped(declaration.initializer);
   }
   if (value !== undefined && ts.isCallExpression(value)) {
     const wrapper = b.bindings.ofPath(value.expression);

@@ -2,9 +2,9 @@
 import { ts } from "ts-morph";
 import type { Slot, Temp } from "../../core/ir/ir.ts";
 import type { Builder } from "./builder.ts";
-import { isErased, isVar, isVarScope, literalKey, unwrap } from "./nodes.ts";
+import { isErased, isVar, isVarScope, literalKey } from "./nodes.ts";
 import { assign } from "./patterns.ts";
-import { boundNames } from "../syntax/references.ts";
+import { boundNames, unwrapped } from "../syntax/references.ts";
 
 /** Lists the block-scoped variables that a statement, or the head of a loop, declares. */
 export function lexicalSlots(b: Builder, node: ts.Node): readonly Slot[] {
@@ -67,7 +67,7 @@ export function defineEnum(b: Builder, node: ts.EnumDeclaration): void {
   let previous: Temp | undefined;
   let next: number | undefined = 0;
   for (const member of node.members) {
-    const source = member.initializer && unwrap(member.initializer);
+    const source = member.initializer && unwrapped(member.initializer);
     const number: number | undefined = source ? (ts.isNumericLiteral(source) ? Number(source.text) : undefined) : next;
     const key = b.constant(member.name, literalKey(member.name));
     let value: Temp;

@@ -1,8 +1,9 @@
 /** The decorators that are not Riven's. The analysis applies each by `$decorate`. */
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
+import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
-import { isAccess, isStatic, literalKey, unwrap } from "./nodes.ts";
+import { isAccess, isStatic, literalKey } from "./nodes.ts";
 
 export function hasLegacyDecorators(b: Builder): boolean {
   return b.bindings.program.getCompilerOptions().experimentalDecorators === true;
@@ -17,7 +18,7 @@ export function applyDecorators(b: Builder, node: ts.ClassLikeDeclaration, const
       b.opaque(option, "an option of a decorator that runs code");
     for (const decorator of decorators.filter((one) => !b.unit.mentions.isRivenDecorator(one)).reverse()) {
       const name = member?.name && textOf(member.name);
-      const hasReceiver = !isLegacy && isAccess(unwrap(decorator.expression));
+      const hasReceiver = !isLegacy && isAccess(unwrapped(decorator.expression));
       // Without its name, a method cannot be replaced.
       const kind = member?.name !== undefined && name === undefined ? "unnamed" : kindOf(part);
       const facts = [kind, name, member !== undefined && isStatic(member), isLegacy, hasReceiver].map((fact) =>
@@ -57,7 +58,7 @@ function computedOptions({ expression }: ts.Decorator): readonly ts.Node[] {
     if (ts.isPropertyAccessExpression(node)) return onlyNames(node.expression);
     return ts.isToken(node);
   };
-  const options = ts.isCallExpression(expression) ? expression.arguments.map(unwrap) : [];
+  const options = ts.isCallExpression(expression) ? expression.arguments.map(unwrapped) : [];
   return options.filter((one) => ts.isObjectLiteralExpression(one) && !onlyNames(one));
 }
 

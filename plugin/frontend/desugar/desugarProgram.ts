@@ -9,6 +9,7 @@ import { CONTINUATION_MODELS } from "../../core/library/continuationModels.ts";
 import { MODELS } from "../../core/library/models.ts";
 import { NODE_MODELS } from "../../core/library/nodeLibrary.ts";
 import type { Span } from "../../model/span.ts";
+import { memoise } from "../../model/term.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
 import { Bindings } from "./bindings.ts";
@@ -46,13 +47,13 @@ export function desugarProgram(
   root: string,
   roles: readonly ts.Node[] = [],
 ): Desugared {
-  const pathOf = memoize((file: ts.SourceFile) => relativePath(root, file.fileName));
+  const pathOf = memoise((file: ts.SourceFile) => relativePath(root, file.fileName));
   const bindings = new Bindings(program, pathOf, false);
   const nodes = new Map<Span, ts.Node>();
   const unit = createUnit(bindings, nodes, roles);
   const { files, cyclic } = evaluationOrder(program, entries);
   const linked = cyclic ? files : [];
-  const module = memoize((file: ts.SourceFile) =>
+  const module = memoise((file: ts.SourceFile) =>
     topLevel(unit, file, (b) => {
       if (!linked.includes(file)) hoist(b, file);
       for (const node of file.statements) statement(b, node);
@@ -62,12 +63,12 @@ export function desugarProgram(
     modules: [...linked.map((file) => topLevel(unit, file, (b) => hoist(b, file))), ...files.map(module)],
     model,
     module,
-    slotOf: memoize((symbol: ts.Symbol) => {
+    slotOf: memoise((symbol: ts.Symbol) => {
       const binding = bindings.ofSymbol(bindings.checker.getExportSymbolOfSymbol(symbol));
       return binding.kind === "slot" ? binding.slot : { name: symbol.name, mutable: false };
     }),
     classSlot: (node) => bindings.declaredBy(node),
-    expression: memoize((node: ts.Expression) => topLevel(unit, node, (b) => b.value(node))),
+    expression: memoise((node: ts.Expression) => topLevel(unit, node, (b) => b.value(node))),
     nodeOf: (span) => nodes.get(span),
   };
 }
@@ -99,11 +100,11 @@ function createUnit(bindings: Bindings, nodes: Map<Span, ts.Node>, roles: readon
     mentions: new Mentions(bindings),
     expression,
     defineClass,
-    code: memoize((node) => {
+    code: memoise((node: Parameters<Unit["code"]>[0]) => {
       if (ts.isDecorator(node)) return topLevel(unit, node, (b) => b.value(node.expression));
       return ts.isClassLike(node) ? constructorCode(unit, node) : functionCode(unit, node);
     }),
-    span: memoize((node) => {
+    span: memoise((node: ts.Node) => {
       const file = node.getSourceFile();
       const span = placeIn(file, node.getStart(file), node.end, bindings.pathOf(file));
       nodes.set(span, node);
@@ -150,13 +151,4 @@ function parseModels(): ReadonlyMap<string, () => Code> {
     )
     .filter(ts.isMethodDeclaration);
   return new Map(methods.map((method) => [nameOf(method), () => unit.code(method)]));
-}
-
-function memoize<Key, Value extends object | string>(compute: (key: Key) => Value): (key: Key) => Value {
-  const cache = new Map<Key, Value>();
-  return (key) => {
-    let value = cache.get(key);
-    if (value === undefined) cache.set(key, (value = compute(key)));
-    return value;
-  };
 }

@@ -1,11 +1,12 @@
 /** Expressions. A kind of expression that is not listed here is opaque. */
 import { ts } from "ts-morph";
 import type { BinaryOperator, Temp, UnaryOperator } from "../../core/ir/ir.ts";
+import { unwrapped } from "../syntax/references.ts";
 import { returnsCode } from "../types/typeKinds.ts";
 import { describe, type Builder } from "./builder.ts";
 import { accessOrCall, argumentsOf, deletion } from "./calls.ts";
 import { arrayOf, objectLiteral, regularExpression, template } from "./literals.ts";
-import { bigintOf, isAccess, isAssignment, isUnused, isUpdate, presenceKey, unwrap } from "./nodes.ts";
+import { bigintOf, isAccess, isAssignment, isUnused, isUpdate, presenceKey } from "./nodes.ts";
 import { assign } from "./patterns.ts";
 import { place, readBinding, readThis } from "./places.ts";
 
@@ -25,7 +26,7 @@ const KEYWORDS: ReadonlyMap<ts.SyntaxKind, boolean | null> = new Map([
 ]);
 
 export function expression(b: Builder, wrapped: ts.Expression): Temp {
-  const node = unwrap(wrapped);
+  const node = unwrapped(wrapped);
   if (ts.isIdentifier(node)) return readBinding(b, node, b.bindings.ofName(node));
   if (isAccess(node) || ts.isCallExpression(node)) return accessOrCall(b, node);
   if (node.kind === Kind.ThisKeyword) return readThis(b, node);

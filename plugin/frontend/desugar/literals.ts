@@ -1,8 +1,9 @@
 /** Literals of arrays, objects, templates and regular expressions, and the members that objects share with classes. */
 import { ts } from "ts-morph";
 import { WELL_KNOWN, type Temp } from "../../core/ir/ir.ts";
+import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
-import { isErased, isStatic, keyInClass, literalKey, unwrap } from "./nodes.ts";
+import { isErased, isStatic, keyInClass, literalKey } from "./nodes.ts";
 import { propertyKey } from "./places.ts";
 
 type Member = ts.ObjectLiteralElementLike | ts.ClassElement;
@@ -22,7 +23,7 @@ export function objectLiteral(b: Builder, node: ts.ObjectLiteralExpression): Tem
   const members = node.properties.filter((member) => !isErased(member));
   const link = members.find(setsPrototype);
   // The prototype is fixed at allocation, so it must be possible to evaluate it first.
-  if (link !== undefined && link !== members[0] && unwrap(link.initializer).kind !== ts.SyntaxKind.NullKeyword) {
+  if (link !== undefined && link !== members[0] && unwrapped(link.initializer).kind !== ts.SyntaxKind.NullKeyword) {
     return b.opaque(node, "an object literal that sets `__proto__` after other properties");
   }
   const object = b.compute(node, {

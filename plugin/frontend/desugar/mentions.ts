@@ -2,6 +2,7 @@
 import { ts } from "ts-morph";
 import type { Slot } from "../../core/ir/ir.ts";
 import { DECORATORS } from "../../core/library/decoratorRows.ts";
+import { cached } from "../../model/lookUp.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { isScope, type Binding, type Bindings } from "./bindings.ts";
 import { baseOf, forEachOperand, isDynamicImport, thisContainer } from "./nodes.ts";
@@ -18,13 +19,11 @@ export class Mentions {
 
   /** Like {@link free}, but includes the variables whose scope is the node itself. */
   inside(node: ts.Node): readonly Slot[] {
-    const known = this.cache.get(node);
-    if (known !== undefined) return known;
-    const found = new Set<Slot>();
-    this.collect(node, found);
-    const slots = [...found];
-    this.cache.set(node, slots);
-    return slots;
+    return cached(this.cache, node, () => {
+      const found = new Set<Slot>();
+      this.collect(node, found);
+      return [...found];
+    });
   }
 
   /** Lists the members of the library that occur in a node. */

@@ -1,5 +1,6 @@
 /** The module graph. */
 import { ts } from "ts-morph";
+import { memoise } from "../../model/term.ts";
 import { isProjectImport } from "../syntax/source/isProjectImport.ts";
 import { forEachOperand } from "./nodes.ts";
 
@@ -55,15 +56,16 @@ function isElided(program: ts.Program, node: ts.ImportDeclaration | ts.ExportDec
   }
   const clause = node.importClause;
   if (clause?.phaseModifier === ts.SyntaxKind.TypeKeyword) return true;
-  return clause !== undefined && !verbatim && !usedImports(program.getTypeChecker(), node.getSourceFile()).has(clause);
+  return (
+    clause !== undefined && !verbatim && !usedImportsOf(program.getTypeChecker())(node.getSourceFile()).has(clause)
+  );
 }
 
-const USED_IMPORTS = new WeakMap<ts.TypeChecker, Map<ts.SourceFile, ReadonlySet<ts.Node>>>();
+const usedImportsOf = memoise((checker: ts.TypeChecker) =>
+  memoise((file: ts.SourceFile) => usedImports(checker, file)),
+);
 
 function usedImports(checker: ts.TypeChecker, file: ts.SourceFile): ReadonlySet<ts.Node> {
-  const files = USED_IMPORTS.get(checker) ?? new Map<ts.SourceFile, ReadonlySet<ts.Node>>();
-  const known = files.get(file);
-  if (known !== undefined) return known;
   const clauses = new Set<ts.Node>();
   const visit = (node: ts.Node): void => {
     if (ts.isIdentifier(node)) {
@@ -75,7 +77,6 @@ function usedImports(checker: ts.TypeChecker, file: ts.SourceFile): ReadonlySet<
     } else forEachOperand(node, visit);
   };
   visit(file);
-  USED_IMPORTS.set(checker, files.set(file, clauses));
   return clauses;
 }
 

@@ -1,26 +1,11 @@
 /** Questions that the syntax alone answers. */
 import { ts } from "ts-morph";
 import { PRIVATE_MEMBER, REPEATED_CLASS } from "../../core/ir/ir.ts";
-import { isAssignmentOperator, isIncrement } from "../syntax/references.ts";
+import { isAssignmentOperator, isIncrement, isWrapper } from "../syntax/references.ts";
 
 const Kind = ts.SyntaxKind;
 
 export type Access = ts.PropertyAccessExpression | ts.ElementAccessExpression;
-
-/** Removes parentheses and the syntax that only concerns types. */
-export function unwrap(node: ts.Expression): ts.Expression {
-  return isWrapper(node) ? unwrap(node.expression) : node;
-}
-
-export function isWrapper(node: ts.Node): node is ts.Expression & { readonly expression: ts.Expression } {
-  return (
-    ts.isParenthesizedExpression(node) ||
-    ts.isAssertionExpression(node) ||
-    ts.isSatisfiesExpression(node) ||
-    ts.isNonNullExpression(node) ||
-    ts.isExpressionWithTypeArguments(node)
-  );
-}
 
 export function isAccess(node: ts.Node): node is Access {
   return ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node);

@@ -1,8 +1,9 @@
 /** Destructuring, in declarations, parameters and assignments. */
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
+import { unwrapped } from "../syntax/references.ts";
 import type { Builder } from "./builder.ts";
-import { contains, isAccess, isVar, unwrap } from "./nodes.ts";
+import { contains, isAccess, isVar } from "./nodes.ts";
 import { place, propertyKey } from "./places.ts";
 
 type Target = ts.BindingName | ts.Expression;
@@ -86,7 +87,7 @@ function destructureObject(b: Builder, node: ts.ObjectBindingPattern | ts.Object
 /** A pattern rejects null and undefined before it has any effect. If its first step is a load, the load does that. */
 function beginsWithLoad(first: Element | undefined): boolean {
   if (first?.name === undefined || first.isRest === true || ts.isComputedPropertyName(first.name)) return false;
-  return !ts.isExpression(first.target) || !isAccess(unwrap(first.target));
+  return !ts.isExpression(first.target) || !isAccess(unwrapped(first.target));
 }
 
 function destructureArray(b: Builder, node: ts.ArrayBindingPattern | ts.ArrayLiteralExpression, value: Temp): void {

@@ -1,6 +1,7 @@
 /** Variables and properties, as things to read and to assign. */
 import { ts } from "ts-morph";
 import type { Temp } from "../../core/ir/ir.ts";
+import { unwrapped } from "../syntax/references.ts";
 import type { Binding } from "./bindings.ts";
 import type { Builder } from "./builder.ts";
 import {
@@ -12,7 +13,6 @@ import {
   privateKey,
   privateMember,
   thisContainer,
-  unwrap,
   type Access,
 } from "./nodes.ts";
 
@@ -45,7 +45,7 @@ export function readThis(b: Builder, node: ts.Node): Temp {
 }
 
 export function place(b: Builder, target: ts.Expression): Place {
-  const node = unwrap(target);
+  const node = unwrapped(target);
   const binding = b.bindings.ofPath(node);
   const isMutable = binding?.kind === "slot" && binding.slot.mutable;
   if (isMutable && (ts.isIdentifier(node) || isInNamespace(binding.declaration))) {

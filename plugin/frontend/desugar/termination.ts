@@ -1,8 +1,9 @@
 /** Recognises loops that count to a bound, such as `for (let i = 0; i < text.length; i++)`. */
 import { ts } from "ts-morph";
 import type { Slot } from "../../core/ir/ir.ts";
+import { unwrapped } from "../syntax/references.ts";
 import type { Bindings } from "./bindings.ts";
-import { contains, isAccess, isAssignment, isUpdate, unwrap } from "./nodes.ts";
+import { contains, isAccess, isAssignment, isUpdate, isVar } from "./nodes.ts";
 
 const Kind = ts.SyntaxKind;
 
@@ -39,7 +40,7 @@ function stepOf(bindings: Bindings, node: ts.Expression, counter: Slot): "<" | "
 
 /** Lists the expressions that the counter approaches, and must not pass for the loop to continue. */
 function boundsOf(bindings: Bindings, test: ts.Expression, counter: Slot, step: "<" | ">"): readonly ts.Expression[] {
-  const node = unwrap(test);
+  const node = unwrapped(test);
   if (!ts.isBinaryExpression(node)) return [];
   const operator = ts.tokenToString(node.operatorToken.kind) ?? "";
   if (operator === "&&") return [node.left, node.right].flatMap((part) => boundsOf(bindings, part, counter, step));
@@ -50,7 +51,7 @@ function boundsOf(bindings: Bindings, test: ts.Expression, counter: Slot, step: 
 
 /** Accepts sums and differences of literals and of the lengths of lists that satisfy `accepts`. */
 function isReachable(bindings: Bindings, bound: ts.Expression, accepts: (list: ts.Identifier) => boolean): boolean {
-  const node = unwrap(bound);
+  const node = unwrapped(bound);
   if (ts.isNumericLiteral(node)) return Number(node.text) <= LARGEST_LITERAL;
   if (ts.isBinaryExpression(node)) {
     const isSum = node.operatorToken.kind === Kind.PlusToken || node.operatorToken.kind === Kind.MinusToken;
@@ -89,8 +90,7 @@ function mayChangeObjects(node: ts.Node): boolean {
 function targetOf(node: ts.Node): ts.Node | undefined {
   if (isUpdate(node)) return node.operand;
   if (ts.isForOfStatement(node) || ts.isForInStatement(node)) return node.initializer;
-  if (ts.isVariableDeclaration(node))
-    return (node.parent.flags & ts.NodeFlags.BlockScoped) === 0 ? node.name : undefined;
+  if (ts.isVariableDeclaration(node)) return isVar(node.parent) ? node.name : undefined;
   return isAssignment(node) ? node.left : undefined;
 }
 

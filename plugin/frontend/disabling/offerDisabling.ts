@@ -10,8 +10,8 @@ export function offerDisabling(open: OpenProject, diagnostic: Diagnostic): Diagn
   return fix === undefined ? diagnostic : { ...diagnostic, fixes: [...diagnostic.fixes, fix] };
 }
 
-function disable({ root, project }: OpenProject, { code, span }: Diagnostic): Fix | undefined {
-  const file = project.getSourceFile(`${root}/${span.file}`);
+function disable({ root, fileAt }: OpenProject, { code, span }: Diagnostic): Fix | undefined {
+  const file = fileAt(`${root}/${span.file}`);
   if (file === undefined) return undefined;
   const start = span.start - (span.column - 1);
   // Inside a template literal, the comment would become text.

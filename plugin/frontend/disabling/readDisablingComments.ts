@@ -8,12 +8,12 @@ import { tokenAfter } from "./tokenAfter.ts";
 
 /** @param diagnostics The files of these diagnostics are also read, even if they lie outside the protocol. */
 export function readDisablingComments(
-  { root, project, sources, plan }: OpenProject,
+  { root, fileAt, sources, plan }: OpenProject,
   diagnostics: readonly Diagnostic[],
 ): readonly DisablingComment[] {
   const own = new Set(plan === undefined ? sources : [...sources, plan]);
   const named = new Set(diagnostics.map(({ span }) => span.file));
-  const others = [...named].flatMap((path) => project.getSourceFile(`${root}/${path}`) ?? []);
+  const others = [...named].flatMap((path) => fileAt(`${root}/${path}`) ?? []);
   return [...new Set([...own, ...others])].flatMap((file) => commentsIn(file, root, own.has(file)));
 }
 

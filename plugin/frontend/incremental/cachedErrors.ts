@@ -4,7 +4,7 @@
  */
 import { ts } from "ts-morph";
 import { asDeclared } from "../config/compilerOptions.ts";
-import { visitTree } from "../syntax/walk.ts";
+import { contains } from "../desugar/nodes.ts";
 import { methodOf } from "./hiddenBodies.ts";
 import type { SeenSources } from "./seenSources.ts";
 
@@ -109,9 +109,5 @@ function canCheckParts(options: ts.CompilerOptions, { text }: ts.SourceFile): bo
 
 /** Renaming a destructured parameter in a function type is an error that only a check of the whole file reports. */
 function isPlain(method: ts.MethodDeclaration): boolean {
-  const patterns: ts.Node[] = [];
-  visitTree(method, (node) => {
-    if (ts.isParameter(node) && !ts.isIdentifier(node.name) && !("body" in node.parent)) patterns.push(node);
-  });
-  return patterns.length === 0;
+  return !contains(method, (node) => ts.isParameter(node) && !ts.isIdentifier(node.name) && !("body" in node.parent));
 }

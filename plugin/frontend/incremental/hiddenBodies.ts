@@ -3,7 +3,9 @@
  * hidden from code outside its class: no type depends on it, and roles receive messages instead of calls.
  */
 import { ts } from "ts-morph";
-import { visitTree } from "../syntax/walk.ts";
+import { memoise } from "../../model/term.ts";
+import { isStatic } from "../desugar/nodes.ts";
+import { visitTree, nodeAround } from "../syntax/walk.ts";
 
 /** A method body. It is plain data, so caching it does not retain the syntax tree. */
 export interface Body {
@@ -26,13 +28,7 @@ export interface FileFacts {
   readonly extended: ReadonlySet<string>;
 }
 
-const known = new WeakMap<ts.SourceFile, FileFacts>();
-
-export function factsOf(file: ts.SourceFile): FileFacts {
-  const facts = known.get(file) ?? readFacts(file);
-  known.set(file, facts);
-  return facts;
-}
+export const factsOf = memoise(readFacts);
 
 function readFacts(file: ts.SourceFile): FileFacts {
   const bodies = file.statements
@@ -54,8 +50,7 @@ function isSelfContained(node: ts.ClassDeclaration): boolean {
 
 function bodyOf(member: ts.ClassElement, owner: ts.ClassDeclaration, file: ts.SourceFile): Body | undefined {
   if (!ts.isMethodDeclaration(member) || member.body === undefined || member.type === undefined) return undefined;
-  const isStatic = ts.getModifiers(member)?.some(({ kind }) => kind === ts.SyntaxKind.StaticKeyword) === true;
-  if (isStatic || !ts.isIdentifier(member.name)) return undefined;
+  if (isStatic(member) || !ts.isIdentifier(member.name)) return undefined;
   const [start, end] = [member.body.getStart(file), member.body.end];
   const text = file.text.slice(start, end);
   // An import affects the whole program.
@@ -64,12 +59,8 @@ function bodyOf(member: ts.ClassElement, owner: ts.ClassDeclaration, file: ts.So
 }
 
 /** Finds the method to which a body belongs. */
-export function methodOf(file: ts.SourceFile, { start, ownerStart }: Body): ts.MethodDeclaration | undefined {
-  return file.statements
-    .filter((statement) => ts.isClassDeclaration(statement) && statement.pos === ownerStart)
-    .flatMap((owner) => (ts.isClassDeclaration(owner) ? [...owner.members] : []))
-    .filter((member) => ts.isMethodDeclaration(member))
-    .find(({ body }) => body?.getStart(file) === start);
+export function methodOf(file: ts.SourceFile, { start, end }: Body): ts.MethodDeclaration | undefined {
+  return ts.findAncestor(nodeAround(file, start, end), ts.isMethodDeclaration);
 }
 
 function wordsOf(text: string): ReadonlySet<string> {

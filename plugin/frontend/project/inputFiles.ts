@@ -50,20 +50,6 @@ export function hashFiles(files: InputFiles): string {
   return createHash("sha256").update(JSON.stringify(sorted)).digest("hex");
 }
 
-export interface InputChange {
-  /** Paths are absolute. */
-  readonly file: string;
-  readonly kind: "written" | "created" | "deleted";
-}
-
-export function changesBetween(before: InputFiles, now: InputFiles): readonly InputChange[] {
-  return [...new Set([...before.keys(), ...now.keys()])].flatMap((file): readonly InputChange[] => {
-    const [old, text] = [before.get(file), now.get(file)];
-    if (old === text) return [];
-    return [{ file, kind: old === undefined ? "created" : text === undefined ? "deleted" : "written" }];
-  });
-}
-
 function importsOf(file: string, text: string, options: ts.CompilerOptions): readonly string[] {
   const { importedFiles, referencedFiles } = ts.preProcessFile(text);
   const references = referencedFiles.map(({ fileName }) => resolve(dirname(file), fileName));

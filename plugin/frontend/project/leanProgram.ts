@@ -23,7 +23,7 @@ export function withoutHostTypes(options: CompilerOptions): CompilerOptions {
  * type-check.
  */
 export function isSelfContained(open: OpenProject): boolean {
-  const program = open.project.getProgram().compilerObject;
+  const { program } = open;
   const reachesPackage = program.getSourceFiles().some((file) => {
     const isLibrary = program.isSourceFileDefaultLibrary(file);
     // Riven's decorators import reflect-metadata, whose types need no others.
@@ -42,7 +42,7 @@ function isChecked({ isDeclarationFile, fileName }: ts.SourceFile): boolean {
 }
 
 function authorsFiles(open: OpenProject): readonly ts.SourceFile[] {
-  const program = open.project.getProgram().compilerObject;
+  const { program } = open;
   const references = [...modulesReached(open, isProjectImport).values()].flat();
   const entry = references.find(({ specifier }) => specifier === RIVEN)?.module.declarations?.find(ts.isSourceFile);
   const isRivens = ({ fileName }: ts.SourceFile): boolean =>

@@ -8,6 +8,7 @@ import { ts } from "ts-morph";
 import { folderWith } from "../config/nearestConfig.ts";
 import { evaluationOrder, loadedBy } from "../desugar/modules.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
+import { modulesLoaded } from "./modulesReached.ts";
 import type { OpenProject } from "./project.ts";
 
 /** An import of a project file that is not erased. */
@@ -18,33 +19,18 @@ export interface Load {
   readonly file: ts.SourceFile;
 }
 
-export function listLoads({ project, sources }: OpenProject): readonly Load[] {
-  const program = project.getProgram().compilerObject;
-  const { files } = evaluationOrder(
-    program,
-    sources.map(({ compilerNode }) => compilerNode),
-  );
-  return files.flatMap((importer) => loadedBy(program, importer).map((one) => ({ ...one, importer })));
-}
-
-/** Lists the modules that some imports load, directly or not. */
-export function modulesBehind(
-  { project }: OpenProject,
-  loads: readonly Pick<Load, "file">[],
-): ReadonlySet<ts.SourceFile> {
-  return new Set(
-    evaluationOrder(
-      project.getProgram().compilerObject,
-      loads.map(({ file }) => file),
-    ).files,
+export function listLoads(open: OpenProject): readonly Load[] {
+  return modulesLoaded(open).flatMap((importer) =>
+    loadedBy(open.program, importer).map((one) => ({ ...one, importer })),
   );
 }
 
 /** Lists the modules that generated code must not reach by a path. It always reaches those of the roles that way. */
 export function packagedModules(open: OpenProject): ReadonlySet<ts.SourceFile> {
-  const options = open.project.getProgram().compilerObject.getCompilerOptions();
+  const options = open.program.getCompilerOptions();
   const byName = listLoads(open).filter((load) => !loadsSource(load, options));
-  const packaged = new Set(modulesBehind(open, byName));
+  const entries = byName.map(({ file }) => file);
+  const packaged = new Set(evaluationOrder(open.program, entries).files);
   for (const { node, external } of roleDeclarations(open.sources))
     if (!external) packaged.delete(node.getSourceFile().compilerNode);
   return packaged;
@@ -52,7 +38,7 @@ export function packagedModules(open: OpenProject): ReadonlySet<ts.SourceFile> {
 
 /** Lists the packaged modules that the protocol's own package imports by name, as generated code then can. */
 export function packageEntries(open: OpenProject): readonly ts.SourceFile[] {
-  const options = open.project.getProgram().compilerObject.getCompilerOptions();
+  const options = open.program.getCompilerOptions();
   const packageOf = ({ fileName }: ts.SourceFile): unknown => folderWith("package.json", posix.dirname(fileName));
   const own = new Set(open.sources.map(({ compilerNode }) => packageOf(compilerNode)));
   return listLoads(open)

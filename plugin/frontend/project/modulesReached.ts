@@ -1,4 +1,5 @@
 import { ts } from "ts-morph";
+import { evaluationOrder } from "../desugar/modules.ts";
 import type { OpenProject } from "./project.ts";
 
 /** An import or re-export, and the module that it resolves to. */
@@ -13,10 +14,9 @@ export interface ModuleReference {
  * @param follows Decides whether a reference is followed.
  */
 export function modulesReached(
-  { project, plan, sources }: OpenProject,
+  { checker, plan, sources }: OpenProject,
   follows: (specifier: string, path: string) => boolean,
 ): ReadonlyMap<ts.SourceFile, readonly ModuleReference[]> {
-  const checker = project.getProgram().compilerObject.getTypeChecker();
   const own = (plan === undefined ? sources : [plan, ...sources]).map(({ compilerNode }) => compilerNode);
   const reached = new Map<ts.SourceFile, readonly ModuleReference[]>(own.map((file) => [file, []]));
   for (const file of reached.keys()) {
@@ -35,4 +35,10 @@ export function modulesReached(
     }
   }
   return reached;
+}
+
+/** Lists the sources of a protocol and the project files that they load at run time, in the order of evaluation. */
+export function modulesLoaded({ program, sources }: OpenProject): readonly ts.SourceFile[] {
+  const entries = sources.map(({ compilerNode }) => compilerNode);
+  return evaluationOrder(program, entries).files;
 }

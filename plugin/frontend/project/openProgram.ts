@@ -1,7 +1,7 @@
 /** Reads a protocol from a program that is already parsed, and whose syntax trees survive edits of other files. */
-import { posix } from "node:path";
 import { createWrappedNode, Node, SymbolFlags, type SourceFile, type ts } from "ts-morph";
-import { PLAN_FILE } from "../config/protocolFolder.ts";
+import { PLAN_FILE, isNamed } from "../config/protocolFolder.ts";
+import { relativePath } from "../syntax/source/relativePath.ts";
 import type { OpenProject } from "./project.ts";
 
 /** The location of a protocol, as absolute paths with forward slashes. */
@@ -33,14 +33,12 @@ export function openProgram(
     folder: place.folder,
     sources: place.files.flatMap((file) => open(file) ?? []),
     plan: place.plan === undefined ? undefined : open(place.plan),
-    project: {
-      getSourceFile: open,
-      getProgram: () => ({ compilerObject: program }),
-      withTexts: (texts) => {
-        const newPlan = posix.join(place.folder, PLAN_FILE);
-        const plan = place.plan ?? (texts.has(newPlan) ? newPlan : undefined);
-        return openProgram(change(program, texts), { ...place, plan }, change);
-      },
+    program,
+    checker: program.getTypeChecker(),
+    fileAt: open,
+    withTexts: (texts) => {
+      const plan = place.plan ?? [...texts.keys()].find((path) => isNamed(relativePath(place.folder, path), PLAN_FILE));
+      return openProgram(change(program, texts), { ...place, plan }, change);
     },
   };
 }

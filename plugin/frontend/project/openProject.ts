@@ -8,6 +8,7 @@ import type { Span } from "../../model/span.ts";
 import { folderWith, nearestConfig } from "../config/nearestConfig.ts";
 import { optionsForAnalysis, WITHOUT_CONFIG } from "../config/compilerOptions.ts";
 import { findModule, isProtocolFile, isProtocolFolder, PLAN_FILE, variantsOf } from "../config/protocolFolder.ts";
+import { placeIn, startOfFile } from "../syntax/source/spanOf.ts";
 import type { OpenProject } from "./project.ts";
 import { Workspace } from "./workspace.ts";
 import { isSelfContained, withoutHostTypes } from "./leanProgram.ts";
@@ -182,18 +183,7 @@ const NO_INPUTS = new Set([18002, 18003]);
 function diagnosticSpan(error: ts.Diagnostic | undefined, file: string, root: string): Span {
   const place = wholeFile(file, root);
   if (error?.file === undefined || error.start === undefined) return place;
-  const end = error.start + (error.length ?? 0);
-  const from = error.file.getLineAndCharacterOfPosition(error.start);
-  const to = error.file.getLineAndCharacterOfPosition(end);
-  return {
-    ...place,
-    start: error.start,
-    end,
-    line: from.line + 1,
-    column: from.character + 1,
-    endLine: to.line + 1,
-    endColumn: to.character + 1,
-  };
+  return placeIn(error.file, error.start, error.start + (error.length ?? 0), place.file);
 }
 
 function noRole(folder: string, files: readonly string[]): string {
@@ -211,15 +201,7 @@ function refuse(
 
 /** Returns the span for a diagnostic about a whole file or folder. */
 function wholeFile(path: string, root: string): Span {
-  return {
-    file: relativePath(slashes(root), slashes(path)),
-    start: 0,
-    end: 0,
-    line: 1,
-    column: 1,
-    endLine: 1,
-    endColumn: 1,
-  };
+  return startOfFile(relativePath(slashes(root), slashes(path)));
 }
 
 function slashes(path: string): string {

@@ -1,5 +1,6 @@
 /** Questions about one module that its text answers, without a program. */
 import { ts } from "ts-morph";
+import { contains } from "../desugar/nodes.ts";
 
 /** A named import. Offsets refer to the text of the importing module. */
 export interface NamedImport {
@@ -29,6 +30,5 @@ export function findImport(text: string, file: string, name: string, from: strin
 
 /** Tests whether a module has a decorator, by syntax alone. */
 export function hasDecorator(text: string, file: string): boolean {
-  const search = (node: ts.Node): boolean => ts.isDecorator(node) || ts.forEachChild(node, search) === true;
-  return search(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
+  return contains(ts.createSourceFile(file, text, ts.ScriptTarget.Latest), ts.isDecorator);
 }

@@ -13,37 +13,34 @@ import type {
   Precision,
   RoleDeclaration,
 } from "../../core/declarations.ts";
-import type { Trace } from "../../core/trace.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import { desugarProgram } from "../desugar/desugarProgram.ts";
 import type { CachedReadings } from "../incremental/cachedReadings.ts";
 import type { RolePlace } from "../incremental/cachedRoles.ts";
-import { omitsNull } from "../config/compilerOptions.ts";
 import type { OpenProject } from "../project/project.ts";
 import { describeCuts } from "../regions/cuts/describeCuts.ts";
-import { bodyOf, describeRegions } from "../regions/describeRegions.ts";
-import { effectsIn, readsIn, throwsIn } from "../regions/observations.ts";
+import { bodyOf, describeRegions, flatRegion } from "../regions/describeRegions.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
-import { isAsk } from "../syntax/riven/asks.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
+import { memberType } from "../types/ownClasses.ts";
 import { parameterNames } from "../types/parameterNames.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { placeIn, spanOf } from "../syntax/source/spanOf.ts";
+import { spanOf, startOfFile } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
-import { createTypeDescriber, named, unionOf } from "../types/describeType.ts";
+import { named, unionOf } from "../types/describeType.ts";
 import { holdsCode } from "../types/typeKinds.ts";
-import { describeReply, describePayload } from "../types/payloadType.ts";
+import { describePayload } from "../types/payloadType.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
 import { classesOf, errorClassesOf } from "./classesOf.ts";
-import { describePortMethod, portDeclarations } from "./readPorts.ts";
 import type { Confinement } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
+import { readSignatures } from "./signatures.ts";
 
 /** A class to analyse. */
 export interface Subject {
@@ -111,7 +108,7 @@ export function analyseProject(
   open: OpenProject,
   { precision = "automatic", beforeHandler }: ProjectOptions = {},
 ): ProjectAnalysis {
-  const program = open.project.getProgram().compilerObject;
+  const { program } = open;
   const known = analyses.get(open);
   const isTooCoarse = precision === "precise" && known?.analysis.hasSummaries === true;
   if (known?.program === program && !isTooCoarse) return known.analysis;
@@ -131,7 +128,7 @@ export function reuseAnalysis(original: OpenProject, edited: OpenProject): void 
   const known = analyses.get(original);
   if (known === undefined || known.analysis.dependsOnPlan || hasFunctions(edited.plan)) return;
   if (edited.sources.every(({ compilerNode }, i) => compilerNode === known.sources[i]))
-    analyses.set(edited, { ...known, program: edited.project.getProgram().compilerObject });
+    analyses.set(edited, { ...known, program: edited.program });
 }
 
 function hasFunctions(plan: OpenProject["plan"]): boolean {
@@ -151,9 +148,7 @@ export function analyseClasses(
   subjects: readonly Subject[],
   { cache, beforeHandler, areComponents = false }: AnalysisOptions = {},
 ): ProjectAnalysis {
-  const { root } = open;
-  const program = open.project.getProgram().compilerObject;
-  const checker = program.getTypeChecker();
+  const { root, program, checker } = open;
   const files = [
     ...subjects.map(({ node }) => node.getSourceFile()),
     ...open.sources,
@@ -166,55 +161,22 @@ export function analyseClasses(
     subjects.map(({ node }) => node.compilerNode),
   );
   const own = classesOf(open);
-  const { describe, definitions } = createTypeDescriber(checker, own);
+  const signatures = readSignatures(open);
+  const { describe, definitions, ports } = signatures;
   const roles = roleDeclarations(open.sources);
   const externals = new Set(roles.filter(({ external }) => external).map(({ name }) => name));
   const sole = roles.length === externals.size + 1 ? roles.find(({ external }) => !external) : undefined;
-  const memberType = (owner: ts.ClassDeclaration, name: string): ts.Type | undefined => {
-    const type = checker.getTypeAtLocation(owner);
-    // The checker files a `#` member under an internal name.
-    const symbol = type.getProperty(name) ?? type.getProperties().find((member) => member.name === name);
-    return symbol && checker.getTypeOfSymbol(symbol);
-  };
-  const payloadOf = (owner: ClassDeclaration, name: string): Schema | undefined =>
-    describePayload(owner, name, checker, describe);
-
-  const ports = portDeclarations(open);
-  const portMethod = (role: string, message: string): ReturnType<typeof describePortMethod> | undefined => {
-    const method = ports.get(role)?.methods.get(message);
-    return method && describePortMethod(method, checker, describe);
-  };
-
-  // The interpreter asks at every execution of a send.
-  const replies = new Map<string, Schema | undefined>();
-  const listed = new Map<string, readonly string[] | undefined>();
-  const namesOf = (role: string, message: string): readonly string[] | undefined => {
-    const [key, owner] = [`${role} ${message}`, roles.find(({ name }) => name === role)?.node];
-    if (!listed.has(key))
-      listed.set(key, owner ? parameterNames(owner, message) : portMethod(role, message)?.parameters);
-    return listed.get(key);
-  };
-  const replyOf = (role: string, message: string): Schema | undefined => {
-    const key = `${role} ${message}`;
-    if (replies.has(key)) return replies.get(key);
-    if (ports.has(role)) return replies.set(key, portMethod(role, message)?.reply).get(key);
-    const owner = roles.find(({ name }) => name === role)?.node;
-    const type = owner && isAsk(owner, message) ? memberType(owner.compilerNode, message) : undefined;
-    return replies
-      .set(
-        key,
-        type && describeReply(type, checker, describe, externals.has(role) || !omitsNull(program.getCompilerOptions())),
-      )
-      .get(key);
-  };
-
   function declareHandler(owner: ClassDeclaration, { method, trigger }: HandlerMethod): HandlerDeclaration {
     const name = method.getName();
     const parameters = trigger.kind === "message" ? parameterNames(owner, name) : undefined;
     const from = trigger.kind === "message" && parameters === undefined ? method.getParameters()[1] : undefined;
     const senders = from === undefined ? [] : rolesOf(from.getType());
     const input =
-      trigger.kind === "after" ? trigger.timer : trigger.kind === "message" ? payloadOf(owner, name) : undefined;
+      trigger.kind === "after"
+        ? trigger.timer
+        : trigger.kind === "message"
+          ? describePayload(owner, name, checker, describe)
+          : undefined;
     const open = senders.length === 0 || !senders.every((sender) => externals.has(sender));
     return {
       name,
@@ -226,7 +188,7 @@ export function analyseClasses(
       // A forward is no member of the role.
       ...(senders.length === 0 &&
         sole !== undefined &&
-        memberType(sole.node.compilerNode, name) && { onlyServer: sole.name }),
+        memberType(sole.node.compilerNode, name, checker) && { onlyServer: sole.name }),
       ...("replies" in trigger && { replies: true }),
     };
   }
@@ -272,7 +234,7 @@ export function analyseClasses(
       ...(state && { state, runs: variants ?? [] }),
       hasRest: isOverload || listed.length < parameters.length,
       fields: fieldDeclarations(node).map((field) => {
-        const type = memberType(node.compilerNode, field.getName());
+        const type = memberType(node.compilerNode, field.getName(), checker);
         return {
           name: field.getName(),
           schema: () => (type === undefined ? { kind: "opaque", type: "unknown" } : describe(type)),
@@ -310,19 +272,13 @@ export function analyseClasses(
   const declarations: Declarations = {
     roles: declared,
     errors: errorClassesOf(open),
-    definitions,
-    payloadOf: (role, message) => {
-      const owner = roles.find(({ name }) => name === role)?.node;
-      return owner ? payloadOf(owner, message) : portMethod(role, message)?.payload;
-    },
-    parameterNames: namesOf,
+    ...signatures,
     hasMember: (role, member) => {
       // In generated code, the name may also be that of a component.
       if (!areComponents && ports.get(role)?.methods.has(member) === false) return false;
       const owner = roles.find(({ name }) => name === role)?.node.compilerNode;
-      return owner === undefined || memberType(owner, member) !== undefined;
+      return owner === undefined || memberType(owner, member, checker) !== undefined;
     },
-    replyOf,
     classNamed: (name) => {
       const node = own.get(name);
       return node && desugared.classSlot(node);
@@ -337,11 +293,7 @@ export function analyseClasses(
       return declared === undefined ? [] : admittedBy(declared, checker, describe);
     },
   };
-  const analysis = (areComponents ? analyseComponents : analyse)(
-    desugared,
-    declarations,
-    placeIn({ text: "" }, 0, 0, ""),
-  );
+  const analysis = (areComponents ? analyseComponents : analyse)(desugared, declarations, startOfFile(""));
   const confine = memoise((role: (typeof declared)[number]) =>
     analyseConfinement(desugared, declarations, { ...role, omitted: analysis.roles[declared.indexOf(role)]?.omitted }),
   );
@@ -364,11 +316,9 @@ export function analyseClasses(
     // A cached handler has its regions instead of a trace.
     if (rest.root !== undefined) return { ...rest, root: rest.root };
     const method = "compilerNode" in entry ? entry : undefined;
+    const whole = "compilerNode" in entry ? spanOf(entry.getBody() ?? entry, root) : entry;
     if (trace !== undefined && analysis.roles[indexOf(owner)]?.isSummary === true)
-      return {
-        ...rest,
-        root: summaryRegion(trace, "compilerNode" in entry ? spanOf(entry.getBody() ?? entry, root) : entry),
-      };
+      return { ...rest, root: flatRegion(whole, trace.events) };
     const takesPayload = method !== undefined && parameterNames(owner, method.getName()) === undefined;
     const [first] = takesPayload ? method.compilerNode.parameters : [];
     const payload =
@@ -383,7 +333,7 @@ export function analyseClasses(
     };
     if (!("compilerNode" in entry)) {
       const { reads, effects, throws } = rest;
-      const flat = { ...emptyRegion(entry), reads, throws, effects: effects.map(({ id }) => id) };
+      const flat = { ...flatRegion(whole), reads, throws, effects: effects.map(({ id }) => id) };
       return {
         ...rest,
         root:
@@ -393,7 +343,7 @@ export function analyseClasses(
     // The trace of a wrapped handler begins in the wrapper.
     const isOwn =
       trace !== undefined && (desugared.nodeOf(trace.span) === entry.compilerNode || rest.inexact.length > 0);
-    if (!isOwn) return { ...rest, root: emptyRegion(spanOf(entry.getBody() ?? entry, root)) };
+    if (!isOwn) return { ...rest, root: flatRegion(whole) };
     const cuts =
       rest.continues === undefined || rest.opaque.length > 0 ? [] : describeCuts(trace, rest.effects, context);
     return {
@@ -475,7 +425,7 @@ export function analyseClasses(
     specialised,
     classNamed: (name) => {
       const file = own.get(name)?.getSourceFile();
-      return file && open.project.getSourceFile(file.fileName)?.getClass(name);
+      return file && open.fileAt(file.fileName)?.getClass(name);
     },
     droppedCallbacks: analysis.droppedCallbacks,
     unanalysedCalls: analysis.unanalysedCalls,
@@ -511,38 +461,6 @@ function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
       namesakes.some(({ optional }) => optional),
     );
   });
-}
-
-/** The only region of a summarised handler. */
-function summaryRegion({ events }: Trace, span: Span): Region {
-  return { ...emptyRegion(span), effects: effectsIn(events), reads: readsIn(events), throws: throwsIn(events) };
-}
-
-/** The region of a handler that could not be entered, and of which nothing can be sliced. */
-function emptyRegion(span: Span): Region {
-  const lists = {
-    effects: [],
-    children: [],
-    declares: [],
-    uses: [],
-    operands: [],
-    assigns: [],
-    changes: [],
-    comparisons: [],
-  };
-  return {
-    kind: "block",
-    span,
-    helper: undefined,
-    position: undefined,
-    exits: false,
-    ...lists,
-    reads: [],
-    throws: [],
-    provides: [],
-    names: [],
-    mutations: [],
-  };
 }
 
 /** Lists the roles in `Ref<A | B>`. */

@@ -30,7 +30,7 @@ export function injectedTimers(open: OpenProject, role: ClassDeclaration): reado
 
 /** Lists the program's classes of which an argument of a role may hold an instance. */
 function injectedClasses(open: OpenProject, role: ClassDeclaration): readonly Omit<InjectedTimer, "span">[] {
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const { checker } = open;
   const classes = classesOf(open);
   const [constructor] = checker.getTypeOfSymbol(role.getType().compilerType.symbol).getConstructSignatures();
   return (constructor?.parameters ?? []).flatMap((parameter) => {

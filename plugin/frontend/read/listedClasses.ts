@@ -1,7 +1,7 @@
 /** Reads the option `classes` of `@Durable`. */
 import { ts } from "ts-morph";
-import { declaredName } from "../syntax/declarationOf.ts";
-import { isWrapper } from "../syntax/references.ts";
+import { declaredName, resolveAlias } from "../syntax/declarationOf.ts";
+import { unwrapped } from "../syntax/references.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 import type { FieldDeclaration } from "./readFields.ts";
 
@@ -12,17 +12,14 @@ import type { FieldDeclaration } from "./readFields.ts";
 export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker): readonly (string | undefined)[] {
   const [options] = decoratorOf(field, "Durable")?.node.getArguments() ?? [];
   if (options === undefined) return [];
-  const unwrap = (node: ts.Node): ts.Node => (isWrapper(node) ? unwrap(node.expression) : node);
-  const literal = unwrap(options.compilerNode);
+  const literal = unwrapped(options.compilerNode as ts.Expression);
   const [only, other] = ts.isObjectLiteralExpression(literal) ? literal.properties : [];
   if (only === undefined || other !== undefined) return [undefined];
-  const result = resultOf(ts.isPropertyAssignment(only) ? unwrap(only.initializer) : only);
-  const list = result && unwrap(result);
+  const result = resultOf(ts.isPropertyAssignment(only) ? unwrapped(only.initializer) : only);
+  const list = result && unwrapped(result);
   if (list === undefined || !ts.isArrayLiteralExpression(list)) return [undefined];
   return list.elements.map((element) => {
-    const named = checker.getSymbolAtLocation(element);
-    const isAlias = named !== undefined && (named.flags & ts.SymbolFlags.Alias) !== 0;
-    const declaration = (isAlias ? checker.getAliasedSymbol(named) : named)?.valueDeclaration;
+    const declaration = resolveAlias(checker.getSymbolAtLocation(element), checker)?.valueDeclaration;
     const value = declaration && isConstant(declaration) ? declaration.initializer : declaration;
     const symbol = value && ts.isClassLike(value) ? checker.getTypeAtLocation(value).getSymbol() : undefined;
     return symbol && declaredName(symbol);
@@ -30,7 +27,7 @@ export function listedClasses(field: FieldDeclaration, checker: ts.TypeChecker):
 }
 
 /** Returns the expression that a function returns, if its body has no branch. */
-function resultOf(node: ts.Node): ts.Node | undefined {
+function resultOf(node: ts.Node): ts.Expression | undefined {
   const isFunction = ts.isArrowFunction(node) || ts.isFunctionExpression(node) || ts.isMethodDeclaration(node);
   const body = isFunction ? node.body : undefined;
   if (body === undefined || !ts.isBlock(body)) return body;

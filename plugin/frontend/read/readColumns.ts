@@ -19,7 +19,7 @@ export function readColumns(
   variant?: Variant,
 ): readonly Column[] {
   const message = method.getName();
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const { checker } = open;
   const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
   const whole = describePayload(role, message, checker, describe);
   if (whole === undefined) return [];

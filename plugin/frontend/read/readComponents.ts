@@ -1,7 +1,7 @@
 /** Reads the components of a plan from the second argument of `plan`. */
 import { Node, type CallExpression, type Expression } from "ts-morph";
 import { names } from "../../analysis/quote.ts";
-import { nearestName } from "../../diagnostics/nearestName.ts";
+import { suggestName } from "../../diagnostics/nearestName.ts";
 import type { RequestedComponent, RequestedMove } from "../../model/requestedPlan.ts";
 import type { Span } from "../../model/span.ts";
 import { propertiesOf, type NamedValue } from "./planProperties.ts";
@@ -11,11 +11,6 @@ import type { Report } from "../reporter.ts";
 import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
-
-const EMPTY_PLAN = {
-  label: "this is empty",
-  help: "add a component, or remove the plan.",
-};
 
 const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "checked", "restart"];
 
@@ -36,76 +31,47 @@ export function readComponents(
   report: Report,
 ): readonly RequestedComponent[] {
   const [, second] = call.getArguments();
-  if (second === undefined) {
-    report("RVN410", `the plan of \`${role.name}\` has no components`, call, EMPTY_PLAN);
-    return [];
-  }
-  const properties = propertiesOf(second, "the components of a plan", report);
+  const properties = second === undefined ? [] : propertiesOf(second, "the components of a plan", report);
   if (properties === undefined) return [];
-  if (properties.length === 0) report("RVN410", `the plan of \`${role.name}\` has no components`, second, EMPTY_PLAN);
+  if (properties.length === 0)
+    report("RVN410", `the plan of \`${role.name}\` has no components`, second ?? call, {
+      label: "this is empty",
+      help: "add a component, or remove the plan.",
+    });
   const components = properties.map((property) => readComponent(property, open, report));
-  checkNames(properties, role.name, report);
-  checkRests(properties, components, role.name, report);
-  checkFronts(properties, components, report);
+  checkNames(components, role.name, report);
+  checkRests(components, role.name, report);
+  checkFronts(components, report);
   return components;
 }
 
 function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject, report: Report): RequestedComponent {
   const { root } = open;
-  let moves: RequestedComponent["moves"];
-  let ahead: RequestedComponent["ahead"];
-  let by: RequestedComponent["by"];
-  let isChecked: RequestedComponent["isChecked"];
-  let into: RequestedComponent["into"];
-  let borrows: RequestedComponent["borrows"];
-  let order: RequestedComponent["order"];
-  let restart: RequestedComponent["restart"];
-  let hold: RequestedComponent["hold"];
   const properties = propertiesOf(value, `component \`${name}\``, report) ?? [];
-  for (const property of properties) {
-    switch (property.name) {
-      case "moves":
-        moves = readMoves(property.value, name, root, report);
-        break;
-      case "ahead":
-        ahead = readAhead(property.value, root, report);
-        break;
-      case "by":
-        by = readBy(property.value, open, report);
-        break;
-      case "checked":
-        isChecked = readChoice(property, "at run time", root, report) && true;
-        break;
-      case "into":
-        into = readInto(property.value, root, report);
-        break;
-      case "borrows":
-        borrows = readBorrows(property.value, root, report);
-        break;
-      case "order":
-        order = readChoice(property, "any", root, report);
-        break;
-      case "restart":
-        restart = readChoice(property, "alone", root, report);
-        break;
-      case "hold":
-        hold = readHold(property.value, root, report);
-        break;
-      default: {
-        const meant = nearestName(property.name, STEP_PROPERTIES);
-        report("RVN410", `unknown component property \`${property.name}\``, property.nameNode, {
-          label: "unknown property",
-          help:
-            meant === undefined
-              ? `use ${names(STEP_PROPERTIES, "or")}, or remove the property.`
-              : `did you mean \`${meant}\`?`,
-        });
-      }
-    }
+  for (const unknown of properties.filter((one) => !STEP_PROPERTIES.includes(one.name))) {
+    report("RVN410", `unknown component property \`${unknown.name}\``, unknown.nameNode, {
+      label: "unknown property",
+      help:
+        suggestName(unknown.name, STEP_PROPERTIES) ?? `use ${names(STEP_PROPERTIES, "or")}, or remove the property.`,
+    });
   }
-  const span = spanOf(withoutAssertions(value), root);
-  const nameSpan = spanOf(nameNode, root);
-  return { name, nameSpan, span, moves, ahead, by, hold, into, borrows, order, isChecked, restart };
+  const { moves, ahead, by, hold, into, borrows, order, checked, restart } = Object.fromEntries(
+    properties.map((property) => [property.name, property]),
+  );
+  return {
+    name,
+    nameSpan: spanOf(nameNode, root),
+    span: spanOf(withoutAssertions(value), root),
+    moves: moves && readMoves(moves.value, name, root, report),
+    ahead: ahead && readAhead(ahead.value, root, report),
+    by: by && readBy(by.value, open, report),
+    hold: hold && readHold(hold.value, root, report),
+    into: into && readInto(into.value, root, report),
+    borrows: borrows && readBorrows(borrows.value, root, report),
+    order: order && readChoice(order, "any", root, report),
+    isChecked: checked && readChoice(checked, "at run time", root, report) && true,
+    restart: restart && readChoice(restart, "alone", root, report),
+  };
 }
 
 function readMoves(value: Expression, component: string, root: string, report: Report): readonly RequestedMove[] {
@@ -215,17 +181,17 @@ function readBorrows(value: Expression, root: string, report: Report): Requested
   return undefined;
 }
 
-function checkNames(properties: readonly NamedValue[], role: string, report: Report): void {
+function checkNames(components: readonly RequestedComponent[], role: string, report: Report): void {
   const seen = new Set<string>();
-  for (const { name, nameNode } of properties) {
+  for (const { name, nameSpan } of components) {
     if (!COMPONENT_NAME.test(name)) {
-      report("RVN410", `\`${name}\` is not a valid component name`, nameNode, {
+      report("RVN410", `\`${name}\` is not a valid component name`, nameSpan, {
         label: "invalid name",
         help: "use letters and digits, and begin with a lower-case letter.",
         scenario: ["the generated file and class are named after the component."],
       });
     } else if (seen.has(name.toLowerCase())) {
-      report("RVN410", `\`${role}\` has two components named \`${name}\``, nameNode, {
+      report("RVN410", `\`${role}\` has two components named \`${name}\``, nameSpan, {
         label: "duplicate name",
         scenario: ["names are compared without case, because some file systems ignore case."],
         help: "rename one of the two components.",
@@ -235,18 +201,13 @@ function checkNames(properties: readonly NamedValue[], role: string, report: Rep
   }
 }
 
-function checkFronts(
-  properties: readonly NamedValue[],
-  components: readonly RequestedComponent[],
-  report: Report,
-): void {
+function checkFronts(components: readonly RequestedComponent[], report: Report): void {
   const first = components.find(({ ahead }) => ahead !== undefined);
-  for (const [i, { name, nameNode }] of properties.entries()) {
-    const component = components[i];
-    if (component?.ahead === undefined) continue;
+  for (const component of components.filter(({ ahead }) => ahead !== undefined)) {
+    const { name, nameSpan } = component;
     const isReserved = name === "main" || name.toLowerCase().endsWith("coordinator");
     if (component === first && !isReserved && (component.moves ?? component.hold) === undefined) continue;
-    report("RVN410", "`ahead` needs one component of its own", nameNode, {
+    report("RVN410", "`ahead` needs one component of its own", nameSpan, {
       label: "this component cannot be the role's front",
       help: 'list all functions in one component, as in `checker: { ahead: ["verify"], into: 3 }`.',
     });
@@ -254,27 +215,21 @@ function checkFronts(
 }
 
 /** Exactly one component keeps the role's address. It is named `main` unless the plan names it. */
-function checkRests(
-  properties: readonly NamedValue[],
-  components: readonly RequestedComponent[],
-  role: string,
-  report: Report,
-): void {
-  const rests = properties.filter((_, i) => (components[i]?.moves ?? components[i]?.ahead) === undefined);
-  const [first, ...others] = rests;
+function checkRests(components: readonly RequestedComponent[], role: string, report: Report): void {
+  const [first, ...others] = components.filter(({ moves, ahead }) => (moves ?? ahead) === undefined);
   for (const other of others) {
     const related =
-      first === undefined ? [] : [{ message: `\`${first.name}\` has no \`moves\` either`, at: first.nameNode }];
-    report("RVN410", `\`${role}\` has more than one component without \`moves\``, other.nameNode, {
+      first === undefined ? [] : [{ message: `\`${first.name}\` has no \`moves\` either`, at: first.nameSpan }];
+    report("RVN410", `\`${role}\` has more than one component without \`moves\``, other.nameSpan, {
       label: "this component has no `moves`",
       help: "add `moves` to all but one of the components.",
       related,
       scenario: ["the component without `moves` runs all remaining handlers, so there can be only one."],
     });
   }
-  const main = properties.find(({ name }, i) => name === "main" && components[i]?.ahead === undefined);
+  const main = components.find(({ name, ahead }) => name === "main" && ahead === undefined);
   if (main !== undefined && first === undefined) {
-    report("RVN410", "a component with `moves` cannot be named `main`", main.nameNode, {
+    report("RVN410", "a component with `moves` cannot be named `main`", main.nameSpan, {
       label: "reserved name",
       scenario: [`\`main\` is the default name of the component that runs the remaining handlers of \`${role}\`.`],
       help: "rename this component.",

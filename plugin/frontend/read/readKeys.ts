@@ -15,7 +15,7 @@ import { subterms, type Term } from "../../model/term.ts";
 import { propertiesOf } from "./planProperties.ts";
 import { typeErrorsIn } from "../incremental/cachedErrors.ts";
 import { describeTypeError, type Report } from "../reporter.ts";
-import { literalOf, withoutAssertions, type Literal } from "../syntax/literalOf.ts";
+import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import { spanBetween, spanOf } from "../syntax/source/spanOf.ts";
 
 /** `id`, `order.sku`, `from.id`. */
@@ -58,9 +58,7 @@ function readKey(value: Expression, open: OpenProject, report: Report, handler?:
     report("RVN410", "a key must be a literal or an inline function", literal.node, { help: KEY_DETAILS.help });
     return undefined;
   }
-  const columns: readonly Literal[] = Array.isArray(literal.value)
-    ? (literal.value as readonly Literal[])
-    : [literal.value];
+  const columns = [literal.value].flat();
   if (columns.length === 0) {
     report("RVN410", "a key needs at least one column", value, KEY_DETAILS);
     return undefined;
@@ -80,9 +78,7 @@ function readKey(value: Expression, open: OpenProject, report: Report, handler?:
  */
 function reportsTypeError(key: Node, open: OpenProject, report: Report): boolean {
   const file = key.getSourceFile();
-  const error = typeErrorsIn(file.compilerNode, open.project.getProgram().compilerObject).find(({ start, end }) =>
-    key.containsRange(start, end),
-  );
+  const error = typeErrorsIn(file.compilerNode, open.program).find(({ start, end }) => key.containsRange(start, end));
   if (error === undefined) return false;
   const { message, scenario } = describeTypeError(error.text);
   report("RVN100", message, spanBetween(file, error.start, error.end, open.root), { scenario });

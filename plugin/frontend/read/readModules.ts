@@ -2,13 +2,13 @@ import { ts, type SourceFile } from "ts-morph";
 import type { ModuleSource } from "../../model/protocol.ts";
 import { boundNames } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { placeIn } from "../syntax/source/spanOf.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
 
 /** Reads the text and the top-level names of a source file. */
 export function readModule({ compilerNode: source }: SourceFile, root: string): ModuleSource {
   const file = relativePath(root, source.fileName);
   const declarations = source.statements.flatMap((statement) => {
-    const span = placeIn(source, statement.getStart(source), statement.end, file);
+    const span = spanOf(statement, root);
     const isType = ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement);
     const specifier = ts.isImportDeclaration(statement) ? statement.moduleSpecifier : undefined;
     const imported = specifier !== undefined && ts.isStringLiteral(specifier) ? { module: specifier.text } : undefined;

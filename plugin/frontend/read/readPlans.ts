@@ -4,9 +4,10 @@
  */
 import { Node, type CallExpression, type Expression } from "ts-morph";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { nearestName } from "../../diagnostics/nearestName.ts";
+import { suggestName } from "../../diagnostics/nearestName.ts";
 import { UNORDERED, type RequestedPlan } from "../../model/requestedPlan.ts";
 import type { OpenProject } from "../project/project.ts";
+import { symbolOf } from "../syntax/declarationOf.ts";
 import { readComponents } from "./readComponents.ts";
 import { Reporter, type Report } from "../reporter.ts";
 import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
@@ -43,11 +44,10 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
   const calls = planCalls(exported.getExpression(), report);
   const isUnordered = declaresUnordered(open, report);
   const plans: RequestedPlan[] = [];
-  const seen = new Map<string, CallExpression>();
   for (const call of calls) {
     const role = plannedRole(call, roles, report);
     if (role === undefined) continue;
-    const earlier = seen.get(role.name);
+    const earlier = plans.find((plan) => plan.role === role.name)?.span;
     if (earlier !== undefined) {
       const related = [{ message: "the first plan", at: earlier }];
       report("RVN410", `\`${role.name}\` has two plans`, call, {
@@ -57,7 +57,6 @@ export function readPlans(open: OpenProject, roles: readonly RoleDeclaration[]):
       });
       continue;
     }
-    seen.set(role.name, call);
     plans.push({
       role: role.name,
       span: spanOf(call, open.root),
@@ -118,17 +117,14 @@ function plannedRole(
     });
     return undefined;
   }
-  const symbol = (Node.isIdentifier(first) ? first : first.getNameNode()).getSymbol();
-  const declarations = (symbol?.getAliasedSymbol() ?? symbol)?.getDeclarations() ?? [];
+  const declarations = symbolOf(Node.isIdentifier(first) ? first : first.getNameNode())?.getDeclarations() ?? [];
   const role = roles.find(({ node }) => declarations.some((declaration) => declaration === node));
   if (role === undefined) {
     const name = first.getText();
     const internal = roles.filter(({ external }) => !external).map((known) => known.name);
-    const meant = nearestName(name, internal);
-    const hint = meant === undefined || meant === name ? listRoles(internal) : `did you mean \`${meant}\`?`;
     report("RVN410", `\`${name}\` is not a role of this protocol`, first, {
       label: "expected a role class",
-      help: hint,
+      help: suggestName(name, internal) ?? listRoles(internal),
     });
     return undefined;
   }

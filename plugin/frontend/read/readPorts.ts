@@ -3,8 +3,9 @@ import { Node, ts, type CallExpression, type Symbol as MorphSymbol } from "ts-mo
 import { isParameterName } from "../../../decorators/markers.ts";
 import type { Schema } from "../../../decorators/schema.ts";
 import type { Handler, Role } from "../../model/protocol.ts";
-import { evaluationOrder } from "../desugar/modules.ts";
+import { modulesLoaded } from "../project/modulesReached.ts";
 import type { OpenProject } from "../project/project.ts";
+import { globalType } from "../syntax/declarationOf.ts";
 import { notPlain } from "../syntax/plainData.ts";
 import { rivenCall } from "../syntax/riven/rivenName.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
@@ -20,7 +21,7 @@ export interface PortDeclaration {
 
 /** Finds the ports of a protocol, by name. RVN194 reports the calls of `port` that this omits. */
 export function portDeclarations(open: OpenProject): ReadonlyMap<string, PortDeclaration> {
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const { checker } = open;
   const ports = new Map<string, PortDeclaration>();
   for (const call of findPortCalls(open)) {
     const name = portName(call);
@@ -36,14 +37,13 @@ export function portDeclarations(open: OpenProject): ReadonlyMap<string, PortDec
   return ports;
 }
 
-function findPortCalls({ project, sources }: OpenProject): readonly CallExpression[] {
-  const entries = sources.map(({ compilerNode }) => compilerNode);
-  const { files } = evaluationOrder(project.getProgram().compilerObject, entries);
+function findPortCalls(open: OpenProject): readonly CallExpression[] {
+  const files = modulesLoaded(open);
   // Resolving callees is slow, and even an alias of the function must spell its name somewhere.
   if (!files.some(({ text }) => /\bport\b/.test(text))) return [];
   const calls: CallExpression[] = [];
   for (const { fileName } of files) {
-    project.getSourceFile(fileName)?.forEachDescendant((node, traversal) => {
+    open.fileAt(fileName)?.forEachDescendant((node, traversal) => {
       // An editor relies on no type depending on the body of a method.
       if (Node.isMethodDeclaration(node)) traversal.skip();
       else if (Node.isCallExpression(node) && rivenCall(node) === "port") calls.push(node);
@@ -76,7 +76,7 @@ export function findMethodProblem(member: MorphSymbol, at: Node, checker: ts.Typ
     if (problem !== undefined) return `takes ${problem.what}`;
   }
   const result = signature.getReturnType();
-  const promise = checker.resolveName("Promise", undefined, ts.SymbolFlags.Type, false);
+  const promise = globalType("Promise", checker);
   if (result.compilerType.getSymbol() !== promise) return "does not return a `Promise`";
   const problem = notPlain(result.getAwaitedType() ?? result, at.getSourceFile(), checker);
   return problem && `returns ${problem.what}`;

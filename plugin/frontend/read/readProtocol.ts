@@ -33,7 +33,7 @@ import { predictCalls, readCallGraph } from "../ahead/predictCalls.ts";
 
 /** Reads every role of a project. `validateLanguage` reports violations of the language separately. */
 export function readProtocol(open: OpenProject, options?: ProjectOptions): Protocol {
-  open.cache?.look(open.project.getProgram().compilerObject);
+  open.cache?.look(open.program);
   const declarations = roleDeclarations(open.sources);
   const classes = declarations.flatMap(({ node }) => lineageOf(node).classes);
   const files = new Set([...declarations.map(({ node }) => node), ...classes].map((node) => node.getSourceFile()));

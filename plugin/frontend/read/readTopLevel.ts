@@ -4,11 +4,12 @@ import { ts, type ClassDeclaration } from "ts-morph";
 import type { FrozenConstant, TopLevel } from "../../core/declarations.ts";
 import type { Slot } from "../../core/ir/ir.ts";
 import type { Desugared } from "../desugar/desugarProgram.ts";
-import { hasModifier, isErased, unwrap } from "../desugar/nodes.ts";
+import { hasModifier, isErased } from "../desugar/nodes.ts";
 import { packagedModules, packageEntries } from "../project/loads.ts";
 import type { OpenProject } from "../project/project.ts";
+import { valueExports, resolveAlias } from "../syntax/declarationOf.ts";
 import { lineageOf } from "../syntax/lineage.ts";
-import { boundNames } from "../syntax/references.ts";
+import { boundNames, unwrapped } from "../syntax/references.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
 
 interface Variable {
@@ -42,7 +43,7 @@ export function readTopLevel(
   desugared: Desugared,
   roles: readonly ClassDeclaration[],
 ): ReadTopLevel {
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const { checker } = open;
   const files = [...new Set(desugared.modules.flatMap(({ span }) => desugared.nodeOf(span)?.getSourceFile() ?? []))];
   const packaged = packagedModules(open);
   const published = new Set(packageEntries(open).flatMap((entry) => [...valueExports(entry, checker).keys()]));
@@ -115,7 +116,7 @@ function namesDeclaredBy(statement: ts.Statement): readonly (ts.Identifier | ts.
   if (ts.isVariableStatement(statement))
     return statement.declarationList.declarations.flatMap(({ name }) => boundNames(name));
   if (ts.isExportAssignment(statement)) {
-    const value = unwrap(statement.expression);
+    const value = unwrapped(statement.expression);
     const isData = !ts.isIdentifier(value) && !ts.isFunctionLike(value) && !ts.isClassLike(value);
     return isData ? [statement.getSourceFile()] : [];
   }
@@ -133,15 +134,6 @@ function mayBeInlined({ statement, isExported }: Located): boolean {
   return ts.isEnumDeclaration(statement) && (!isExported || hasModifier(statement, ts.SyntaxKind.ConstKeyword));
 }
 
-/** Maps the symbols that a module exports as values to their exported names. */
-function valueExports(file: ts.SourceFile, checker: ts.TypeChecker): ReadonlyMap<ts.Symbol, string> {
-  const module = checker.getSymbolAtLocation(file);
-  const exported = module === undefined ? [] : checker.getExportsOfModule(module);
-  const values = exported.filter(({ declarations = [] }) => !declarations.some(ts.isTypeOnlyExportDeclaration));
-  // In generated imports, `*` stands for the namespace.
-  return new Map(values.filter(({ name }) => name !== "*").map((symbol) => [targetOf(symbol, checker), symbol.name]));
-}
-
 /** Lists what modules export, also through their namespaces. */
 function exportsOf(files: readonly ts.SourceFile[], checker: ts.TypeChecker): readonly ts.Symbol[] {
   const owners = new Set(files.flatMap((file) => checker.getSymbolAtLocation(file) ?? []));
@@ -150,16 +142,12 @@ function exportsOf(files: readonly ts.SourceFile[], checker: ts.TypeChecker): re
   const exported: ts.Symbol[] = [];
   for (const owner of owners) {
     for (const symbol of checker.getExportsOfModule(owner)) {
-      const target = targetOf(symbol, checker);
+      const target = resolveAlias(symbol, checker);
       if (target.declarations?.some(isOwnNamespace) === true) owners.add(target);
       exported.push(symbol);
     }
   }
   return exported;
-}
-
-function targetOf(symbol: ts.Symbol, checker: ts.TypeChecker): ts.Symbol {
-  return (symbol.flags & ts.SymbolFlags.Alias) === 0 ? symbol : checker.getAliasedSymbol(symbol);
 }
 
 function isOnlyCalledByRuntime(code: ts.Node | undefined, roleClasses: readonly ClassDeclaration[]): boolean {

@@ -5,7 +5,7 @@
 import { ts } from "ts-morph";
 import type { Trace } from "../../core/trace.ts";
 import { UNKNOWN, type Answer, type ColumnFacts, type LocalUse, type Region } from "../../model/effect.ts";
-import { contains } from "../../model/span.ts";
+import { contains, type Span } from "../../model/span.ts";
 import { boundNames, isAssigned } from "../syntax/references.ts";
 import { isOnlyResolved, resolvedArgument } from "./answers.ts";
 import { helperOf, isNodeMember } from "./helpers.ts";
@@ -250,23 +250,11 @@ function describe(
   const span = seen.span(node);
   const inexact = events.find((event) => event.kind === "inexact")?.construct;
   return {
+    ...flatRegion(span, events),
     kind,
-    span,
     ...(inexact && { inexact }),
-    helper: undefined,
-    position: undefined,
-    effects: effectsIn(events),
-    reads: readsIn(events),
-    throws: throwsIn(events),
     children,
-    declares: [],
-    provides: [],
-    names: [],
-    uses: [],
-    operands: [],
-    exits: false,
     assigns: assignedIn(node, seen.context.checker),
-    changes: [],
     mutations: events.flatMap((event) => {
       // What a called function does to its own objects does not concern the caller.
       if (event.kind !== "mutation" || !(event.isOuter || contains(span, event.stack.at(-1) ?? span))) return [];
@@ -385,4 +373,28 @@ function columnsOf(
       columns.set(name, { name, value: seen.valueOf(access), type: seen.types.narrowedColumn(access, type) });
   }
   return [...columns.values()];
+}
+
+/** Returns a region of which nothing can be sliced, as for a handler that is summarised or could not be entered. */
+export function flatRegion(span: Span, events: Trace["events"] = []): Region {
+  return {
+    kind: "block",
+    span,
+    helper: undefined,
+    position: undefined,
+    effects: effectsIn(events),
+    reads: readsIn(events),
+    throws: throwsIn(events),
+    children: [],
+    declares: [],
+    provides: [],
+    names: [],
+    uses: [],
+    operands: [],
+    exits: false,
+    assigns: [],
+    changes: [],
+    mutations: [],
+    comparisons: [],
+  };
 }

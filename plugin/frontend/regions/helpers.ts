@@ -1,7 +1,9 @@
 /** Recognises the methods of a role, and counts the places that call them. */
 import { ts } from "ts-morph";
 import type { Region } from "../../model/effect.ts";
-import { visitTree } from "../syntax/walk.ts";
+import { memoise } from "../../model/term.ts";
+import { baseOf } from "../desugar/nodes.ts";
+import { nodesIn } from "../syntax/walk.ts";
 
 /** Tests whether a node is an instance member of the role or of a base class, so that `this` is the node. */
 export function isNodeMember(node: ts.Node | undefined, owner: ts.ClassDeclaration, checker: ts.TypeChecker): boolean {
@@ -21,36 +23,27 @@ export function helperOf(node: ts.Node, owner: ts.ClassDeclaration, checker: ts.
     !ts.isPropertyAccessExpression(use.parent) ||
     use.parent.expression.kind === ts.SyntaxKind.ThisKeyword ||
     checker.getSymbolAtLocation(use)?.declarations?.some(isMember) !== false;
-  return { name, callSites: classes.flatMap((one) => accessesIn(one).get(name) ?? []).filter(refersToIt).length };
+  return { name, callSites: classes.flatMap(accessesIn).filter((use) => use.text === name && refersToIt(use)).length };
 }
 
 /** Lists a class and then its base classes. */
 export function lineage(node: ts.ClassLikeDeclaration, checker: ts.TypeChecker): readonly ts.ClassLikeDeclaration[] {
   const classes = [node];
   for (const one of classes) {
-    const base = one.heritageClauses?.find(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)?.types[0];
-    const declaration = base && checker.getTypeAtLocation(base.expression).getSymbol()?.valueDeclaration;
+    const base = baseOf(one);
+    const declaration = base && checker.getTypeAtLocation(base).getSymbol()?.valueDeclaration;
     if (declaration !== undefined && ts.isClassLike(declaration) && !classes.includes(declaration))
       classes.push(declaration);
   }
   return classes;
 }
 
-const accesses = new WeakMap<ts.Node, ReadonlyMap<string, readonly ts.Node[]>>();
-
-/** Indexes the names in `a.name`, `a["name"]` and `const { name } = a`. */
-function accessesIn(root: ts.Node): ReadonlyMap<string, readonly ts.Node[]> {
-  const known = accesses.get(root);
-  if (known !== undefined) return known;
-  const found = new Map<string, readonly ts.Node[]>();
-  visitTree(root, (node) => {
-    const key = keyOf(node);
-    if (key !== undefined && (ts.isMemberName(key) || ts.isStringLiteralLike(key)))
-      found.set(key.text, [...(found.get(key.text) ?? []), key]);
-  });
-  accesses.set(root, found);
-  return found;
-}
+/** Lists the names in `a.name`, `a["name"]` and `const { name } = a`. */
+const accessesIn = memoise((root: ts.Node) =>
+  nodesIn(root)
+    .flatMap((node) => keyOf(node) ?? [])
+    .filter((key) => ts.isMemberName(key) || ts.isStringLiteralLike(key)),
+);
 
 function keyOf(node: ts.Node): ts.Node | undefined {
   if (ts.isPropertyAccessExpression(node)) return node.name;

@@ -1,5 +1,7 @@
 /** Resolves the local names of a function by their symbols. */
 import { ts } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
+import { isVar } from "../desugar/nodes.ts";
 import { isAssigned, isReference, referencedSymbol } from "../syntax/references.ts";
 import { visitTree } from "../syntax/walk.ts";
 
@@ -28,9 +30,7 @@ export function scopeOf(node: ts.Node, checker: ts.TypeChecker): Scope {
   let outermost = node;
   for (let around = node; !ts.isSourceFile(around); around = around.parent)
     if (ts.isFunctionLike(around)) outermost = around;
-  const scope = scopes.get(outermost) ?? readScope(outermost, checker);
-  scopes.set(outermost, scope);
-  return scope;
+  return cached(scopes, outermost, () => readScope(outermost, checker));
 }
 
 function readScope(root: ts.Node, checker: ts.TypeChecker): Scope {
@@ -40,10 +40,7 @@ function readScope(root: ts.Node, checker: ts.TypeChecker): Scope {
     if (!ts.isIdentifier(node) || !isReference(node)) return;
     names.add(node.text);
     const symbol = referencedSymbol(node, checker);
-    if (symbol === undefined) return;
-    const known = occurrences.get(symbol);
-    if (known === undefined) occurrences.set(symbol, [node]);
-    else known.push(node);
+    if (symbol !== undefined) cached(occurrences, symbol, () => []).push(node);
   });
   const locals = [...occurrences].flatMap(([symbol, all]): readonly Local[] => {
     const declaration = symbol.valueDeclaration ?? symbol.declarations?.[0];
@@ -62,7 +59,7 @@ function declaresVar(identifier: ts.Identifier): boolean {
   const { parent } = identifier;
   if (!(ts.isVariableDeclaration(parent) || ts.isBindingElement(parent)) || parent.name !== identifier) return false;
   const { parent: list } = ts.isBindingElement(parent) ? ts.walkUpBindingElementsAndPatterns(parent) : parent;
-  return ts.isVariableDeclarationList(list) && (list.flags & ts.NodeFlags.BlockScoped) === 0;
+  return isVar(list);
 }
 
 /** Finds the outermost loop around a node in its own function. */

@@ -3,11 +3,13 @@ import { ts } from "ts-morph";
 import type { Slot } from "../../core/ir/ir.ts";
 import type { Trace, TraceEvent } from "../../core/trace.ts";
 import { joinValues, UNKNOWN, type Access, type ThrowSite, type ValueFacts } from "../../model/effect.ts";
+import { cached } from "../../model/lookUp.ts";
 import type { Span } from "../../model/span.ts";
 import { isWrapper } from "../syntax/references.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { placeIn } from "../syntax/source/spanOf.ts";
-import { isScalar, typeQueries, type TypeQueries } from "./types.ts";
+import { isScalar } from "../types/typeKinds.ts";
+import { typeQueries, type TypeQueries } from "./types.ts";
 
 export interface RegionContext {
   readonly nodeOf: (span: Span) => ts.Node | undefined;
@@ -48,15 +50,12 @@ export class Observations {
   span(node: ts.Node, end = node.end): Span {
     if (end !== node.end) return this.place(node, end);
     // Each statement around an identifier asks for its span.
-    const span = this.spans.get(node) ?? this.place(node, end);
-    this.spans.set(node, span);
-    return span;
+    return cached(this.spans, node, () => this.place(node, end));
   }
 
   private place(node: ts.Node, end: number): Span {
     const file = node.getSourceFile();
-    const path = this.paths.get(file) ?? relativePath(this.context.root, file.fileName);
-    this.paths.set(file, path);
+    const path = cached(this.paths, file, () => relativePath(this.context.root, file.fileName));
     return placeIn(file, node.getStart(file), end, path);
   }
 

@@ -5,11 +5,12 @@
 import { ts } from "ts-morph";
 import type { TraceEvent } from "../../core/trace.ts";
 import { UNKNOWN, isHarmless, type Operand } from "../../model/effect.ts";
-import { contains, type Span } from "../../model/span.ts";
+import { contains, type Span, isSameSpan } from "../../model/span.ts";
+import { isUpdate } from "../desugar/nodes.ts";
 import { boundNames, isAssignmentOperator, isIncrement, isWrapper, unwrapped } from "../syntax/references.ts";
+import { isScalar } from "../types/typeKinds.ts";
 import { variablesIn } from "./locals.ts";
 import { effectsIn, isShortCircuit, readsIn, throwsIn, type Observations } from "./observations.ts";
-import { isScalar } from "./types.ts";
 
 export interface OperandSearch {
   readonly seen: Observations;
@@ -101,7 +102,7 @@ function isUsedPrimitive(node: ts.Expression, seen: Observations): boolean {
  */
 function isThrownByConsumer({ kind, stack }: TraceEvent, node: ts.Expression, span: Span, seen: Observations): boolean {
   const last = stack.at(-1);
-  if (kind !== "throw" || last === undefined || !contains(last, span) || !contains(span, last)) return false;
+  if (kind !== "throw" || last === undefined || !isSameSpan(last, span)) return false;
   let { parent } = node;
   while (isWrapper(parent)) parent = parent.parent;
   if (ts.isTemplateSpan(parent) || ts.isComputedPropertyName(parent)) return !seen.tracedValue(node).primitive;
@@ -115,7 +116,7 @@ function consumedBy(node: ts.Expression, events: readonly TraceEvent[], seen: Ob
   const span = seen.span(node);
   return events.filter(({ kind, stack }) => {
     const last = stack.at(-1);
-    return kind === "read" && last !== undefined && contains(last, span) && contains(span, last);
+    return kind === "read" && last !== undefined && isSameSpan(last, span);
   });
 }
 
@@ -198,8 +199,9 @@ export function onlyIfHarmless(operand: Operand): Operand {
 
 export function formOf(node: ts.Expression): Pick<Operand, "form"> {
   if (ts.isIdentifier(node)) return { form: { kind: "variable", name: node.text } };
-  const isUpdate = (ts.isPrefixUnaryExpression(node) || ts.isPostfixUnaryExpression(node)) && isIncrement(node);
-  const [field, ...path] = pathFromThis(isUpdate ? node.operand : ts.isCallExpression(node) ? node.expression : node);
+  const [field, ...path] = pathFromThis(
+    isUpdate(node) ? node.operand : ts.isCallExpression(node) ? node.expression : node,
+  );
   if (field === undefined) return {};
   if (!ts.isCallExpression(node))
     return { form: { kind: "field", path, ...(ts.isPrefixUnaryExpression(node) && { isPrefixUpdate: true }) } };

@@ -1,16 +1,13 @@
 /** Type queries for the values that a forward may carry. They dominate the editor's time, so every result is cached. */
 import { ts } from "ts-morph";
 import { cached } from "../../model/lookUp.ts";
-import { SCALAR } from "../types/typeKinds.ts";
+import { memoise } from "../../model/term.ts";
+import { membersOf } from "../types/typeKinds.ts";
 
 /** A type without a name in scope is printed as an import, or else by its structure. */
 export const FORMAT: ts.TypeFormatFlags = ts.TypeFormatFlags.NoTruncation | ts.TypeFormatFlags.UseFullyQualifiedType;
 
-const queriesOf = new WeakMap<ts.TypeChecker, TypeQueries>();
-
-export function typeQueries(checker: ts.TypeChecker): TypeQueries {
-  return cached(queriesOf, checker, () => new TypeQueries(checker));
-}
+export const typeQueries = memoise((checker: ts.TypeChecker) => new TypeQueries(checker));
 
 export class TypeQueries {
   private readonly types = new Map<ts.Node, ts.Type>();
@@ -104,8 +101,7 @@ export class TypeQueries {
     const [declared, actual] = [this.checker.getTypeOfSymbol(property), this.at(access)];
     const isOptional = (property.flags & ts.SymbolFlags.Optional) !== 0;
     if (declared === actual && !isOptional) return undefined;
-    const partsOf = (type: ts.Type): readonly string[] =>
-      (type.isUnion() ? type.types : [type]).map((part) => this.print(part, access));
+    const partsOf = (type: ts.Type): readonly string[] => membersOf(type).map((part) => this.print(part, access));
     const remaining = partsOf(actual);
     // Under exactOptionalPropertyTypes, the type of a property that may be missing does not include `undefined`.
     const excluded = [...partsOf(declared), ...(isOptional ? ["undefined"] : [])].filter(
@@ -134,11 +130,6 @@ function isBoundToPlace(node: ts.Node): boolean {
   return (
     isThis || isInstantiation || node.kind === ts.SyntaxKind.ThisType || node.forEachChild(isBoundToPlace) === true
   );
-}
-
-export function isScalar(type: ts.Type): boolean {
-  if (type.isUnion()) return type.types.every(isScalar);
-  return type.isIntersection() ? type.types.some(isScalar) : (type.flags & SCALAR) !== 0;
 }
 
 function isObject(type: ts.Type): boolean {

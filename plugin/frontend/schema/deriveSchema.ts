@@ -8,23 +8,22 @@ import {
   type RoleSchema,
   type Schema,
 } from "../../../decorators/schema.ts";
-import { ts, type ClassDeclaration } from "ts-morph";
+import { ts } from "ts-morph";
 import type { Reliance } from "../../model/component.ts";
 import { usesScheduler, type Effect } from "../../model/effect.ts";
 import { findRole, memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
-import { omitsNull } from "../config/compilerOptions.ts";
 import { openProject } from "../project/openProject.ts";
 import type { OpenProject } from "../project/project.ts";
 import { injectedTimers } from "../read/injectedClasses.ts";
 import { readProtocol } from "../read/readProtocol.ts";
+import { readSignatures } from "../read/signatures.ts";
 import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
-import { createTypeDescriber, named } from "../types/describeType.ts";
-import { describePayload, describeReply } from "../types/payloadType.ts";
+import { named } from "../types/describeType.ts";
+import { memberType } from "../types/ownClasses.ts";
 import { isFollowed, payloadFacts } from "./payloadFacts.ts";
 import { permittedSenders } from "./senders.ts";
 import { messageOf } from "../../model/variants.ts";
-import { classesOf, errorClassesOf } from "../read/classesOf.ts";
-import { describePortMethod, portDeclarations, type PortDeclaration } from "../read/readPorts.ts";
+import { errorClassesOf } from "../read/classesOf.ts";
 
 /** Derives the schema of the protocol in a folder without checking it; undefined when the folder cannot be opened. */
 export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
@@ -38,10 +37,9 @@ export function schemaOfFolder(folder: string): ProtocolSchema | undefined {
  * @param reliance Absent if no role is rewritten.
  */
 export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: Reliance): ProtocolSchema {
-  const program = open.project.getProgram().compilerObject;
-  const checker = program.getTypeChecker();
-  const { describe, definitions } = createTypeDescriber(checker, classesOf(open));
-  const classes = new Map(roleDeclarations(open.sources).map(({ name, node }) => [name, node]));
+  const { checker } = open;
+  const { describe, definitions, payloadOf, replyOf } = readSignatures(open);
+  const declarations = new Map(roleDeclarations(open.sources).map((role) => [role.name, role]));
   const senders = permittedSenders(open, protocol);
 
   const describeParameter = (parameter: ts.Symbol, isRest: boolean): readonly NamedSchema[] => {
@@ -53,47 +51,42 @@ export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: R
     ];
   };
 
-  const describeRole = (role: Role, node: ClassDeclaration): RoleSchema => {
+  const describeHandler = (role: Role, handler: Handler): HandlerSchema => {
+    const payload = payloadOf(role.name, messageOf(handler));
+    const reply = "replies" in handler.trigger && replyOf(role.name, messageOf(handler));
+    const deadline = declarations.get(role.name)?.deadline;
+    const permitted = senders(handler);
+    const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
+    return {
+      ...(payload && { payload }),
+      ...(reply && { reply }),
+      ...(reply && deadline !== undefined && { deadline }),
+      senders: permitted,
+      ...(unproven.length > 0 && { unproven }),
+    };
+  };
+
+  const describeHandlers = (role: Role): RoleSchema["handlers"] => {
+    const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
+    return Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(role, handler)]));
+  };
+
+  const describeRole = (role: Role): RoleSchema => {
+    const node = declarations.get(role.name)?.node;
+    if (node === undefined)
+      return { external: true, isPort: true, parameters: [], durable: {}, handlers: describeHandlers(role) };
     const instance = checker.getTypeAtLocation(node.compilerNode);
-    const typeOf = (member: string): ts.Type => {
-      const symbol = instance.getProperty(member);
-      return symbol === undefined ? checker.getUnknownType() : checker.getTypeOfSymbol(symbol);
-    };
-    const deadline = roleDeclarations(open.sources).find(({ name }) => name === role.name)?.deadline;
-    const describeHandler = (handler: Handler): HandlerSchema => {
-      const payload = describePayload(node, messageOf(handler), checker, describe);
-      const permitted = senders(handler);
-      const unproven = role.external ? [] : permitted.filter((sender) => maySendAnyType(protocol, sender, handler));
-      const reply =
-        "replies" in handler.trigger &&
-        describeReply(
-          typeOf(handler.name),
-          checker,
-          describe,
-          role.external || !omitsNull(program.getCompilerOptions()),
-        );
-      return {
-        ...(payload && { payload }),
-        ...(reply && { reply }),
-        ...(reply && deadline !== undefined && { deadline }),
-        senders: permitted,
-        ...(unproven.length > 0 && { unproven }),
-      };
-    };
+    const typeOf = (name: string): ts.Type => memberType(node.compilerNode, name, checker) ?? checker.getUnknownType();
     const [constructor] = checker.getTypeOfSymbol(instance.symbol).getConstructSignatures();
     const [rest] = constructor?.parameters.flatMap((parameter) => describeParameter(parameter, true)) ?? [];
     const durable = role.fields.filter((field) => field.durable && memberOfField(field.name) === field.name);
     const durablePrimitives = durable
       .map(({ name }) => name)
       .filter((name) => holdsOnlyPrimitives(describe(typeOf(name)), isReadonly(instance.getProperty(name))));
-    const handlers = role.handlers.filter(({ trigger }) => trigger.kind === "message");
     const intervals = role.handlers.filter(({ name }) => isInitialTimer(name) && name !== ALL_INITIAL_TIMERS).length;
     const needsLoader =
       !role.external && role.handlers.some(({ name, body }) => isInitialTimer(name) || usesScheduler(body));
-    const owner = role.external ? undefined : roleDeclarations(open.sources).find(({ name }) => name === role.name);
-    const uncopyable = [
-      ...new Set((owner === undefined ? [] : injectedTimers(open, owner.node)).map((one) => one.class)),
-    ];
+    const uncopyable = role.external ? [] : [...new Set(injectedTimers(open, node).map((one) => one.class))];
     return {
       external: role.external,
       parameters: constructor?.parameters.flatMap((parameter) => describeParameter(parameter, false)) ?? [],
@@ -105,25 +98,11 @@ export function deriveSchema(open: OpenProject, protocol: Protocol, reliance?: R
       ...(uncopyable.length > 0 && { uncopyable }),
       durable: Object.fromEntries(durable.map(({ name }) => [name, describe(typeOf(name))])),
       ...(durablePrimitives.length > 0 && { durablePrimitives }),
-      handlers: Object.fromEntries(handlers.map((handler) => [messageOf(handler), describeHandler(handler)])),
+      handlers: describeHandlers(role),
     };
   };
 
-  const describePort = (role: Role, { methods }: PortDeclaration): RoleSchema => {
-    const handlers = role.handlers.map((handler) => {
-      const { payload, reply } = describePortMethod(methods.get(handler.name) as ts.Type, checker, describe);
-      return [handler.name, { payload, reply, senders: senders(handler) }] as const;
-    });
-    return { external: true, isPort: true, parameters: [], durable: {}, handlers: Object.fromEntries(handlers) };
-  };
-
-  const ports = portDeclarations(open);
-  const roles = protocol.roles.flatMap((role) => {
-    const port = ports.get(role.name);
-    if (port !== undefined) return [[role.name, describePort(role, port)] as const];
-    const node = classes.get(role.name);
-    return node === undefined ? [] : [[role.name, describeRole(role, node)] as const];
-  });
+  const roles = protocol.roles.map((role) => [role.name, describeRole(role)] as const);
   const errors = errorClassesOf(open);
   return {
     roles: Object.fromEntries(roles),
@@ -140,15 +119,7 @@ function holdsOnlyPrimitives(schema: Schema, isFixed: boolean): boolean {
   return isPrimitive(schema);
 }
 
-const PRIMITIVE_KINDS: readonly Schema["kind"][] = [
-  "string",
-  "number",
-  "boolean",
-  "bigint",
-  "null",
-  "undefined",
-  "literal",
-];
+const PRIMITIVE_KINDS = ["string", "number", "boolean", "bigint", "null", "undefined", "literal"];
 
 function isPrimitive(schema: Schema): boolean {
   return schema.kind === "union" ? schema.members.every(isPrimitive) : PRIMITIVE_KINDS.includes(schema.kind);

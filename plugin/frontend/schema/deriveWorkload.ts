@@ -6,6 +6,7 @@ import { classRoles, type Handler, type Protocol } from "../../model/protocol.ts
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { messageOf } from "../../model/variants.ts";
 import type { Effect } from "../../model/effect.ts";
+import { nodesIn } from "../syntax/walk.ts";
 
 /** Three nodes are the fewest in which a majority differs from all of them. */
 const PEERS = 3;
@@ -21,16 +22,15 @@ export function deriveWorkload(folder: string, protocol: Protocol, schema: Proto
     if (isReached(name, "peer")) return [[name, 1] as const];
     return external ? [] : [[name, isReached(name, "peers") ? PEERS : 1] as const];
   });
-  const syntax = protocol.modules.flatMap(({ file, text }) => nodesIn(file, text));
+  const syntax = protocol.modules.flatMap(({ file, text }) =>
+    nodesIn(ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true), isSeenByHandlers),
+  );
   const literals = [...new Set(syntax.flatMap(literalsOf))];
   const patterns = syntax.flatMap((node) => patternOf(node) ?? []);
-  const creators = protocol.roles.flatMap(({ name, handlers }) =>
-    handlers.filter(createsKeys).map((handler) => `${name}.${messageOf(handler)}`),
-  );
-  const openers = protocol.roles.flatMap(({ name, handlers }) =>
-    openersAmong(handlers).map((handler) => `${name}.${messageOf(handler)}`),
-  );
-  const rare = protocol.roles.flatMap(({ name, handlers }) => rareAmong(handlers).map((one) => `${name}.${one.name}`));
+  const nameOf = (handler: Handler): string => `${handler.role}.${messageOf(handler)}`;
+  const creators = protocol.roles.flatMap(({ handlers }) => handlers.filter(createsKeys)).map(nameOf);
+  const openers = protocol.roles.flatMap(({ handlers }) => openersAmong(handlers)).map(nameOf);
+  const rare = protocol.roles.flatMap(({ handlers }) => rareAmong(handlers)).map(nameOf);
   return {
     ...(patterns.length > 0 && { patterns }),
     ...(rare.length > 0 && { rare }),
@@ -93,17 +93,9 @@ export function roleModules(root: string, protocol: Protocol): readonly string[]
   return [...new Set(classRoles(protocol).map(({ file }) => join(root, file)))];
 }
 
-function nodesIn(file: string, text: string): readonly ts.Node[] {
-  const found: ts.Node[] = [];
-  const visit = (node: ts.Node): void => {
-    // The schema already has the literals of types, and no handler sees a module specifier or a decorator's argument.
-    if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node) || ts.isDecorator(node) || ts.isTypeNode(node))
-      return;
-    found.push(node);
-    ts.forEachChild(node, visit);
-  };
-  visit(ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true));
-  return found;
+/** No handler sees a module specifier or a decorator's argument. The schema already has the literals of types. */
+function isSeenByHandlers(node: ts.Node): boolean {
+  return !ts.isImportDeclaration(node) && !ts.isExportDeclaration(node) && !ts.isDecorator(node);
 }
 
 function literalsOf(node: ts.Node): readonly (string | number)[] {

@@ -1,4 +1,5 @@
 import { Node, SyntaxKind, type Expression } from "ts-morph";
+import { isWrapper } from "./references.ts";
 
 /** A literal value in the source. */
 export type Literal = string | number | boolean | null | readonly Literal[] | { readonly [name: string]: Literal };
@@ -35,16 +36,8 @@ export function literalOf(expression: Expression): LiteralResult {
 
 /** Strips parentheses, `as`, `satisfies` and `!` from an expression. */
 export function withoutAssertions(expression: Expression): Expression {
-  let bare = expression;
-  while (
-    Node.isAsExpression(bare) ||
-    Node.isSatisfiesExpression(bare) ||
-    Node.isParenthesizedExpression(bare) ||
-    Node.isNonNullExpression(bare)
-  ) {
-    bare = bare.getExpression();
-  }
-  return bare;
+  const isWrapped = isWrapper(expression.compilerNode) && Node.hasExpression(expression);
+  return isWrapped ? withoutAssertions(expression.getExpression()) : expression;
 }
 
 function literalArray(elements: readonly Expression[]): LiteralResult {

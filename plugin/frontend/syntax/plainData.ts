@@ -10,7 +10,7 @@ import {
 } from "ts-morph";
 import { isPeers, isPort, isRef, latticeOf } from "./riven/rivenTypes.ts";
 import { readIntersection } from "./intersections.ts";
-import { declaredName } from "./declarationOf.ts";
+import { declaredName, globalType } from "./declarationOf.ts";
 import { lineageOf } from "./lineage.ts";
 import { roleDeclaration } from "./riven/roleDeclarations.ts";
 
@@ -205,10 +205,7 @@ export function isErrorType(checker: ts.TypeChecker, type: ts.Type): boolean {
   const symbol = type.getSymbol();
   if (symbol === undefined) return false;
   const bases = checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes() ?? [];
-  return (
-    symbol === checker.resolveName("Error", undefined, SymbolFlags.Type, false) ||
-    bases.some((base) => isErrorType(checker, base))
-  );
+  return symbol === globalType("Error", checker) || bases.some((base) => isErrorType(checker, base));
 }
 
 /** Returns the `T` of an interface that only renames `Array<T>`, as the recursive types of JSON do. */

@@ -48,15 +48,14 @@ export function isIncrement({ operator }: ts.PrefixUnaryExpression | ts.PostfixU
   return operator === ts.SyntaxKind.PlusPlusToken || operator === ts.SyntaxKind.MinusMinusToken;
 }
 
-/** Tests for parentheses and type assertions, which have the value of the expression inside. */
-export function isWrapper(
-  node: ts.Node,
-): node is ts.ParenthesizedExpression | ts.AssertionExpression | ts.SatisfiesExpression | ts.NonNullExpression {
+/** Tests for parentheses, type assertions and type arguments, which have the value of the expression inside. */
+export function isWrapper(node: ts.Node): node is ts.Expression & { readonly expression: ts.Expression } {
   return (
     ts.isParenthesizedExpression(node) ||
     ts.isAssertionExpression(node) ||
     ts.isSatisfiesExpression(node) ||
-    ts.isNonNullExpression(node)
+    ts.isNonNullExpression(node) ||
+    (ts.isExpressionWithTypeArguments(node) && !ts.isHeritageClause(node.parent))
   );
 }
 
@@ -65,7 +64,7 @@ export function callOf(callee: ts.Node): ts.CallExpression | ts.TaggedTemplateEx
   const { parent } = callee;
   if (ts.isCallExpression(parent)) return parent.expression === callee ? parent : undefined;
   if (ts.isTaggedTemplateExpression(parent)) return parent.tag === callee ? parent : undefined;
-  return isWrapper(parent) || ts.isExpressionWithTypeArguments(parent) ? callOf(parent) : undefined;
+  return isWrapper(parent) ? callOf(parent) : undefined;
 }
 
 export function unwrapped(node: ts.Expression): ts.Expression {

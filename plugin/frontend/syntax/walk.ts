@@ -19,11 +19,6 @@ function isBehindSink(node: Node): boolean {
   return ["sink", "inert"].includes(rivenCall(node.getParent()) ?? "");
 }
 
-/** Tests whether a node or any evaluated descendant satisfies a predicate. */
-export function someNode(root: Node, test: (node: Node) => boolean): boolean {
-  return evaluatedIn(root).some(test);
-}
-
 /** Lists a node and its evaluated descendants in source order, including nested functions. */
 export function evaluatedIn(root: Node): readonly Node[] {
   const nodes: Node[] = [];
@@ -42,4 +37,24 @@ export function visitTree(root: ts.Node, visit: (node: ts.Node) => void): void {
   ts.forEachChild(root, (child) => {
     visitTree(child, visit);
   });
+}
+
+/** Lists a node and its descendants outside types, parents first. */
+export function nodesIn(root: ts.Node, enters: (node: ts.Node) => boolean = () => true): readonly ts.Node[] {
+  const found: ts.Node[] = [];
+  const visit = (node: ts.Node): void => {
+    // TypeScript also counts `this.helper<T>` as a type node.
+    const isType = ts.isTypeNode(node) && !ts.isExpressionWithTypeArguments(node);
+    if (isType || !enters(node)) return;
+    found.push(node);
+    node.forEachChild(visit);
+  };
+  visit(root);
+  return found;
+}
+
+/** Finds the innermost node that contains a range. */
+export function nodeAround(node: ts.Node, start: number, end: number): ts.Node {
+  const child = ts.forEachChild(node, (one) => (one.pos <= start && end <= one.end ? one : undefined));
+  return child === undefined ? node : nodeAround(child, start, end);
 }

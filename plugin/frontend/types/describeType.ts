@@ -2,10 +2,11 @@
 import { ts } from "ts-morph";
 import { isOpaqueRecord, type Definitions, type NamedSchema, type Schema } from "../../../decorators/schema.ts";
 import type { Lattice } from "../../model/protocol.ts";
-import { declaredName } from "../syntax/declarationOf.ts";
+import { declaredName, globalType } from "../syntax/declarationOf.ts";
 import { GENERIC, readIntersection } from "../syntax/intersections.ts";
 import { isLatticeName } from "../syntax/riven/rivenTypes.ts";
 import { ancestry, isAbstract, isArrowMember, isBehaviour, isMethod } from "./ownClasses.ts";
+import { membersOf } from "./typeKinds.ts";
 
 /** Describes types of one program, and collects the recursive ones. */
 export interface TypeDescriber {
@@ -144,7 +145,7 @@ export function createTypeDescriber(
     const constraint = checker.getBaseConstraintOfType(source);
     // A constraint such as `T extends Json<T>` excludes no primitive.
     if (constraint === undefined || seen.includes(source)) return [UNKNOWN];
-    return (constraint.isUnion() ? constraint.types : [constraint]).flatMap((one): readonly Schema[] => {
+    return membersOf(constraint).flatMap((one): readonly Schema[] => {
       if (one.flags & (ts.TypeFlags.Any | ts.TypeFlags.Unknown)) return [UNKNOWN];
       if (checker.isArrayLikeType(one)) return [{ kind: "array", element: UNKNOWN }];
       const isObject = checker.isTypeAssignableTo(one, checker.getNonPrimitiveType());
@@ -358,7 +359,7 @@ export function createTypeDescriber(
   function globalName(type: ts.Type): string | undefined {
     const symbol = type.getSymbol();
     if (symbol === undefined) return undefined;
-    return checker.resolveName(symbol.name, undefined, ts.SymbolFlags.Type, false) === symbol ? symbol.name : undefined;
+    return globalType(symbol.name, checker) === symbol ? symbol.name : undefined;
   }
 
   function latticeName(type: ts.Type): Lattice | undefined {

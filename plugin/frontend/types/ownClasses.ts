@@ -41,3 +41,10 @@ export function isArrowMember({ valueDeclaration: node }: ts.Symbol): boolean {
 export function isAbstract(node: ts.ClassDeclaration): boolean {
   return (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Abstract) !== 0;
 }
+
+export function memberType(owner: ts.ClassDeclaration, name: string, checker: ts.TypeChecker): ts.Type | undefined {
+  const type = checker.getTypeAtLocation(owner);
+  // The checker files a `#` member under an internal name.
+  const symbol = type.getProperty(name) ?? type.getProperties().find((member) => member.name === name);
+  return symbol && checker.getTypeOfSymbol(symbol);
+}

@@ -4,6 +4,7 @@
  */
 import { ts, type ClassDeclaration } from "ts-morph";
 import type { Schema } from "../../../decorators/schema.ts";
+import { memberType } from "./ownClasses.ts";
 import { parameterNames } from "./parameterNames.ts";
 import { named, unionOf } from "./describeType.ts";
 
@@ -42,8 +43,7 @@ export function handlerParameters(
   handler: string,
   checker: ts.TypeChecker,
 ): readonly ts.Symbol[] {
-  const member = checker.getTypeAtLocation(role.compilerNode).getProperty(handler);
-  return (member && checker.getTypeOfSymbol(member).getCallSignatures()[0]?.parameters) ?? [];
+  return memberType(role.compilerNode, handler, checker)?.getCallSignatures()[0]?.parameters ?? [];
 }
 
 /** Tests for a parameter that is optional or has a default, even if a required one follows it. */

@@ -1,8 +1,9 @@
 /** Coarse questions about declared types, for the values that the analysis cannot follow. */
 import { ts } from "ts-morph";
+import { globalType } from "../syntax/declarationOf.ts";
 
 const { StringLike, NumberLike, BigIntLike, BooleanLike, VoidLike, Null, Never } = ts.TypeFlags;
-export const SCALAR: ts.TypeFlags = StringLike | NumberLike | BigIntLike | BooleanLike | VoidLike | Null | Never;
+const SCALAR: ts.TypeFlags = StringLike | NumberLike | BigIntLike | BooleanLike | VoidLike | Null | Never;
 
 export function membersOf(type: ts.Type): readonly ts.Type[] {
   return type.isUnion() ? type.types : [type];
@@ -45,7 +46,7 @@ export function holdsCode(checker: ts.TypeChecker, root: ts.Type, ifUnknown: boo
 
 function partsOf(checker: ts.TypeChecker, type: ts.Type, trustsClasses: boolean): readonly ts.Type[] {
   if (type.isUnionOrIntersection()) return type.types;
-  const global = (name: string): unknown => checker.resolveName(name, undefined, ts.SymbolFlags.Type, false) ?? null;
+  const global = (name: string): unknown => globalType(name, checker) ?? null;
   if (checker.isArrayType(type) || checker.isTupleType(type) || DATA_CLASSES.map(global).includes(type.getSymbol()))
     return "target" in type ? checker.getTypeArguments(type as ts.TypeReference) : [];
   // The methods of the author's classes reach an instance only through `this`.

@@ -12,21 +12,19 @@ import {
 import { isEvaluated, symbolOf } from "../syntax/declarationOf.ts";
 import { rivenDecorators, type RivenDecorator } from "../syntax/riven/decoratorOf.ts";
 import { isInvariant } from "../syntax/riven/isInvariant.ts";
-import { lineageOf } from "../syntax/lineage.ts";
+import { lineageOf, type Lineage } from "../syntax/lineage.ts";
 import { rivenName } from "../syntax/riven/rivenName.ts";
 import { roleDeclaration, type RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import type { SearchedCode } from "./searchedCode.ts";
 
-export interface RoleCode {
+export interface RoleCode extends Lineage {
   readonly role: RoleDeclaration;
-  /** The role's class, followed by its base classes within the project. */
-  readonly classes: readonly ClassDeclaration[];
-  /** The `extends` expression that refers to a class outside the project. */
-  readonly foreignBase: Node | undefined;
   /** The classes, and every top-level function, constant and class that they use transitively. */
   readonly units: readonly Node[];
   /** The methods that the runtime calls, except overridden ones. */
   readonly entries: readonly Entry[];
+  /** The message handlers. Those of an external role are its abstract methods. */
+  readonly messages: readonly MethodDeclaration[];
 }
 
 /** A method that is triggered by a message, a timer, or the start or recovery of the node. */
@@ -51,7 +49,11 @@ export function isMessage(trigger: string | undefined): boolean {
 
 export function roleCode(role: RoleDeclaration, code: SearchedCode): RoleCode {
   const { classes, foreignBase } = lineageOf(role.node);
-  return { role, classes, foreignBase, units: reachable(classes, code), entries: entriesOf(classes) };
+  const entries = entriesOf(classes);
+  const messages = role.external
+    ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
+    : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
+  return { role, classes, foreignBase, units: reachable(classes, code), entries, messages };
 }
 
 export function entriesOf(classes: readonly ClassDeclaration[]): readonly Entry[] {

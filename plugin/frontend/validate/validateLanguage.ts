@@ -65,7 +65,7 @@ export function validateLanguage(open: OpenProject): readonly Diagnostic[] {
   const units = [...new Set(roles.filter(({ role }) => !role.external).flatMap((role) => role.units))];
   const find: Check["find"] = (question, test) => units.flatMap((unit) => code.find(unit, question, test));
   const ask = open.cache?.ask ?? askAnew;
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const { checker } = open;
   const check: Check = { open, checker, roles, find, analysis: analyseProject(open), ask, report, diagnostics };
   for (const validate of validators) validate(check);
   const isLive = diagnostics.some(({ code }) => OF_LIVE_CODE.has(code)) ? findLiveCode(check) : undefined;

@@ -8,7 +8,7 @@ import { isByPath, listLoads, manifestOf, type Load } from "../project/loads.ts"
 import { externalName } from "../syntax/externalName.ts";
 import { RIVEN } from "../syntax/riven/rivenName.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
-import { placeIn } from "../syntax/source/spanOf.ts";
+import { spanOf } from "../syntax/source/spanOf.ts";
 import type { Check, Validator } from "./check.ts";
 
 export const validateLoading: Validator = (check) => {
@@ -28,8 +28,7 @@ function checkLinks(loads: readonly Load[], { open, roles, report }: Check): voi
     const step = posix.relative(importer.fileName, file.fileName);
     const isElsewhere = isByPath(load) && real(posix.join(real(importer.fileName), step)) !== path;
     if (!isElsewhere && paths.indexOf(path) === paths.lastIndexOf(path)) continue;
-    const span = placeIn(importer, literal.getStart(), literal.end, relativePath(open.root, importer.fileName));
-    report("RVN128", "a symbolic link makes this import ambiguous", span, {
+    report("RVN128", "a symbolic link makes this import ambiguous", spanOf(literal, open.root), {
       label: isElsewhere ? "Node resolves this from the real folder" : "the protocol also loads this by another path",
       scenario: ["the compiler would analyse other modules than those that Node runs."],
       help: `import \`${relativePath(open.root, isElsewhere ? real(importer.fileName) : path)}\` only by its real path.`,

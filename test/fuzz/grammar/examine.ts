@@ -1,5 +1,6 @@
 /** Applies the five checks to programs, and shrinks those that fail. */
 import fc from "fast-check";
+import type { SourceFile } from "ts-morph";
 import { dropSinks } from "../../../plugin/analysis/footprints/dropSinks.ts";
 import { desugarProgram } from "../../../plugin/frontend/desugar/desugarProgram.ts";
 import { openInMemory } from "../../support/openInMemory.ts";
@@ -30,8 +31,6 @@ export interface Options {
 
 interface Batch {
   readonly examine: (program: FuzzedProgram, options: Options, count?: Count) => Fault | undefined;
-  /** Removes the programs from the shared project, where they would slow down every later batch. */
-  readonly close: () => void;
 }
 
 /** Programs that are opened together share one checker, whose creation costs as much as several programs. */
@@ -43,8 +42,8 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
     count = () => undefined,
   ) => {
     try {
-      const file = open.project.getSourceFileOrThrow(`${open.root}/${fileOf(program)}`);
-      const compiled = open.project.getProgram().compilerObject;
+      const file = open.fileAt(`${open.root}/${fileOf(program)}`) as SourceFile;
+      const compiled = open.program;
       if (compiled.getSyntacticDiagnostics(file.compilerNode).length > 0) {
         // TypeScript takes the operator in `a << (new Set<T>()).size` for the start of type arguments.
         count("programs that TypeScript misparses");
@@ -90,7 +89,7 @@ export function openPrograms(programs: readonly FuzzedProgram[]): Batch {
       };
     }
   };
-  return { examine, close: () => open.sources.forEach((file) => file.forget()) };
+  return { examine };
 }
 
 /** Repeats the checks of footprints and partitions on the summary that a large role would get. */
@@ -141,9 +140,8 @@ export function shrink(
     const program = printProgram(sketch);
     const text = JSON.stringify(program);
     if (passed.has(text)) return true;
-    const { examine, close } = openPrograms([program]);
+    const { examine } = openPrograms([program]);
     const fault = examine(program, options);
-    close();
     if (fault?.kind === kind) smallest = { program, fault };
     else passed.add(text);
     return fault?.kind !== kind;

@@ -68,14 +68,13 @@ function main(): number {
   for (let done = 0; done < count; done += BATCH) {
     const seeds = Array.from({ length: Math.min(BATCH, count - done) }, (_, i) => firstSeed + done + i);
     const programs = seeds.map((seed) => printProgram(sketchOf(seed, favoured), String(seed)));
-    const { examine, close } = openPrograms(programs);
+    const { examine } = openPrograms(programs);
     for (const program of programs) {
       const fault = withTimeLimit(() => examine(program, { checks }, add));
       if (fault === undefined) continue;
       failures.push({ seed: Number(program.name), size: program.source.length, fault });
       console.log(`FAILED seed ${program.name}: ${fault.kind}: ${fault.details.split("\n", 1).join().slice(0, 400)}`);
     }
-    close();
     if ((done + BATCH) % 1000 === 0)
       console.error(`${done + BATCH} programs in ${process.uptime().toFixed(0)} s, ${failures.length} failed`);
   }

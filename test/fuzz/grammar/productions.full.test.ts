@@ -50,7 +50,7 @@ const SAMPLED_ROWS =
 
 describe("the grammar", () => {
   const open = openInMemory(Object.fromEntries(programs.map((one) => [fileOf(one), one.source])));
-  const compiled = open.project.getProgram().compilerObject;
+  const compiled = open.program;
   const files = open.sources.map(({ compilerNode }) => compilerNode);
   const nodes: ts.Node[] = [...files];
   for (const node of nodes) ts.forEachChild(node, (child) => void nodes.push(child));
@@ -141,13 +141,12 @@ describe("the grammar", () => {
           `N${i}`,
         ),
       );
-    const { examine, close } = openPrograms(own);
+    const { examine } = openPrograms(own);
     const opaque: string[] = [];
     const count = (name: string): void => {
       if (name.startsWith("opaque: ")) opaque.push(name);
     };
     const faults = own.flatMap((program) => examine(program, { checks: ["values"] }, count) ?? []);
-    close();
     expect(own.length).toBeGreaterThan(0);
     expect([...faults, ...opaque]).toEqual([]);
   });

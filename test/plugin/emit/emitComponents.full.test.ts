@@ -9,7 +9,8 @@ import { Project } from "ts-morph";
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
 import type { EmittedFile } from "../../../plugin/emit/text/emittedFile.ts";
-import { openInMemory } from "../../support/openInMemory.ts";
+import { openProgram } from "../../../plugin/frontend/project/openProgram.ts";
+import { extend, openInMemory } from "../../support/openInMemory.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "./rewriteByHand.ts";
@@ -310,9 +311,9 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
     const home = join(fixtures, fixture);
     const protocol = readProtocol(openInMemory(sources));
     const translation = { protocol, rewrite: rewriteByHand(protocol, plans[fixture] ?? {}), folder };
-    expect(
-      checkEmitted({ root: home, folder: home, project, sources: [], plan: undefined }, files, translation),
-    ).toEqual([]);
+    const place = { root: home, folder: home, files: [], plan: undefined };
+    const open = openProgram(project.getProgram().compilerObject, place, extend);
+    expect(checkEmitted(open, files, translation)).toEqual([]);
   });
 
   it("does not depend on the line endings of the source", () => {

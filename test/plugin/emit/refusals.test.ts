@@ -198,6 +198,6 @@ describe("checkEmitted", () => {
     expect(error?.message).toBe("Cannot find name 'm'.");
     expect(error?.original).toMatchObject({ file: "protocol.ts", line: 15 });
     expect(text.slice(error?.original?.start, error?.original?.end)).toBe("m");
-    expect(open.project.getSourceFile(`${open.root}/rewritten/hub.answers.ts`)).toBeUndefined();
+    expect(open.fileAt(`${open.root}/rewritten/hub.answers.ts`)).toBeUndefined();
   });
 });

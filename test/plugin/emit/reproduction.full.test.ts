@@ -4,7 +4,7 @@
  */
 import { checkEmitted } from "../../../plugin/emit/checkEmitted.ts";
 import { emitComponents } from "../../../plugin/emit/emitComponents.ts";
-import { openInMemory } from "../../support/openInMemory.ts";
+import { openInMemory, setCompilerOptions } from "../../support/openInMemory.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { deriveSchema } from "../../../plugin/frontend/schema/deriveSchema.ts";
 import { removeScratchFolder } from "../../support/fixtures.ts";
@@ -43,12 +43,11 @@ ${top}
   return { ...others, "protocol.ts": protocol };
 }
 
-// Later test files use the same project.
-afterAll(() => openInMemory({}).project.compilerOptions.set({ noUnusedLocals: false, noUnusedParameters: false }));
+beforeAll(() => setCompilerOptions({ noUnusedLocals: true, noUnusedParameters: true }));
+afterAll(() => setCompilerOptions({}));
 
 function translate(files: { readonly [path: string]: string }) {
   const open = openInMemory(files);
-  open.project.compilerOptions.set({ noUnusedLocals: true, noUnusedParameters: true });
   const protocol = readProtocol(open);
   const schema = deriveSchema(open, protocol);
   const forwards = [{ name: "answer", handler: "ask", region: "from.done" }];

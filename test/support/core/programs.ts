@@ -16,17 +16,16 @@ export interface Opened {
 
 /** Opens files by path. Without `options`, they can import `riven` and use Node's common globals. */
 export function openFiles(files: Files, options?: ts.CompilerOptions): Opened {
-  const { project, root } = options === undefined ? openInMemory(files) : openWith(files, options);
-  const program = project.getProgram().compilerObject;
-  const file = (path: string): ts.SourceFile => project.getSourceFileOrThrow(`${root}/${path}`).compilerNode;
+  const { program, root } = options === undefined ? openInMemory(files) : openWith(files, options);
+  const file = (path: string): ts.SourceFile => program.getSourceFile(`${root}/${path}`) as ts.SourceFile;
   return { program, file, desugar: (entry) => desugarProgram(program, [file(entry)], root) };
 }
 
-function openWith(files: Files, options: ts.CompilerOptions): { readonly project: Project; readonly root: string } {
+function openWith(files: Files, options: ts.CompilerOptions): { readonly program: ts.Program; readonly root: string } {
   const compilerOptions = { target: ts.ScriptTarget.ES2022, lib: ["lib.es2023.d.ts"], types: [], ...options };
   const project = new Project({ useInMemoryFileSystem: true, compilerOptions });
   for (const [path, text] of Object.entries(files)) project.createSourceFile(`/project/${path}`, text);
-  return { project, root: "/project" };
+  return { program: project.getProgram().compilerObject, root: "/project" };
 }
 
 /**

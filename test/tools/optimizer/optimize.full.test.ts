@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { ModulesInMemory } from "../../fuzz/inMemory.ts";
-import { withTexts } from "../../../plugin/frontend/project/withTexts.ts";
 import { compileProject, isUneditedPlan } from "../../../plugin/internal.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
 import paxos from "../../../samples/paxos/bench.ts";
@@ -52,7 +51,7 @@ describe("voting", () => {
      ];
      "
     `);
-    expect(withTexts(open, new Map([[file.path, file.text]]), compileProject).diagnostics).toEqual([]);
+    expect(compileProject(open.withTexts(new Map([[file.path, file.text]]))).diagnostics).toEqual([]);
     expect(isUneditedPlan(file.text)).toBe(true);
     expect(isUneditedPlan(file.text.replaceAll('"', "'").replaceAll("\n", "\r\n"))).toBe(true);
     expect(isUneditedPlan(file.text.replace(/into: \d/, "into: 9"))).toBe(false);
@@ -84,7 +83,7 @@ describe("voting", () => {
     const { file } = await plan(request);
     if (file === undefined) throw new Error("There is no plan.");
     const renamed = new Map([[file.path, file.text.replace("collector:", "tally:")]]);
-    const existing = withTexts(open, renamed, compileProject);
+    const existing = compileProject(open.withTexts(renamed));
     const kept = await plan({ ...request, existing });
     expect(kept).toMatchObject({ keepsExisting: true, file: undefined, violation: undefined });
     expect(componentsOf(kept)).toContain("Leader.tally: voted by id × 4");
@@ -97,7 +96,7 @@ describe("voting", () => {
   it("does not keep a faster plan that violates --one-address", async () => {
     const { file } = await plan({ machines: 16 });
     if (file === undefined) throw new Error("There is no plan.");
-    const existing = withTexts(open, new Map([[file.path, file.text]]), compileProject);
+    const existing = compileProject(open.withTexts(new Map([[file.path, file.text]])));
     const { prediction, keepsExisting, violation } = await plan({ machines: 16, oneAddress: true, existing });
     expect(prediction.existing?.speedup).toBeGreaterThan(prediction.best.speedup);
     expect([keepsExisting, violation]).toEqual([false, expect.stringContaining("route their calls to Leader.propose")]);

@@ -3,7 +3,7 @@ import { relative, sep } from "node:path";
 import { watch, type FSWatcher } from "chokidar";
 import {
   changesBetween,
-  type InputChange,
+  type DiskChange,
   type InputFiles,
   isProtocolFolder,
   readInputFiles,
@@ -52,7 +52,7 @@ export class ProtocolChanges {
    *
    * @throws UsageError if the operating system refuses to watch the files, for example because of a watch limit.
    */
-  async next(): Promise<readonly InputChange[]> {
+  async next(): Promise<readonly DiskChange[]> {
     for (;;) {
       const before = this.#known;
       this.#known = readInputFiles(this.#folder);

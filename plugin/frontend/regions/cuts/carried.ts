@@ -3,13 +3,14 @@ import { ts } from "ts-morph";
 import { joinValues, type LocalUse, type Operand } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
 import { callOf, isAssigned } from "../../syntax/references.ts";
+import { nodesIn } from "../../syntax/walk.ts";
+import { isScalar } from "../../types/typeKinds.ts";
 import { encloses, variablesIn, type Local } from "../locals.ts";
 import { readsIn } from "../observations.ts";
 import { formOf, propertyOf } from "../operands.ts";
 import { thisBinder } from "../statements.ts";
-import { isScalar } from "../types.ts";
 import { usesOf } from "../describeRegions.ts";
-import { nodesIn, type Executions } from "./executions.ts";
+import type { Executions } from "./executions.ts";
 import { codeOf, type Place } from "./places.ts";
 import { literalAround } from "./waits.ts";
 

@@ -6,12 +6,13 @@ import { ts } from "ts-morph";
 import type { Trace } from "../../../core/trace.ts";
 import type { Cut, CutBlocker, Effect } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
+import { nodesIn } from "../../syntax/walk.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses, scopeOf } from "../locals.ts";
 import { effectsIn, Observations, readsIn, type RegionContext } from "../observations.ts";
 import { thisBinder } from "../statements.ts";
 import { findCarried, type Carried } from "./carried.ts";
-import { Executions, nodesIn } from "./executions.ts";
+import { Executions } from "./executions.ts";
 import { codeOf, isWellFormed, placesAround, statementsOf, type Place } from "./places.ts";
 import { findOutcomeBlocker, isOnlySent } from "./waits.ts";
 

@@ -2,7 +2,9 @@
 import { ts } from "ts-morph";
 import type { Trace, TraceEvent } from "../../../core/trace.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
+import { nodesIn } from "../../syntax/walk.ts";
 import type { Observations } from "../observations.ts";
+import { hasAwait } from "../statements.ts";
 
 export class Executions {
   readonly #all: readonly Trace[];
@@ -65,7 +67,7 @@ export class Executions {
       ts.findAncestor(this.seen.context.nodeOf(site), (node) =>
         ts.isFunctionLike(node) || node === first.parent
           ? "quit"
-          : ts.isIterationStatement(node, false) && awaits(node),
+          : ts.isIterationStatement(node, false) && hasAwait(node),
       ) !== undefined;
     return begun?.awaits === event.awaits && !sites.some(repeatsAfterAwait);
   }
@@ -75,27 +77,11 @@ function flatten(trace: Trace): readonly Trace[] {
   return [trace, ...trace.children.flatMap(flatten)];
 }
 
-/** Lists a node and its descendants outside types, parents first. */
-export function nodesIn(root: ts.Node, enters: (node: ts.Node) => boolean = () => true): readonly ts.Node[] {
-  const found: ts.Node[] = [];
-  const visit = (node: ts.Node): void => {
-    if (ts.isTypeNode(node) || !enters(node)) return;
-    found.push(node);
-    node.forEachChild(visit);
-  };
-  visit(root);
-  return found;
-}
-
-/** Does the same outside nested functions. */
+/** Lists a node and its descendants outside types and nested functions. */
 export function ownNodesIn(root: ts.Node): readonly ts.Node[] {
   return nodesIn(root, (node) => !ts.isFunctionLike(node));
 }
 
 export function isAwait({ kind }: ts.Node): boolean {
   return kind === ts.SyntaxKind.AwaitExpression || kind === ts.SyntaxKind.AwaitKeyword;
-}
-
-export function awaits(node: ts.Node): boolean {
-  return ownNodesIn(node).some(isAwait);
 }

@@ -1,11 +1,12 @@
 /** Finds the code around a send that has the form of a tail or of a wait. */
 import { ts } from "ts-morph";
 import type { Cut } from "../../../model/effect.ts";
+import { hasModifier } from "../../desugar/nodes.ts";
 import { isWrapper } from "../../syntax/references.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses } from "../locals.ts";
-import { exitsOf, expressionsOf, isTail } from "../statements.ts";
-import { awaits, ownNodesIn, type Executions } from "./executions.ts";
+import { exitsOf, expressionsOf, isTail, hasAwait } from "../statements.ts";
+import { ownNodesIn, type Executions } from "./executions.ts";
 
 /** Consecutive statements of a method. Of the last statement of a wait, only `promise` belongs to it. */
 export interface Place {
@@ -64,7 +65,7 @@ export function isWellFormed(place: Place, { seen }: Executions): boolean {
     const endsMethod = isTail(last) || ts.isReturnStatement(last) || ts.isThrowStatement(last);
     return endsMethod && !isInTry(first) && !exits.some(ts.isBreakOrContinueStatement);
   }
-  if (exits.length > 0 || codeOf(place).some(awaits) || (first !== last && !isEvaluatedFirst(promise))) return false;
+  if (exits.length > 0 || codeOf(place).some(hasAwait) || (first !== last && !isEvaluatedFirst(promise))) return false;
   const type = seen.types.at(promise);
   return !type.isUnion() && seen.context.checker.getAwaitedType(type) !== type && !ts.isOptionalChain(promise);
 }
@@ -93,7 +94,7 @@ function outcomeOf(
   callees: readonly ts.Node[] = [],
 ): Cut["outcome"] | undefined {
   if (!ts.isMethodDeclaration(method) || method.body === undefined || callees.includes(method)) return undefined;
-  const isAsync = (ts.getCombinedModifierFlags(method) & ts.ModifierFlags.Async) !== 0;
+  const isAsync = hasModifier(method, ts.SyntaxKind.AsyncKeyword);
   const hasResult = ownNodesIn(method.body).some((node) => ts.isReturnStatement(node) && node.expression !== undefined);
   const outcomes = executions.of(method).map((trace) => {
     if (trace === executions.root) return "handler";
@@ -101,8 +102,8 @@ function outcomeOf(
     if (call === undefined || trace.viaLibrary === true) return undefined;
     const user = ts.isStatement(call) ? call : userOf(call);
     const isUnused = ts.isExpressionStatement(user) || ts.isVoidExpression(user);
-    if (isUnused && isAsync && !awaits(user)) return "ignored";
-    const isPassedOn = ts.isReturnStatement(user) || (isUnused && awaits(user) && isTail(user) && !hasResult);
+    if (isUnused && isAsync && !hasAwait(user)) return "ignored";
+    const isPassedOn = ts.isReturnStatement(user) || (isUnused && hasAwait(user) && isTail(user) && !hasResult);
     const caller = ts.findAncestor(user, ts.isFunctionLike);
     return isPassedOn && caller && !isInTry(user) ? outcomeOf(caller, executions, [...callees, method]) : undefined;
   });

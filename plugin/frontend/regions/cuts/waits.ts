@@ -1,11 +1,12 @@
 /** The facts that a wait needs besides those of a tail: what decides whether it suspends, and what it gives back. */
 import { ts } from "ts-morph";
 import type { CutBlocker } from "../../../model/effect.ts";
+import { globalType } from "../../syntax/declarationOf.ts";
 import { boundNames, callOf, isAssigned, isWrapper, unwrapped } from "../../syntax/references.ts";
+import { isScalar } from "../../types/typeKinds.ts";
 import { encloses, scopeOf } from "../locals.ts";
-import { expressionsOf } from "../statements.ts";
-import { isScalar } from "../types.ts";
-import { awaits, isAwait, ownNodesIn, type Executions } from "./executions.ts";
+import { expressionsOf, hasAwait } from "../statements.ts";
+import { isAwait, ownNodesIn, type Executions } from "./executions.ts";
 import { userOf } from "./places.ts";
 
 /** Returns the outermost literal that only holds a value, or the value itself. */
@@ -139,7 +140,7 @@ const COMBINATORS: ReadonlySet<string> = new Set(["resolve", "all", "allSettled"
 /** Recognises `new Promise` and `Promise.reject`, whose reasons pass no `throw` statement. */
 function originatesRejection(node: ts.CallExpression | ts.NewExpression, checker: ts.TypeChecker): boolean {
   const member = checker.getResolvedSignature(node)?.declaration;
-  const statics = checker.resolveName("PromiseConstructor", undefined, ts.SymbolFlags.Type, false);
+  const statics = globalType("PromiseConstructor", checker);
   if (member === undefined || statics?.declarations?.some((one) => one === member.parent) !== true) return false;
   return !ts.isMethodSignature(member) || !COMBINATORS.has(member.name.getText());
 }
@@ -159,11 +160,11 @@ function isReadAtOnce(promise: ts.Expression, executions: Executions): boolean {
   const later = ownNodesIn(user.parent.parent.parent).filter(({ pos }) => pos >= user.end);
   const followsAwait = (use: ts.Node): boolean =>
     later.some((one) =>
-      ts.isIterationStatement(one, false) && encloses(one, use) ? awaits(one) : isAwait(one) && one.end <= use.pos,
+      ts.isIterationStatement(one, false) && encloses(one, use) ? hasAwait(one) : isAwait(one) && one.end <= use.pos,
     );
   // A callback with more parameters would receive the collection itself.
   const isNarrow = (argument: ts.Node): boolean =>
-    !awaits(argument) &&
+    !hasAwait(argument) &&
     executions.seen.types
       .at(argument)
       .getCallSignatures()

@@ -72,8 +72,5 @@ function isRivenNamespace(symbol: MorphSymbol | undefined): boolean {
 }
 
 function statementOf(specifier: Node): ImportDeclaration | ExportDeclaration | undefined {
-  for (const ancestor of specifier.getAncestors()) {
-    if (Node.isImportDeclaration(ancestor) || Node.isExportDeclaration(ancestor)) return ancestor;
-  }
-  return undefined;
+  return specifier.getFirstAncestor((node) => Node.isImportDeclaration(node) || Node.isExportDeclaration(node));
 }

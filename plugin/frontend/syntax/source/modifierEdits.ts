@@ -1,9 +1,7 @@
 /** Text edits of the modifiers of a declaration. */
 import { Node, type ModifierableNode } from "ts-morph";
-import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import type { Edit } from "../../../diagnostics/diagnostic.ts";
 import { spanBetween } from "./spanOf.ts";
-
-type Edit = Fix["edits"][number];
 
 /** Adds `private` or `protected`, replacing an explicit `public`. */
 export function hide(declaration: Node & ModifierableNode, scope: "private" | "protected", root: string): Edit {
@@ -33,16 +31,7 @@ export function removeModifier(declaration: Node & ModifierableNode, text: strin
 
 /** Returns the offset at which the modifiers begin. */
 function startAfterDecorators(declaration: Node & ModifierableNode): number {
-  const modifier = declaration.getModifiers().find((candidate) => !Node.isDecorator(candidate));
-  if (modifier !== undefined) return modifier.getStart();
-  const decorators = Node.isDecoratable(declaration) ? declaration.getDecorators() : [];
-  const last = decorators.at(-1);
-  if (last === undefined) return declaration.getStart();
-  const source = declaration.getSourceFile().getFullText();
-  let at = last.getEnd();
-  for (;;) {
-    const trivia = /^(\s+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)/.exec(source.slice(at));
-    if (trivia === null) return at;
-    at += trivia[0].length;
-  }
+  const parts = [...declaration.getModifiers(), ...declaration.getChildren()];
+  const first = parts.find((part) => !Node.isDecorator(part) && !Node.isJSDoc(part) && !Node.isSyntaxList(part));
+  return (first ?? declaration).getStart();
 }

@@ -1,4 +1,4 @@
-import type { Node, SourceFile } from "ts-morph";
+import type { Node, SourceFile, ts } from "ts-morph";
 import type { Span } from "../../../model/span.ts";
 import { columnAt, lineAt, type SourceText } from "./lineAt.ts";
 import { relativePath } from "./relativePath.ts";
@@ -8,8 +8,20 @@ import { relativePath } from "./relativePath.ts";
  *
  * @param root The absolute path of the project root, to which `Span.file` is relative.
  */
-export function spanOf(node: Node, root: string): Span {
-  return spanBetween(node.getSourceFile(), node.getStart(), node.getEnd(), root);
+export function spanOf(given: Node | ts.Node, root: string): Span {
+  const node = "compilerNode" in given ? given.compilerNode : given;
+  const file = node.getSourceFile();
+  return placeIn(file, node.getStart(file), node.end, relativePath(root, file.fileName));
+}
+
+/** Returns the empty span at the end of a node, for an insertion. */
+export function spanAfter(node: Node, root: string): Span {
+  return spanBetween(node.getSourceFile(), node.getEnd(), node.getEnd(), root);
+}
+
+/** Returns the empty span at the start of a file, which also stands for the whole file. */
+export function startOfFile(path: string): Span {
+  return placeIn({ text: "" }, 0, 0, path);
 }
 
 /** Returns the span from `start`, inclusive, to `end`, exclusive. */

@@ -1,10 +1,8 @@
 /** Builds the fix that stores ids instead of `Ref`s in a field. */
 import { Node, type Expression, type PropertyDeclaration, type SourceFile } from "ts-morph";
-import type { Fix } from "../../../diagnostics/diagnostic.ts";
+import type { Fix, Edit } from "../../../diagnostics/diagnostic.ts";
 import { isOnlyRef } from "../../syntax/riven/rivenTypes.ts";
-import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
-
-type Edit = Fix["edits"][number];
+import { spanBetween, spanOf, spanAfter } from "../../syntax/source/spanOf.ts";
 
 const TAKES_ELEMENT: ReadonlySet<string> = new Set([
   "add",
@@ -67,5 +65,5 @@ function goingIn(value: Expression, root: string): Edit | "none" | "unclear" {
   if (value.getType().isUndefined()) return "none";
   const isSimple = Node.isIdentifier(value) || Node.isPropertyAccessExpression(value) || Node.isCallExpression(value);
   if (!isSimple || !isOnlyRef(value.getType())) return "unclear";
-  return { span: spanBetween(value.getSourceFile(), value.getEnd(), value.getEnd(), root), newText: ".id" };
+  return { span: spanAfter(value, root), newText: ".id" };
 }

@@ -1,19 +1,17 @@
 import { SyntaxKind, type ClassDeclaration, type Node, type MethodDeclaration } from "ts-morph";
-import { nearestName } from "../../../diagnostics/nearestName.ts";
+import { suggestName } from "../../../diagnostics/nearestName.ts";
 import { readColumns } from "../../read/readColumns.ts";
 import { rivenDecorators, type RivenDecorator } from "../../syntax/riven/decoratorOf.ts";
 import type { Check, Validator } from "../check.ts";
-import { isMessage } from "../roleCode.ts";
 import { readDependency } from "../../read/readDependency.ts";
 
 const SENDER = "from.id";
 
 /** Checks the target and the columns of `@Determines` (RVN120). */
 export const validateAssumptions: Validator = (check) => {
-  for (const { role, classes, entries } of check.roles) {
+  for (const { role, classes, messages } of check.roles) {
     for (const method of classes.flatMap((owner) => owner.getMethods())) {
-      const handlers = entries.filter(({ trigger }) => isMessage(trigger.name)).map((entry) => entry.method);
-      for (const decorator of rivenDecorators(method)) checkAssumption(decorator, method, role.node, handlers, check);
+      for (const decorator of rivenDecorators(method)) checkAssumption(decorator, method, role.node, messages, check);
     }
   }
 };
@@ -32,10 +30,6 @@ function checkAssumption(
   const placeOf = (name: string): Node =>
     assumption.node.getDescendantsOfKind(SyntaxKind.StringLiteral).find((one) => one.getLiteralText() === name) ??
     assumption.node;
-  const suggest = (name: string, names: readonly string[]): string | undefined => {
-    const meant = nearestName(name, names);
-    return meant === undefined ? undefined : `did you mean \`${meant}\`?`;
-  };
   if (!known.includes(method.getName())) {
     const message = `\`${method.getName()}\` has \`@Determines\` but is not a message handler`;
     report("RVN120", message, assumption.node, {
@@ -57,7 +51,7 @@ function checkAssumption(
     if (handler === undefined) {
       report("RVN120", `\`${name}\` is not a message handler of this role`, placeOf(name), {
         label: "unknown handler",
-        help: suggest(name, known) ?? "name a message handler of this role.",
+        help: suggestName(name, known) ?? "name a message handler of this role.",
       });
       continue;
     }
@@ -66,7 +60,7 @@ function checkAssumption(
       const message = `the payload of \`${name}\` has no column \`${column}\``;
       report("RVN120", message, placeOf(column), {
         label: "unknown column",
-        help: suggest(column, [...columns, SENDER]) ?? "name two different columns of the payload.",
+        help: suggestName(column, [...columns, SENDER]) ?? "name two different columns of the payload.",
       });
     }
   }

@@ -5,6 +5,7 @@ import { canonicalName, findRow } from "../../../core/library/table.ts";
 import { catalog } from "../../../diagnostics/catalog.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { classesOf, errorClassesOf } from "../../read/classesOf.ts";
+import { globalType } from "../../syntax/declarationOf.ts";
 import { externalName } from "../../syntax/externalName.ts";
 import { isErrorType } from "../../syntax/plainData.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
@@ -83,7 +84,7 @@ function checkForeignPromises(check: Check): void {
   )) {
     // Other thenables, such as query builders, may start only when `then` is called, which a sink never does.
     const { symbol } = call.getType().getNonNullableType().compilerType;
-    const isEager = symbol === checker.resolveName("Promise", undefined, ts.SymbolFlags.Type, false);
+    const isEager = symbol === globalType("Promise", checker);
     if (isEager && isDiscarded(call) && reachesOnlySinks(call, check)) continue;
     const callee = call.getExpression();
     report("RVN101", `${quoteNode(callee, "this function")} returns a promise from outside the protocol`, callee);

@@ -3,7 +3,7 @@ import { contains } from "../../../model/span.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { spanOf } from "../../syntax/source/spanOf.ts";
-import { someNode } from "../../syntax/walk.ts";
+import { evaluatedIn } from "../../syntax/walk.ts";
 import { assignmentTo, handlersOf, type Check, type Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
 
@@ -64,8 +64,7 @@ function checkCondition(field: PropertyDeclaration, condition: Node, check: Chec
     );
     return;
   }
-  const self = someNode(condition, (node) => Node.isThisExpression(node));
-  if (self) {
+  if (evaluatedIn(condition).some(Node.isThisExpression)) {
     report("RVN120", "the condition of `@Forget` cannot use `this`", condition, UNSUPPORTED_CONDITION);
     return;
   }

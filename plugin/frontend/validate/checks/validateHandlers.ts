@@ -5,8 +5,9 @@ import { removeModifier } from "../../syntax/source/modifierEdits.ts";
 import { isOnlyRef, isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { isAsk } from "../../syntax/riven/asks.ts";
 import { roleDeclaration, type RoleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
-import { spanBetween } from "../../syntax/source/spanOf.ts";
-import { someNode } from "../../syntax/walk.ts";
+import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
+import { evaluatedIn } from "../../syntax/walk.ts";
+import { membersOf } from "../../types/typeKinds.ts";
 import type { Check, Validator } from "../check.ts";
 import { isObjectType, parameterNames } from "../../types/parameterNames.ts";
 import { checkNamedParameters, ONE_PAYLOAD_NOTE } from "../namedParameters.ts";
@@ -26,21 +27,15 @@ const INVALID_SENDER = {
 
 /** Checks the signatures of handlers (RVN112). */
 export const validateHandlers: Validator = (check) => {
-  for (const { role, classes, entries } of check.roles) {
-    const handlers = role.external
-      ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
-      : [];
-    for (const method of handlers) {
-      checkHandler(method, role, check);
-      checkPayloadAndSender(method, check);
-    }
+  for (const { role, messages, entries } of check.roles) {
     const own = role.external ? [] : entries;
     for (const { method, trigger } of own) {
       checkModifiers(method, trigger.node.getFullName(), check);
-      if (isMessage(trigger.name)) checkHandler(method, role, check);
-      else checkTimer(method, trigger.name, check);
-      if (isMessage(trigger.name) && parameterNames(role.node, method.getName()) === undefined)
-        checkPayloadAndSender(method, check);
+      if (!isMessage(trigger.name)) checkTimer(method, trigger.name, check);
+    }
+    for (const method of messages) {
+      checkHandler(method, role, check);
+      if (parameterNames(role.node, method.getName()) === undefined) checkPayloadAndSender(method, check);
     }
     checkNamedParameters(role.node, own, check);
   }
@@ -180,15 +175,15 @@ function checkSender(parameter: ParameterDeclaration, handler: string, { report 
 
 function checkResult(method: MethodDeclaration, { report, open }: Check): void {
   if (method.isGenerator()) return;
-  const checker = open.project.getProgram().compilerObject.getTypeChecker();
+  const { checker } = open;
   const type = checker.getAwaitedType(method.getReturnType().compilerType);
   const nothing = TypeFlags.Void | TypeFlags.Undefined | TypeFlags.Never;
-  if (type !== undefined && (type.isUnion() ? type.types : [type]).every(({ flags }) => flags & nothing)) return;
+  if (type !== undefined && membersOf(type).every(({ flags }) => flags & nothing)) return;
   const annotation = method.getReturnTypeNode();
   const valued = Node.isStatement(method.getBody()) ? firstValuedReturn(method) : undefined;
   const fixes: Fix[] = [];
   if (annotation !== undefined && valued === undefined && !method.isAsync()) {
-    const span = spanBetween(method.getSourceFile(), annotation.getStart(), annotation.getEnd(), open.root);
+    const span = spanOf(annotation, open.root);
     fixes.push({ title: "Change the return type to `void`", edits: [{ span, newText: "void" }] });
   }
   const message = `\`${method.getName()}\` cannot return a value`;
@@ -218,7 +213,7 @@ function checkTimer(method: MethodDeclaration, trigger: string, check: Check): v
   const last = parameters.at(-1);
   if (first === undefined || last === undefined) return;
   if (trigger === "After" && parameters.length === 1) return; // the key of the timer: see validateTimers
-  const isUsed = someNode(method.getBody() ?? method, (node) => {
+  const isUsed = evaluatedIn(method.getBody() ?? method).some((node) => {
     const declaration = Node.isIdentifier(node) ? symbolOf(node)?.getValueDeclaration() : undefined;
     return parameters.some(
       (parameter) => declaration === parameter || declaration?.getAncestors().includes(parameter) === true,

@@ -65,13 +65,10 @@ function checkIgnoredDecorators(owner: ClassDeclaration, { report }: Check): voi
 }
 
 function checkDurableClasses({ role }: RoleCode, { analysis, checker, report, open }: Check): void {
-  const durable = everyFieldDeclaration(role.node).filter(
-    (field): field is PropertyDeclaration =>
-      Node.isPropertyDeclaration(field) && decoratorOf(field, "Durable") !== undefined,
-  );
-  for (const field of durable) {
-    const decorator = decoratorOf(field, "Durable")?.node ?? field;
-    const [options] = Node.isDecorator(decorator) ? decorator.getArguments() : [];
+  for (const field of everyFieldDeclaration(role.node).filter(Node.isPropertyDeclaration)) {
+    const decorator = decoratorOf(field, "Durable")?.node;
+    if (decorator === undefined) continue;
+    const [options] = decorator.getArguments();
     const held = analysis.role(role.node)?.classes.filter((one) => one.field === field.getName()) ?? [];
     const listed = listedClasses(field, checker);
     const other = analysis.role(role.node)?.initialAliases.get(field.getName());

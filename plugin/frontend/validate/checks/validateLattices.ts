@@ -1,7 +1,7 @@
 import { Node, type NewExpression, type ParameterDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Lattice } from "../../../model/protocol.ts";
 import { withoutAssertions } from "../../syntax/literalOf.ts";
-import { addModifier } from "../../syntax/source/modifierEdits.ts";
+import { insertBefore } from "../../syntax/source/modifierEdits.ts";
 import { latticeOf } from "../../syntax/riven/rivenTypes.ts";
 import { assignmentTo, checkEach, type Check, type Validator } from "../check.ts";
 import type { RoleCode } from "../roleCode.ts";
@@ -42,16 +42,9 @@ function checkField(field: PropertyDeclaration, code: RoleCode, check: Check): v
       label: "this field can be reassigned",
       help: isAssigned ? "remove the assignment, and declare the field `readonly`." : "declare the field `readonly`.",
       related: isAssigned ? [{ message: "the field is assigned here", at: change }] : [],
-      fixes: isAssigned ? [] : [{ title, edits: [readonlyEdit(field, open.root)] }],
+      fixes: isAssigned ? [] : [{ title, edits: [insertBefore(field.getNameNode(), "readonly ", open.root)] }],
     });
   }
-}
-
-/** Inserts `readonly` after the other modifiers. */
-function readonlyEdit(field: PropertyDeclaration, root: string): ReturnType<typeof addModifier> {
-  const edit = addModifier(field, "readonly", root);
-  const at = field.getNameNode().getStart();
-  return { ...edit, span: { ...edit.span, start: at, end: at } };
 }
 
 function checkParameter(parameter: ParameterDeclaration, { report }: Check): void {

@@ -1,13 +1,4 @@
-import {
-  Node,
-  Scope,
-  SyntaxKind,
-  type ClassDeclaration,
-  type ClassMemberTypes,
-  type ModifierableNode,
-  type PrivateIdentifier,
-  type PropertyDeclaration,
-} from "ts-morph";
+import { Node, Scope, SyntaxKind, type ClassDeclaration, type PropertyDeclaration } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { rivenDecorators } from "../../syntax/riven/decoratorOf.ts";
 import { addModifier, hide } from "../../syntax/source/modifierEdits.ts";
@@ -70,30 +61,19 @@ function reportPublicField(field: FieldDeclaration, node: ClassDeclaration, code
     use.getSymbol()?.getValueDeclaration()?.compilerNode === field.compilerNode;
   if (check.find(`accesses the property ${name}`, isUse).some(isOfHelper)) return;
   const message = `the mutable field \`${code.role.name}.${name}\` is public`;
-  check.report("RVN111", message, field.getNameNode(), { fixes: hidingFixes(field, name, node, code, check) });
+  const isOfInterface = node.getImplements().some((one) => one.getType().getProperty(name) !== undefined);
+  const scope = node === code.role.node ? "private" : "protected";
+  const fix = { title: `Make \`${name}\` ${scope}`, edits: [hide(field, scope, check.open.root)] };
+  check.report("RVN111", message, field.getNameNode(), { fixes: isOfInterface ? [] : [fix] });
 }
 
-/** Makes a member private, or protected in a base class. Offers nothing if an interface declares the member. */
-function hidingFixes(
-  member: Node & ModifierableNode,
-  name: string,
-  node: ClassDeclaration,
-  { role }: RoleCode,
-  { open }: Check,
-): readonly Fix[] {
-  if (node.getImplements().some((one) => one.getType().getProperty(name) !== undefined)) return [];
-  const scope = node === role.node ? "private" : "protected";
-  return [{ title: `Make \`${name}\` ${scope}`, edits: [hide(member, scope, open.root)] }];
-}
-
-function isHashNamed(member: ClassMemberTypes): boolean {
-  return Node.hasName(member) && member.getName().startsWith("#");
+function isHashNamed(member: PropertyDeclaration): boolean {
+  return member.getName().startsWith("#");
 }
 
 function checkHashNames(node: ClassDeclaration, { report, open, checker }: Check): void {
-  for (const member of node.getMembers()) {
-    if (!Node.hasName(member) || !isHashNamed(member)) continue;
-    const [decorator] = Node.isPropertyDeclaration(member) ? rivenDecorators(member) : [];
+  for (const member of node.getProperties().filter(isHashNamed)) {
+    const [decorator] = rivenDecorators(member);
     if (decorator === undefined) continue;
     const message = `\`@${decorator.name}\` cannot mark the \`#\` field \`${member.getName()}\``;
     const bare = member.getName().slice(1);
@@ -110,12 +90,10 @@ function checkHashNames(node: ClassDeclaration, { report, open, checker }: Check
 }
 
 /** Renames `#name` to `name` throughout its class, unless the class tests `#name in object`. */
-function hashFix(node: ClassDeclaration, member: ClassMemberTypes & Node, root: string): readonly Fix[] {
-  if (!Node.hasName(member) || Node.isConstructorDeclaration(member) || Node.isClassStaticBlockDeclaration(member))
-    return [];
+function hashFix(node: ClassDeclaration, member: PropertyDeclaration, root: string): readonly Fix[] {
   const name = member.getName();
   const bare = name.slice(1);
-  const uses = hashUses(node, name);
+  const uses = node.getDescendantsOfKind(SyntaxKind.PrivateIdentifier).filter((use) => use.getText() === name);
   const isProbed = uses.some((use) => Node.isBinaryExpression(use.getParent()));
   if (isProbed) return [];
   const modifier = addModifier(member, "private", root);
@@ -125,12 +103,4 @@ function hashFix(node: ClassDeclaration, member: ClassMemberTypes & Node, root: 
   });
   const hasOwnPlace = edits.every(({ span }) => span.start !== modifier.span.start);
   return [{ title: `Replace \`${name}\` with \`private ${bare}\``, edits: hasOwnPlace ? [modifier, ...edits] : edits }];
-}
-
-function hashUses(node: ClassDeclaration, name: string): readonly PrivateIdentifier[] {
-  const uses: PrivateIdentifier[] = [];
-  node.forEachDescendant((descendant) => {
-    if (Node.isPrivateIdentifier(descendant) && descendant.getText() === name) uses.push(descendant);
-  });
-  return uses;
 }

@@ -7,7 +7,7 @@ import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
 import { checkEach, type Check, type Validator } from "../check.ts";
 import { findPureCode } from "../liveCode.ts";
 import { restrictionOn } from "../outsideWorld.ts";
-import { moduleDeclaration } from "../roleCode.ts";
+import { moduleDeclaration, isAtTop } from "../roleCode.ts";
 
 /** Reports clocks, randomness, I/O, locale dependence and dynamic code (RVN102 to RVN105, RVN128). */
 export const validateOutsideWorld: Validator = (check) => {
@@ -42,9 +42,7 @@ function constantAround(node: Node): VariableDeclaration | undefined {
   const owner = node.getFirstAncestor(
     (one) => Node.isVariableDeclaration(one) || ts.isFunctionLike(one.compilerNode) || ts.isClassLike(one.compilerNode),
   );
-  return Node.isVariableDeclaration(owner) && Node.isSourceFile(owner.getVariableStatement()?.getParent())
-    ? owner
-    : undefined;
+  return Node.isVariableDeclaration(owner) && isAtTop(owner) ? owner : undefined;
 }
 
 function usesOf(constant: VariableDeclaration, { find }: Check): readonly { message: string; at: Node }[] {
@@ -150,7 +148,7 @@ function checkCall(node: CallExpression, check: Check): void {
     check.report("RVN105", message, method);
   } else if (LOCAL_DATE_METHOD.test(name) && callee.getExpression().getType().getSymbol()?.getName() === "Date") {
     const universal = name.replace(/^(get|set)(?!Time)/, "$1UTC");
-    const span = spanBetween(node.getSourceFile(), method.getStart(), method.getEnd(), check.open.root);
+    const span = spanOf(method, check.open.root);
     const details = {
       help: `use \`${universal}\`, which gives the same result on a machine whose time zone is UTC.`,
       fixes: [{ title: `Use \`${universal}\``, edits: [{ span, newText: universal }] }],

@@ -1,10 +1,10 @@
-import { Node, SyntaxKind, type ClassDeclaration, type Type } from "ts-morph";
+import { Node, SyntaxKind, type ClassDeclaration, ts } from "ts-morph";
 import type { Fix } from "../../../diagnostics/diagnostic.ts";
 import { isSameSpan } from "../../../model/span.ts";
 import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
 import { isRef, refTargets } from "../../syntax/riven/rivenTypes.ts";
 import { roleDeclaration } from "../../syntax/riven/roleDeclarations.ts";
-import { spanBetween, spanOf } from "../../syntax/source/spanOf.ts";
+import { spanOf, spanAfter } from "../../syntax/source/spanOf.ts";
 import { checkEach, handlersOf, type Check, type Validator } from "../check.ts";
 
 const EQUALITIES: ReadonlySet<SyntaxKind> = new Set([
@@ -81,11 +81,11 @@ function checkNode(node: Node, check: Check): void {
 /** Offers to compare the ids of two `Ref`s. */
 function pairFixes(left: Node, right: Node, check: Check): readonly Fix[] {
   const edits = [left, right].map((side) => {
-    const end = side.getEnd();
-    const access = isOptional(side.getType()) ? "?.id" : ".id";
-    return { span: spanBetween(side.getSourceFile(), end, end, check.open.root), newText: access };
+    const access = side.getType().isNullable() ? "?.id" : ".id";
+    return { span: spanAfter(side, check.open.root), newText: access };
   });
-  const isSimple = [left, right].every(isPostfix);
+  // Any other expression would need parentheses.
+  const isSimple = [left, right].every(({ compilerNode }) => ts.isLeftHandSideExpression(compilerNode));
   return isSimple ? [{ title: "Compare the ids", edits }] : [];
 }
 
@@ -96,20 +96,4 @@ function report(node: Node, fixes: readonly Fix[], check: Check): void {
     scenario: ["two `Ref`s to the same node can be different objects, and would then compare as unequal."],
     fixes,
   });
-}
-
-function isOptional(type: Type): boolean {
-  return type.isUnion() && type.getUnionTypes().some((part) => part.isUndefined() || part.isNull());
-}
-
-/** Tests whether `.id` can be appended to an expression without parentheses. */
-function isPostfix(node: Node): boolean {
-  return (
-    Node.isIdentifier(node) ||
-    Node.isPropertyAccessExpression(node) ||
-    Node.isElementAccessExpression(node) ||
-    Node.isCallExpression(node) ||
-    Node.isParenthesizedExpression(node) ||
-    Node.isNonNullExpression(node)
-  );
 }

@@ -3,7 +3,7 @@ import type { Condition, Effect } from "../../../model/effect.ts";
 import { contains } from "../../../model/span.ts";
 import { cellsRead, type Cell, type Term } from "../../../model/term.ts";
 import { termSignature } from "../../../model/printTerm.ts";
-import { quoteSpan } from "../../syntax/source/quoteNode.ts";
+import { quoteText } from "../../syntax/source/quoteNode.ts";
 import { handlersOf, type Check, type Validator } from "../check.ts";
 
 /**
@@ -26,10 +26,12 @@ function checkSend({ guard, id }: Effect, { effects, reads }: Analysed, { open, 
   );
   if (addition === undefined || writes.some((write) => write.guard.includes(condition))) return;
   const read = reads.find(({ cell }) => cell === size)?.span ?? condition.span;
-  const name =
-    read !== condition.span && contains(condition.span, read)
-      ? quoteSpan(open, { ...read, end: read.end - ".size".length }, "a collection")
-      : "a collection";
+  const text = open
+    .fileAt(`${open.root}/${read.file}`)
+    ?.getFullText()
+    .slice(read.start, read.end - ".size".length);
+  const isNamed = text !== undefined && read !== condition.span && contains(condition.span, read);
+  const name = isNamed ? quoteText(text, "a collection") : "a collection";
   report("RVN132", `a duplicate message triggers the threshold on ${name} again`, condition.span, {
     related: [{ message: "a duplicate leaves the size unchanged", at: addition.span }],
   });

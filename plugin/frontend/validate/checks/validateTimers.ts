@@ -1,4 +1,4 @@
-import { Node, type MethodDeclaration, type PropertyDeclaration } from "ts-morph";
+import type { MethodDeclaration, PropertyDeclaration } from "ts-morph";
 import { timerNames } from "../../read/readFields.ts";
 import { decoratorOf } from "../../syntax/riven/decoratorOf.ts";
 import { isBinding, rivenCall } from "../../syntax/riven/rivenName.ts";
@@ -10,9 +10,7 @@ const KEY_NOTE = "a timer passes its handler only the key with which it was set.
 /** Checks one-shot timers and `@Durable()` (RVN140, RVN120). */
 export const validateTimers: Validator = (check) => {
   for (const code of check.roles.filter(({ role }) => !role.external)) {
-    const fields = code.classes.flatMap((node) =>
-      node.getInstanceProperties().filter((field) => Node.isPropertyDeclaration(field)),
-    );
+    const fields = code.classes.flatMap((node) => node.getProperties().filter((field) => !field.isStatic()));
     const timers = fields.filter((field) => rivenCall(field.getInitializer()) === "timers");
     const handlers = code.entries.filter(({ trigger }) => trigger.name === "After");
     checkNames(timers, handlers, code, check);

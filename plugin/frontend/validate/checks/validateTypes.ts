@@ -14,7 +14,7 @@ const SHOWN = 5;
 
 /** Reports TypeScript's errors in the protocol's sources (RVN100). */
 export const validateTypes: Validator = ({ open, report }) => {
-  const program = open.project.getProgram().compilerObject;
+  const { program } = open;
   const errors = open.sources.flatMap((source) => {
     const file = source.compilerNode;
     return typeErrorsIn(file, program, open.cache?.errorsIn(file, program)).map((error) => ({ source, error }));

@@ -86,14 +86,11 @@ function checkMessage(access: PropertyAccessExpression, { report }: Check): void
 }
 
 function checkPayloadTypes(
-  { role, classes, entries }: RoleCode,
+  { role, messages }: RoleCode,
   tested: readonly string[],
   { ask, report, checker }: Check,
 ): void {
-  const methods = role.external
-    ? classes.flatMap((node) => node.getMethods()).filter((method) => method.isAbstract())
-    : entries.filter(({ trigger }) => isMessage(trigger.name)).map(({ method }) => method);
-  const values = methods.flatMap((method) => {
+  const values = messages.flatMap((method) => {
     const isListed = parameterNames(role.node, method.getName()) !== undefined;
     // RVN112 reports a sender in the place of the payload.
     const payloads = (isListed ? parametersOf(method) : method.getParameters().slice(0, 1)).filter(

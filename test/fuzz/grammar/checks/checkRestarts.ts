@@ -39,7 +39,6 @@ export function checkRestarts(
     .replaceAll(new RegExp(`\\b(Client|Server)${name}\\b`, "g"), "$&Durable");
   const open = openInMemory({ [fileOf({ ...program, name: `${name}Durable` })]: durable });
   const role = distort(readProtocol(open).roles.find(({ external }) => !external) as Role);
-  for (const file of open.sources) file.forget();
   const isOpaque = [role, ...role.handlers.flatMap(({ body }) => body ?? [])].some(({ opaque }) => opaque.length > 0);
   return isOpaque || role.observesRestart !== undefined ? undefined : { kind: "unpredicted restart", details };
 }

@@ -2,7 +2,7 @@
 import { transformSync } from "esbuild";
 import { runInNewContext } from "node:vm";
 import { ts } from "ts-morph";
-import { openInMemory } from "../../../support/openInMemory.ts";
+import { setCompilerOptions } from "../../../support/openInMemory.ts";
 import { checkFixture } from "../../../support/fixtures.ts";
 import { codesOf, serverFixture } from "../../../support/serverFixture.ts";
 import { isStopped } from "../../../support/startedProtocol.ts";
@@ -77,8 +77,8 @@ describe.each([
   ["standard", false, STANDARD],
   ["legacy", true, LEGACY],
 ])("%s decorators", (_, experimentalDecorators, cases) => {
-  beforeAll(() => openInMemory({}).project.compilerOptions.set({ experimentalDecorators }));
-  afterAll(() => openInMemory({}).project.compilerOptions.set({ experimentalDecorators: false }));
+  beforeAll(() => setCompilerOptions({ experimentalDecorators }));
+  afterAll(() => setCompilerOptions({}));
 
   function keepsId(top: string): boolean {
     const [text, compilerOptions] = [

@@ -34,9 +34,7 @@ describe("CachedReadings", () => {
   it.each(names)("matches an uncached reading: %s", (name) => {
     const folder = fixtureFolder(name);
     const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
-    const open = openInMemory(
-      Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])),
-    );
+    let open = openInMemory(Object.fromEntries(files.map((file) => [file, readFileSync(join(folder, file), "utf8")])));
     const cache = new CachedReadings();
     const check = (): void => {
       expect(readProtocol({ ...open, cache })).toEqual(readProtocol(open));
@@ -44,7 +42,7 @@ describe("CachedReadings", () => {
     };
     check();
     const edited = (file: SourceFile, text: string): void => {
-      file.replaceWithText(text);
+      open = open.withTexts(new Map([[file.getFilePath(), text]]));
       check();
     };
     for (const file of open.sources) {
@@ -57,7 +55,7 @@ describe("CachedReadings", () => {
 
   /** Returns the effects of each role's first handler, before and after an edit. */
   function around(source: string, from: string, to: string): readonly (readonly unknown[])[] {
-    const open = openInMemory({ "protocol.ts": `import { On, Role } from "riven";\n${source}` });
+    let open = openInMemory({ "protocol.ts": `import { On, Role } from "riven";\n${source}` });
     const cache = new CachedReadings();
     const read = (): readonly unknown[] => {
       const protocol = readProtocol({ ...open, cache });
@@ -65,7 +63,9 @@ describe("CachedReadings", () => {
       return protocol.roles.map(({ handlers }) => handlers[0]?.body?.effects);
     };
     const before = read();
-    for (const file of open.sources) file.replaceWithText(file.getFullText().replace(from, to));
+    open = open.withTexts(
+      new Map(open.sources.map((file) => [file.getFilePath(), file.getFullText().replace(from, to)])),
+    );
     return [before, read()];
   }
 

@@ -19,7 +19,7 @@ it.each([
   try {
     const opened = openProject(join(root, "store"));
     if (opened.diagnostics !== undefined) throw new Error(opened.diagnostics[0]?.message);
-    const read = opened.project.project.getProgram().compilerObject.getSourceFiles();
+    const read = opened.project.program.getSourceFiles();
     expect(read.some(({ fileName }) => fileName.endsWith("/lib.dom.d.ts"))).toBe(readsHost);
   } finally {
     rmSync(root, { recursive: true });

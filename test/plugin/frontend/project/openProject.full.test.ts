@@ -153,7 +153,7 @@ describe("openInMemory", () => {
     expect(roleDeclarations(two.sources).map(({ name }) => name)).toEqual(["B"]);
     expect(two.plan?.getBaseName()).toBe("riven.plan.ts");
     const wrong = openInMemory({ "protocol.ts": `import { Role } from "riven";\n@Role(1)\nexport class A {}` });
-    const program = wrong.project.getProgram().compilerObject;
+    const { program } = wrong;
     expect(wrong.sources.flatMap((file) => program.getSemanticDiagnostics(file.compilerNode)).length).toBeGreaterThan(
       0,
     );

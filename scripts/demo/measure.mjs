@@ -5,7 +5,7 @@
  */
 import { resolve } from "node:path";
 import { importUserModule } from "../../dist/tools/cli/importUserModule.js";
-import { loadSystem, rewrittenFile, systemFile } from "../../dist/tools/cli/loadModules.js";
+import { loadSystem, modulesOf, systemFile } from "../../dist/tools/cli/loadModules.js";
 import { RunningSystem } from "../../dist/tools/cluster/supervisor/runningSystem.js";
 
 const [CLIENTS, IN_FLIGHT, TURNS] = [4, 128, 8];
@@ -41,7 +41,7 @@ function total(windows) {
 const common = { modulePath: systemFile(folder), clients: CLIENTS, inflight: IN_FLIGHT / CLIENTS };
 const systems = [];
 try {
-  for (const version of [{}, { rewritten, rewrittenPath: rewrittenFile(folder) }])
+  for (const version of [{}, { rewritten, rewrittenPath: modulesOf(folder, rewritten).rewrittenPath }])
     systems.push(await RunningSystem.start(system, { ...common, ...version }));
   await systems[0].elapse(WARM_UP);
   for (const running of systems) running.load({ kind: "closed", inflight: 0 });

@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { deploy } from "../../runtime/index.ts";
 import { countComponents } from "../cluster/runResult.ts";
+import { errorText } from "../errorText.ts";
 import { measureCapacity } from "./capacity.ts";
 import type { Contender } from "./contenders.ts";
 import { CpuGroups } from "./cpuGroups.ts";
@@ -192,7 +193,7 @@ function openGroups(): { readonly groups: CpuGroups | undefined; readonly refusa
   try {
     return { groups: CpuGroups.open(), refusal: null };
   } catch (error) {
-    return { groups: undefined, refusal: error instanceof Error ? error.message : String(error) };
+    return { groups: undefined, refusal: errorText(error) };
   }
 }
 

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
+import { errorText } from "../errorText.ts";
 
 export interface Hierarchy {
   readonly version: 1 | 2;
@@ -40,7 +41,7 @@ export class CpuGroups {
       return groups;
     } catch (error) {
       groups.#removeNow();
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       throw new Error(`control groups cannot be created in ${hierarchy.directory} (${reason})`, { cause: error });
     }
   }

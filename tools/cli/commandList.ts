@@ -1,12 +1,11 @@
 /** The commands, in the order of the help. Each loads on demand, so that no command pays for the code of another. */
-import type { Command } from "commander";
-import type { Run } from "./context.ts";
+import type { RivenCommand } from "./command.ts";
 
 interface ListedCommand {
   readonly name: string;
   readonly summary: string;
   /** `declare` adds the description, the options and the action. */
-  readonly load: () => Promise<{ readonly declare: (command: Command, run: Run) => void }>;
+  readonly load: () => Promise<{ readonly declare: (command: RivenCommand) => void }>;
 }
 
 export const COMMAND_GROUPS: { readonly [heading: string]: readonly ListedCommand[] } = {

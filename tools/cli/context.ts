@@ -1,4 +1,4 @@
-/** The options, context and output handling that all commands share. */
+/** The context and output handling that all commands share. */
 import type { Command } from "commander";
 import {
   type Colours,
@@ -27,17 +27,6 @@ export interface Context {
   readonly progress: (text: string) => void;
   /** Prints an intermediate outcome of a long-running command. The command returns its final outcome instead. */
   readonly show: (outcome: Outcome) => void;
-}
-
-/** Runs a command's work from its Commander action. */
-export type Run = (command: Command, work: (context: Context) => Outcome | Promise<Outcome>) => Promise<void>;
-
-/** Declares the options that all commands share. */
-export function withSharedOptions(command: Command): Command {
-  return command
-    .option("--json", "print one JSON object instead of text (docs/reference/cli.md describes it)")
-    .option("--no-color", "disable colors (implied by NO_COLOR, or if the output is not a terminal)")
-    .option("--verbose", "log progress to standard error, and show why every rule refused a step");
 }
 
 const ACTIVITIES: Readonly<Record<Pass, string>> = {
@@ -71,19 +60,18 @@ export async function perform(
   const colour = options.color && io.colour && options.json === undefined;
   const verbose = options.verbose === true;
   const line = progressLine(io, verbose);
-  const show = (outcome: Outcome): void => {
+  const show = ({ diagnostics = [], root = io.cwd, text }: Outcome): void => {
     line.end();
-    const diagnostics = renderDiagnostics(outcome.diagnostics, sourceFiles(outcome.root, io.cwd), { colour, verbose });
-    const parts = [diagnostics, outcome.text].filter((part) => part !== "");
+    const rendered = renderDiagnostics(diagnostics, sourceFiles(root, io.cwd), { colour, verbose });
+    const parts = [rendered, text].filter((part) => part !== "");
     if (parts.length > 0) io.out(`${parts.join("\n\n")}\n`);
   };
-  const outcome = await withCleanup(line.end, () =>
-    work({ io, colours: coloursFor(colour), progress: line.show, show }),
-  );
+  const context = { io, colours: coloursFor(colour), progress: line.show, show };
+  const outcome = await Promise.resolve(context).then(work).finally(line.end);
   const code = exitCodeOf(outcome);
   if (options.json === true) {
-    const sources = sourceFiles(outcome.root, io.cwd);
-    const diagnostics = outcome.diagnostics.map((diagnostic) => diagnosticToJson(diagnostic, sources.name));
+    const sources = sourceFiles(outcome.root ?? io.cwd, io.cwd);
+    const diagnostics = (outcome.diagnostics ?? []).map((diagnostic) => diagnosticToJson(diagnostic, sources.name));
     const report = {
       command: command.parent?.parent ? `${command.parent.name()} ${command.name()}` : command.name(),
       ok: code === 0,
@@ -97,14 +85,6 @@ export async function perform(
     show(outcome);
   }
   return code;
-}
-
-async function withCleanup<T>(end: () => void, work: () => T | Promise<T>): Promise<T> {
-  try {
-    return await work();
-  } finally {
-    end();
-  }
 }
 
 interface ProgressLine {

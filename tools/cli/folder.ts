@@ -1,5 +1,7 @@
 import { existsSync, statSync } from "node:fs";
-import { relative, resolve, sep } from "node:path";
+import { relative, resolve, sep, dirname } from "node:path";
+import { replaceFiles } from "../../plugin/internal.ts";
+import { errorText } from "../errorText.ts";
 import { UsageError } from "../usageError.ts";
 
 /**
@@ -19,4 +21,21 @@ export function existingFolder(folder: string, cwd: string, help = "Name the fol
 /** Formats a path for output: relative to `cwd`, with forward slashes. */
 export function displayPath(path: string, cwd: string): string {
   return relative(cwd, path).split(sep).join("/") || ".";
+}
+
+/** @throws UsageError if `file` is a folder, or its parent folder does not exist. */
+export function checkTarget(file: string, cwd: string): void {
+  const path = resolve(cwd, file);
+  if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new UsageError(`There is no folder ${displayPath(dirname(path), cwd)} to write ${file} to.`);
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`${file} is a folder.`);
+}
+
+/** Writes all files or none. Their paths are absolute, or else relative to `root`. */
+export function writeFiles(files: readonly { readonly path: string; readonly text: string }[], root = ""): void {
+  try {
+    replaceFiles(root, files);
+  } catch (error) {
+    throw new UsageError(`Nothing was changed: ${errorText(error)}`);
+  }
 }

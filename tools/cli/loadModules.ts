@@ -11,7 +11,8 @@ import {
   type SystemDefinition,
 } from "../../runtime/index.ts";
 import { compileCached } from "../build/compilation.ts";
-import { jobFor } from "../build/verificationJob.ts";
+import { jobFor } from "../build/verifyOutput.ts";
+import { defaultOf } from "../cluster/supervisor/childProgram.ts";
 import { openProgram, type Program } from "../verify/worker/openProgram.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
@@ -26,6 +27,7 @@ import {
   PLAN_FILE,
   relativePath,
   roleModules,
+  nearestConfig,
 } from "../../plugin/internal.ts";
 import { workloadsOf, type Workload, type WorkloadName } from "../verify/index.ts";
 import { displayPath } from "./folder.ts";
@@ -42,9 +44,13 @@ export function benchFile(folder: string): string {
   return findModule(folder, "bench.ts") ?? systemFile(folder);
 }
 
-/** Returns the absolute path of `rewritten/index.ts`. */
-export function rewrittenFile(folder: string): string {
-  return outputIndex(folder);
+/** Locates the modules of a system, for the processes that load it again. */
+export function modulesOf(folder: string, rewritten: RewrittenSystem | undefined) {
+  return {
+    modulePath: systemFile(folder),
+    rewrittenPath: rewritten && outputIndex(folder),
+    tsconfig: nearestConfig(folder),
+  };
 }
 
 /** A system and its rewrite. `rewritten` is undefined when the system is to run as written. */
@@ -151,17 +157,19 @@ export async function loadProbedWorkloads(folder: string, io: Io, selected?: Wor
   const directory = temporaryDirectory("riven-modules-");
   try {
     const job = { ...jobFor(folder, source.spec, source.modules), overlay: {} };
-    const {
-      workloads,
-      loadRewritten: load,
-      counter,
-    } = await openProgram(job, join(directory.path, "modules.mjs"), (file) =>
+    const program = await openProgram(job, join(directory.path, "modules.mjs"), (file) =>
       /\.m?js$/.test(file) ? import(pathToFileURL(file).href) : io.importModule(file),
     );
-    const [first, ...others] = workloads
+    const [first, ...others] = program.workloads
       .filter(({ name }) => selected === undefined || name === selected)
       .map(({ name, system }) => ({ name, system: withModules(system, source) }));
-    return first === undefined ? loaded : { workloads: [first, ...others], rewritten: await load(), source, counter };
+    if (first === undefined) return loaded;
+    return {
+      workloads: [first, ...others],
+      rewritten: await program.loadRewritten(),
+      source,
+      counter: program.counter,
+    };
   } catch (error) {
     io.err(`warning: Branches are not counted, because the modules could not be loaded again: ${describe(error)}\n`);
     return loaded;
@@ -229,7 +237,7 @@ function findStaleness(
   compiled: CompileResult | undefined,
   io: Io,
 ): { readonly message: string; readonly help: string } | undefined {
-  if (compiled === undefined || !existsSync(rewrittenFile(folder)) || isHandWritten(folder)) return undefined;
+  if (compiled === undefined || !existsSync(outputIndex(folder)) || isHandWritten(folder)) return undefined;
   const output = join(folder, OUTPUT_FOLDER);
   const outdated = `${displayPath(output, io.cwd)} is out of date`;
   const { root, files } = compiled;
@@ -241,7 +249,7 @@ function findStaleness(
 }
 
 function isHandWritten(folder: string): boolean {
-  const index = rewrittenFile(folder);
+  const index = outputIndex(folder);
   return existsSync(index) && !mentionsMark(readFileSync(index, "utf8"));
 }
 
@@ -309,10 +317,10 @@ async function importAll(files: readonly string[], io: Io): Promise<readonly obj
 /** Loads the default export of `rewritten/index.ts`: the component classes and the routing table. */
 async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
   const build = `Run riven build ${displayPath(folder, io.cwd)} first.`;
-  const exported = await loadDefault(rewrittenFile(folder), io, build);
+  const exported = await loadDefault(outputIndex(folder), io, build);
   if (!isRewrittenSystem(exported)) {
     throw new UsageError(
-      `The default export of ${displayPath(rewrittenFile(folder), io.cwd)} is not a rewritten system.`,
+      `The default export of ${displayPath(outputIndex(folder), io.cwd)} is not a rewritten system.`,
       build,
     );
   }
@@ -322,19 +330,13 @@ async function loadRewritten(folder: string, io: Io): Promise<RewrittenSystem> {
 /** Loads the default export of one of the user's modules. */
 export async function loadDefault(file: string, io: Io, help: string): Promise<unknown> {
   if (!existsSync(file)) throw new UsageError(`There is no ${displayPath(file, io.cwd)}.`, help);
-  return defaultExport(await importFile(file, io));
+  return defaultOf((await importFile(file, io)) as object);
 }
 
 function importFile(file: string, io: Io): Promise<unknown> {
   return io.importModule(file).catch((error: unknown) => {
     throw new UsageError(`${displayPath(file, io.cwd)} could not be loaded: ${describe(error)}`);
   });
-}
-
-/** Returns the default export, unwrapping the extra `default` of an imported CommonJS module. */
-function defaultExport(module: unknown): unknown {
-  const exported = property(module, "default");
-  return property(exported, "default") ?? exported;
 }
 
 /** Formats an error from the user's code as its message and top stack frame. */

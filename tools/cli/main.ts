@@ -1,7 +1,7 @@
 /** The `riven` command as a function from arguments to an exit code. */
-import { Command, CommanderError } from "commander";
+import { CommanderError } from "commander";
+import { RivenCommand } from "./command.ts";
 import { COMMAND_GROUPS } from "./commandList.ts";
-import type { Run } from "./context.ts";
 import type { Io } from "./io.ts";
 import { UsageError } from "../usageError.ts";
 import { ExitCode } from "./outcome.ts";
@@ -10,12 +10,13 @@ import { ExitCode } from "./outcome.ts";
 export async function main(argv: readonly string[], io: Io): Promise<number> {
   let exitCode: number = ExitCode.ok;
   const json = argv.includes("--json");
-  const program = createProgram(io, json);
+  const program = new RivenCommand("riven", async (command, work) => {
+    const { perform } = await import("./context.ts");
+    exitCode = await perform(command, io, work);
+  });
+  configureProgram(program, io, json);
   try {
-    await declareCommands(program, argv, async (command, work) => {
-      const { perform } = await import("./context.ts");
-      exitCode = await perform(command, io, work);
-    });
+    await declareCommands(program, argv);
     await program.parseAsync([...argv], { from: "user" });
     return exitCode;
   } catch (error) {
@@ -33,8 +34,8 @@ export async function main(argv: readonly string[], io: Io): Promise<number> {
   }
 }
 
-function createProgram(io: Io, json: boolean): Command {
-  return new Command("riven")
+function configureProgram(program: RivenCommand, io: Io, json: boolean): void {
+  program
     .description("Scales out distributed protocols written as TypeScript classes, by decoupling and partitioning them.")
     .version(io.version, "-V, --version", "print the version")
     .helpOption("-h, --help", "print help")
@@ -58,12 +59,12 @@ function createProgram(io: Io, json: boolean): Command {
 }
 
 /** Lists every command, and declares the one that the arguments name, as in `riven check` or `riven help check`. */
-async function declareCommands(program: Command, argv: readonly string[], run: Run): Promise<void> {
+async function declareCommands(program: RivenCommand, argv: readonly string[]): Promise<void> {
   const requested = argv.find((argument) => !argument.startsWith("-") && argument !== "help");
   for (const [heading, commands] of Object.entries(COMMAND_GROUPS)) {
     for (const { name, summary, load } of commands) {
       const command = program.command(name).summary(summary).helpGroup(`${heading}:`);
-      if (name === requested) (await load()).declare(command, run);
+      if (name === requested) (await load()).declare(command);
     }
   }
 }

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
 import { defaultOf, type ImportModule } from "../cluster/supervisor/childProgram.ts";
+import { errorText } from "../errorText.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import { calibrate } from "./calibrate.ts";
 import { nodeOn } from "./cores.ts";
@@ -23,7 +24,7 @@ function report(message: Report): void {
 }
 
 function reportError(error: unknown): void {
-  report({ error: error instanceof Error ? error.message : String(error), isStalled: error instanceof Stalled });
+  report({ error: errorText(error), isStalled: error instanceof Stalled });
 }
 
 export async function runMeasurement(importModule: ImportModule): Promise<void> {

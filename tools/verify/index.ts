@@ -2,15 +2,8 @@
 export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
 export { verifySystem } from "./campaign/verifySystem.ts";
 export type { VerifyOptions } from "./campaign/verifyOptions.ts";
-export { mergeReach, type Reach, type Rejected } from "./reach.ts";
-export {
-  generateWorkload,
-  skipsInvariants,
-  WORKLOADS,
-  workloadsOf,
-  type Workload,
-  type WorkloadName,
-} from "./campaign/workloads.ts";
+export { type Reach, type Rejected } from "./reach.ts";
+export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
   replay,

@@ -121,3 +121,15 @@ export interface Verification {
   /** The verdict of each seed, in order. */
   readonly seeds: readonly { readonly seed: number; readonly verdict: SeedVerdict }[];
 }
+
+/** Counts the runs that were compared with the original and exercised the rewrite. */
+export function comparedRuns({ runs, idleRuns, unfinishedRuns }: Coverage): number {
+  return runs - idleRuns - unfinishedRuns;
+}
+
+/** Keeps the first caveat of each kind for each handler. */
+export function distinctCaveats(all: readonly Caveat[]): readonly Caveat[] {
+  return all.filter(
+    (caveat) => caveat === all.find(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler),
+  );
+}

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { Command } from "commander";
 import { temporaryDirectory } from "../../../runtime/index.ts";
+import { RivenCommand } from "../../../tools/cli/command.ts";
 import { declare } from "../../../tools/cli/commands/bench.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
@@ -10,12 +10,12 @@ const RIVEN = ["--import", "tsx", "--import", "./tools/loader/register.ts", "too
 
 /** Returns the parsed value of `riven bench --cpu`. */
 function cpuOf(...args: readonly string[]): unknown {
-  const program = new Command();
   let cpu: unknown;
-  declare(program.command("bench"), (command) => {
+  const program = new RivenCommand("riven", (command) => {
     cpu = command.opts()["cpu"];
     return Promise.resolve();
   });
+  declare(program.command("bench"));
   program.parse(["bench", ...args], { from: "user" });
   return cpu;
 }

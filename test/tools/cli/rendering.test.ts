@@ -1,6 +1,6 @@
 /** Tests the rendering of run and verification results, using constructed data. */
 import { renderRun } from "../../../tools/cli/run/renderRun.ts";
-import { renderVerification } from "../../../tools/cli/verify/renderVerification.ts";
+import { renderVerification, renderViolation } from "../../../tools/cli/verify/renderVerification.ts";
 import { coloursFor } from "../../../plugin/diagnostics/renderText.ts";
 import type { Coverage } from "../../../tools/verify/index.ts";
 import type { ProcessResult, RunResult } from "../../../tools/cluster/runResult.ts";
@@ -102,25 +102,26 @@ const coverage: Coverage = {
 };
 
 const reach = { unreachedHandlers: [], unreachedForwards: [], unreachedPartitions: [], handlers: [] };
-const complete = { reach, caveats: [], endedEarly: false, further: [] };
+const complete = { workloads: [], runs: 2, steps: 60, unfinishedRuns: 0, reach, caveats: [], further: [] };
 
 test("reports a partial verification if a forward never ran", () => {
   const gaps = { ...complete, reach: { ...reach, unreachedForwards: ["Echo.pingPong"] } };
-  const text = renderVerification({ ...gaps, verdict: "refines", violations: [], coverage }, "echo", ".", plain);
+  const text = renderVerification({ ...gaps, coverage }, "echo", plain);
   expect(text).toMatch(/^partly verified echo[^]*No run reached 1 forward: Echo.pingPong.$/);
 });
 
 test.each([
   ["ended early", { endedEarly: true }],
   ["stopped an activation", { caveats: [{ kind: "runaway", handler: "Echo.ping", summary: "ping()", seed: 1 }] }],
-  ["abandoned a run", { further: [{ name: "generated", coverage: { ...coverage, unfinishedRuns: 1 } }] }],
+  ["abandoned a run", { unfinishedRuns: 1 }],
+  ["rejected an input", { reach: { ...reach, rejected: { messages: 1, example: "ping()" } } }],
 ] as const)("reports a partial verification if it %s", (_, gap) => {
-  const passed = { ...complete, verdict: "refines", violations: [], coverage, ...gap } as const;
-  expect(renderVerification(passed, "echo", ".", plain)).toMatch(/^partly verified echo/);
+  const passed = { ...complete, coverage, ...gap } as const;
+  expect(renderVerification(passed, "echo", plain)).toMatch(/^partly verified echo/);
 });
 
 test("renders a successful verification with its coverage", () => {
-  expect(renderVerification({ ...complete, verdict: "refines", violations: [], coverage }, "echo", ".", plain)).toBe(
+  expect(renderVerification({ ...complete, coverage }, "echo", plain)).toBe(
     `verified echo: the rewritten system refined the original in 2 runs.
   7 of 8 operations completed
   the others were not awaited, met an injected fault, or get no reply from the original either
@@ -134,8 +135,8 @@ test("renders a successful verification with its coverage", () => {
 
 test("renders the coverage of coordination between partitions", () => {
   const coordination = { begun: 5, decided: 4, overlapping: 2, repeated: 1, stopped: 3, merged: 6 };
-  const verification = { verdict: "refines", violations: [], coverage: { ...coverage, coordination } } as const;
-  expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
+  const verification = { coverage: { ...coverage, coordination } } as const;
+  expect(renderVerification({ ...complete, ...verification }, "echo", plain)).toContain(`
   4 of 5 coordination rounds decided, 2 overlapping, 1 retransmitted after a crash
   3 messages waited at a frozen partition, 6 merged from partition outputs
 `);
@@ -155,11 +156,9 @@ test("renders the coverage of channels", () => {
     unpredicted: 0,
   };
   const verification = {
-    verdict: "refines",
-    violations: [],
     coverage: { ...coverage, channels, witnessRuns: 2 },
   } as const;
-  expect(renderVerification({ ...complete, ...verification }, "echo", ".", plain)).toContain(`
+  expect(renderVerification({ ...complete, ...verification }, "echo", plain)).toContain(`
   1 forward between components
   channels: 2 repeatable, 3 acknowledged; 4 stalled on a sequence gap, 1 redelivered
   5 messages held until a forward was acknowledged, 6 parked
@@ -176,9 +175,7 @@ test("renders a violation with the command that reproduces it", () => {
     summary: "A comes before itself.",
     trace: ["A before B", "B before A"],
   } as const;
-  const verification = { verdict: "counterexample", violations: [violation], coverage } as const;
-  expect(renderVerification({ ...complete, ...verification }, "echo", "riven verify samples/echo", plain))
-    .toBe(`violated cycle in the run of seed 17
+  expect(renderViolation(violation, "", "riven verify samples/echo", plain)).toBe(`violated cycle in the run of seed 17
 A comes before itself.
 
   1. A before B
@@ -189,21 +186,11 @@ To reproduce: riven verify samples/echo --seed 17`);
 
 test("does not count runs that miss quiescence as a verification", () => {
   const cutOff = { ...coverage, unfinishedRuns: 1 };
-  const text = renderVerification(
-    { ...complete, verdict: "bound reached", violations: [], coverage: cutOff },
-    "echo",
-    ".",
-    plain,
-  );
-  expect(text).toMatch(/^not verified echo: 1 run of 3 did not reach quiescence/);
+  const text = renderVerification({ ...complete, runs: 0, unfinishedRuns: 1, coverage: cutOff }, "echo", plain);
+  expect(text).toMatch(/^not verified echo: no run that exercised the rewrite reached quiescence/);
 });
 
 test("does not count runs without a completed operation as a verification", () => {
-  const text = renderVerification(
-    { ...complete, verdict: "nothing exercised", violations: [], coverage },
-    "echo",
-    ".",
-    plain,
-  );
+  const text = renderVerification({ ...complete, runs: 0, coverage }, "echo", plain);
   expect(text).toMatch(/^not verified echo: no run completed an operation/);
 });

@@ -1,39 +1,35 @@
 /** `riven cluster init`, `status` and `replace`, which ask the running processes, and `reconcile`. */
 import { resolve } from "node:path";
-import type { Command } from "commander";
 import { init, replace, status } from "../../deploy/processCommands.ts";
 import { replaceLogs } from "../../maintenance/replaceLogs.ts";
 import { reconcile } from "../../repartition/reconcile.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import type { Outcome } from "../outcome.ts";
 import { maintainData } from "../repartition/maintainData.ts";
-import { accessOf, outcomeOf, withClusterOption, withTlsOptions, type AccessCommandOptions } from "./options.ts";
+import { accessOf, withClusterOption, withTlsOptions, type AccessCommandOptions } from "./options.ts";
 
-function asOperator(command: Command): Command {
-  return withTlsOptions(withClusterOption(withSharedOptions(command)), "the operator");
+function asOperator(command: RivenCommand): RivenCommand {
+  return withTlsOptions(withClusterOption(command), "the operator");
 }
 
-export function declareClusterInit(cluster: Command, run: Run): void {
+export function declareClusterInit(cluster: RivenCommand): void {
   asOperator(cluster.command("init"))
     .summary("format the data directories of a new cluster")
     .description(
       "Formats the empty data directories of the running processes, which then begin to serve. It refuses if one " +
         "process has served and another is empty. It is safe to run again.",
     )
-    .addHelpText("after", "\nExamples:\n  riven cluster init --tls certs/operator")
-    .action((options: AccessCommandOptions, command: Command) =>
-      run(command, (context) => outcomeOf(context, () => init(accessOf(options, context.io)))),
-    );
+    .examples("riven cluster init --tls certs/operator")
+    .operates((options: AccessCommandOptions, { io }: Context) => init(accessOf(options, io)));
 }
 
-export function declareStatus(cluster: Command, run: Run): void {
+export function declareStatus(cluster: RivenCommand): void {
   asOperator(cluster.command("status"))
     .summary("show the state of every process")
     .description("Queries every process. The exit code is 1 unless all of them are running and connected.")
-    .addHelpText("after", "\nExamples:\n  riven cluster status --tls certs/operator")
-    .action((options: AccessCommandOptions, command: Command) =>
-      run(command, (context) => outcomeOf(context, () => status(accessOf(options, context.io)))),
-    );
+    .examples("riven cluster status --tls certs/operator")
+    .operates((options: AccessCommandOptions, { io }: Context) => status(accessOf(options, io)));
 }
 
 interface ReplaceCommandOptions extends AccessCommandOptions {
@@ -41,7 +37,7 @@ interface ReplaceCommandOptions extends AccessCommandOptions {
   readonly acceptDataLoss?: true;
 }
 
-export function declareReplace(cluster: Command, run: Run): void {
+export function declareReplace(cluster: RivenCommand): void {
   asOperator(cluster.command("replace"))
     .summary("readmit processes that have lost their data")
     .description(
@@ -55,14 +51,11 @@ export function declareReplace(cluster: Command, run: Run): void {
     )
     .option("--data <dir>", "the data directory whose logs are missing or damaged")
     .option("--accept-data-loss", "confirm that the durable state of these processes is discarded")
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven cluster replace store-main-0 --tls certs/operator --accept-data-loss\n" +
-        "  riven cluster replace Store/store#main.0 --data /var/lib/locks --accept-data-loss",
+    .examples(
+      "riven cluster replace store-main-0 --tls certs/operator --accept-data-loss",
+      "riven cluster replace Store/store#main.0 --data /var/lib/locks --accept-data-loss",
     )
-    .action((processes: readonly string[], options: ReplaceCommandOptions, command: Command) =>
-      run(command, (context) => replaceProcesses(processes, options, context)),
-    );
+    .operates(replaceProcesses);
 }
 
 function replaceProcesses(
@@ -71,8 +64,7 @@ function replaceProcesses(
   context: Context,
 ): Promise<Outcome> {
   const acceptDataLoss = options.acceptDataLoss === true;
-  if (options.data === undefined)
-    return outcomeOf(context, () => replace(accessOf(options, context.io), processes, acceptDataLoss));
+  if (options.data === undefined) return replace(accessOf(options, context.io), processes, acceptDataLoss);
   const data = resolve(context.io.cwd, options.data);
   return maintainData(
     context,
@@ -83,8 +75,9 @@ function replaceProcesses(
   );
 }
 
-export function declareReconcile(cluster: Command, run: Run): void {
-  withSharedOptions(cluster.command("reconcile"))
+export function declareReconcile(cluster: RivenCommand): void {
+  cluster
+    .command("reconcile")
     .summary("make the logs of each node agree again")
     .description(
       "Gives all partitions the replicated fields of the most advanced one, and aligns coordinators and logged forwards. " +
@@ -92,19 +85,17 @@ export function declareReconcile(cluster: Command, run: Run): void {
     )
     .requiredOption("--data <dir>", "the data directory")
     .option("--accept-data-loss", "confirm that a partition that is behind skips the rounds that it has missed")
-    .addHelpText("after", "\nExamples:\n  riven cluster reconcile --data data --accept-data-loss")
-    .action((options: { readonly data: string; readonly acceptDataLoss?: true }, command: Command) =>
-      run(command, (context) =>
-        maintainData(
-          context,
-          false,
-          () =>
-            reconcile({ data: resolve(context.io.cwd, options.data), acceptDataLoss: options.acceptDataLoss === true }),
-          ({ repaired, backup }) =>
-            repaired.length === 0
-              ? "The logs agree already."
-              : `Repaired ${repaired.join(", ")}. The old logs were moved to ${String(backup)}.`,
-        ),
+    .examples("riven cluster reconcile --data data --accept-data-loss")
+    .performs((options: { readonly data: string; readonly acceptDataLoss?: true }, context: Context) =>
+      maintainData(
+        context,
+        false,
+        () =>
+          reconcile({ data: resolve(context.io.cwd, options.data), acceptDataLoss: options.acceptDataLoss === true }),
+        ({ repaired, backup }) =>
+          repaired.length === 0
+            ? "The logs agree already."
+            : `Repaired ${repaired.join(", ")}. The old logs were moved to ${String(backup)}.`,
       ),
     );
 }

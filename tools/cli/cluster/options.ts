@@ -1,8 +1,6 @@
 /** The options and helpers that the commands for clusters share. */
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import type { Command } from "commander";
-import { nearestConfig } from "../../../plugin/internal.ts";
 import {
   type AccessOptions,
   CLUSTER_FILE,
@@ -12,13 +10,11 @@ import {
   replaceFile,
 } from "../../../runtime/index.ts";
 import { createBundle, type Bundle, type BundleSources } from "../../deploy/bundle.ts";
-import type { Result } from "../../deploy/processCommands.ts";
-import { UsageError, withUsageErrors } from "../../usageError.ts";
-import type { Context } from "../context.ts";
+import { UsageError } from "../../usageError.ts";
+import type { RivenCommand } from "../command.ts";
 import { displayPath, existingFolder } from "../folder.ts";
 import type { Io } from "../io.ts";
-import { loadSystem, rewrittenFile, systemFile, type LoadedSystem } from "../loadModules.ts";
-import type { Outcome } from "../outcome.ts";
+import { loadSystem, systemFile, type LoadedSystem, modulesOf } from "../loadModules.ts";
 
 export interface ClusterOption {
   readonly cluster: string;
@@ -29,12 +25,12 @@ export interface AccessCommandOptions extends ClusterOption {
   readonly insecureLoopback?: true;
 }
 
-export function withClusterOption(command: Command): Command {
+export function withClusterOption(command: RivenCommand): RivenCommand {
   return command.option("--cluster <file>", "the cluster file", CLUSTER_FILE);
 }
 
 /** @param whose Describes the certificate that the command needs. */
-export function withTlsOptions(command: Command, whose: string): Command {
+export function withTlsOptions(command: RivenCommand, whose: string): RivenCommand {
   return command
     .option("--tls <dir>", `directory with the ca.crt, tls.crt and tls.key of ${whose}`)
     .option("--insecure-loopback", "use plain TCP, which lets any local process speak as any node");
@@ -54,14 +50,6 @@ export function writeWhole(path: string, text: string): void {
   replaceFile(diskFiles, dirname(path), basename(path), text);
 }
 
-/** Runs a command whose plain errors are the user's to correct. */
-export async function outcomeOf(
-  { io }: Context,
-  work: () => Promise<Omit<Result, "failed">> | Omit<Result, "failed">,
-): Promise<Outcome> {
-  return { diagnostics: [], root: io.cwd, ...(await withUsageErrors(work)) };
-}
-
 /** Loads the system of a folder's `run.ts`. A generated system has no fixed nodes, so it cannot form a cluster. */
 export async function loadProgram(folder: string, io: Io, asWritten?: boolean): Promise<LoadedSystem> {
   const path = existingFolder(folder, io.cwd);
@@ -79,11 +67,5 @@ export function bundleProgram(
   extras: Pick<BundleSources, "external" | "migration"> = {},
 ): Promise<Bundle> {
   const path = existingFolder(folder, io.cwd);
-  return createBundle({
-    modulePath: systemFile(path),
-    rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
-    schema: system.schema,
-    tsconfig: nearestConfig(path),
-    ...extras,
-  });
+  return createBundle({ ...modulesOf(path, rewritten), schema: system.schema, ...extras });
 }

@@ -1,15 +1,17 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { InvalidArgumentError, Option, type Command } from "commander";
+import { InvalidArgumentError, Option } from "commander";
+import { outputIndex } from "../../../plugin/internal.ts";
 import { compare, type Method } from "../../bench/compare.ts";
 import { renderSummary } from "../../bench/renderSummary.ts";
 import { readResult, renderResult, writeResult } from "../../bench/resultFiles.ts";
 import type { Comparison } from "../../bench/result.ts";
 import { isIncomplete } from "../../bench/summary.ts";
 import { baseAndRewritten } from "../../bench/contenders.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { benchFile, loadBenchSystem, rewrittenFile } from "../loadModules.ts";
+import { benchFile, loadBenchSystem } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -31,14 +33,14 @@ interface BenchOptions {
   readonly render?: string;
 }
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Compares the original and the rewritten protocol in two ways. The capacity with a core for each process comes from " +
         "saturating each process alone with its recorded traffic. The whole system then runs on this machine, with the same " +
         "CPU limit for every process. Writes a result file and tables. See docs/guides/measure.md.",
     )
-    .argument("[folder]", "the protocol's folder", ".")
+    .folderArgument()
     .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
     .addOption(new Option("--only <method>", "use one method").choices(["capacity", "whole-system"]))
     .addOption(
@@ -50,31 +52,20 @@ export function declare(command: Command, run: Run): void {
     .option("--plain-tcp", "omit TLS")
     .option("--in-flight <n>", "commands in flight while the capacity is measured", wholeNumber(1, 65_536), 2048)
     .option("--seconds <s>", "length of a measurement window; recordings and replays scale with it", seconds, 2)
-    .addOption(
-      new Option("--warm-up <s>", "time to run before measuring, for JIT compilation")
-        .argParser(seconds)
-        .default(3)
-        .hideHelp(),
-    )
+    .tuningOption("--warm-up <s>", seconds, 3)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
-    .addOption(
-      new Option("--client-processes <n>", "number of processes that host the clients")
-        .argParser(wholeNumber(1, 64))
-        .default(1)
-        .hideHelp(),
-    )
+    .tuningOption("--client-processes <n>", wholeNumber(1, 64), 1)
     .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
     .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
     .option("--render <dir>", "regenerate the tables from an existing result, without measuring")
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven bench voting\n  riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm\n" +
-        "  riven bench voting --only capacity --pairs 1\n  riven bench --render riven-bench/voting",
+    .examples(
+      "riven bench voting",
+      "riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm",
+      "riven bench voting --only capacity --pairs 1",
+      "riven bench --render riven-bench/voting",
     )
-    .action((folder: string, options: BenchOptions) =>
-      run(command, (context) =>
-        options.render === undefined ? measure(folder, options, context) : renderSavedResult(options.render, context),
-      ),
+    .performs((folder: string, options: BenchOptions, context: Context) =>
+      options.render === undefined ? measure(folder, options, context) : renderSavedResult(options.render, context),
     );
 }
 
@@ -88,7 +79,7 @@ async function measure(folder: string, options: BenchOptions, context: Context):
   const partial = createPartial(directory, io.cwd);
   const contenders = baseAndRewritten(
     { system, path: benchFile(path) },
-    { system: rewritten, path: rewrittenFile(path) },
+    { system: rewritten, path: outputIndex(path) },
     options.partitions ?? [],
   );
   if (contenders.length === 1)
@@ -157,8 +148,6 @@ async function renderSavedResult(out: string, context: Context): Promise<Outcome
 function report(comparison: Comparison, directory: string, { io }: Context): Outcome {
   const written = renderResult(directory).map((file) => relative(io.cwd, file));
   return {
-    diagnostics: [],
-    root: io.cwd,
     text: `${renderSummary(comparison)}\n\nwrote ${written.join(", ")}`,
     result: { ...comparison, written },
     failed: isIncomplete(comparison),

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { Option, type Command } from "commander";
+import { Option } from "commander";
 import { compileCached } from "../../build/compilation.ts";
 import { verifyOutput } from "../../build/verifyOutput.ts";
 import {
@@ -15,7 +15,8 @@ import {
   type WriteReport,
 } from "../../../plugin/internal.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
-import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import { compilerProgress, type Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -27,14 +28,14 @@ interface BuildOptions {
   readonly verify: boolean;
 }
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Applies the plan, tests the result against the original protocol in the simulator, and writes one " +
         "TypeScript file per component, the routing table and source maps to rewritten/ in the protocol's folder. " +
         "Writes nothing if the static checker refuses a step or the verifier finds a counterexample.",
     )
-    .argument("[folder]", "the protocol's folder", ".")
+    .folderArgument()
     .option("--check", "write nothing, and fail if rewritten/ is out of date")
     .option("--no-verify", "skip the test against the original")
     .addOption(
@@ -43,11 +44,8 @@ export function declare(command: Command, run: Run): void {
         "json",
       ]),
     )
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven build voting\n  riven build voting --check\n  riven build voting --watch",
-    )
-    .action((folder: string, options: BuildOptions) => run(command, (context) => build(folder, options, context)));
+    .examples("riven build voting", "riven build voting --check", "riven build voting --watch")
+    .performs(build);
 }
 
 async function build(folder: string, options: BuildOptions, context: Context): Promise<Outcome> {

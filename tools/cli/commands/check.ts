@@ -1,30 +1,30 @@
 import { isUtf8 } from "node:buffer";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Command } from "commander";
 import { count } from "../../../plugin/diagnostics/index.ts";
 import { type CompileResult, applyFixes, type FixResult, openProject, replaceFiles } from "../../../plugin/internal.ts";
 import { compileCached } from "../../build/compilation.ts";
-import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import { compilerProgress, type Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Analyzes the protocol in a folder, and its plan if it has one, and prints diagnostics. Every suggested " +
         "fix has been compiled. Writes nothing without --fix.",
     )
-    .argument("[folder]", "the protocol's folder", ".")
+    .folderArgument()
     .option("--fix", "apply the suggested fixes to the source files")
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven check voting\n  riven check voting --fix\n" +
-        "  riven check --json | jq '.diagnostics[].fixes[].title'",
+    .examples(
+      "riven check voting",
+      "riven check voting --fix",
+      "riven check --json | jq '.diagnostics[].fixes[].title'",
     )
-    .action((folder: string, options: { readonly fix?: true }) =>
-      run(command, (context) => (options.fix === true ? checkAndFix(folder, context) : check(folder, context))),
+    .performs((folder: string, options: { readonly fix?: true }, context: Context) =>
+      options.fix === true ? checkAndFix(folder, context) : check(folder, context),
     );
 }
 

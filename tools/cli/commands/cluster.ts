@@ -1,8 +1,7 @@
-import type { Command } from "commander";
 import { declareClusterInit, declareReconcile, declareReplace, declareStatus } from "../cluster/operate.ts";
 import { declareCerts, declareDiff, declarePlan } from "../cluster/prepare.ts";
 import { declareDataCommands, declareMove } from "../cluster/transfer.ts";
-import type { Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
 
 const COMMANDS = [
   declarePlan,
@@ -16,9 +15,9 @@ const COMMANDS = [
   declareDataCommands,
 ];
 
-export function declare(command: Command, run: Run): void {
+export function declare(command: RivenCommand): void {
   command.description(
     "Plans and administers a cluster. riven cluster <command> --help shows examples. See docs/guides/deploy.md.",
   );
-  for (const declareSubcommand of COMMANDS) declareSubcommand(command, run);
+  for (const declareSubcommand of COMMANDS) declareSubcommand(command);
 }

@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { Option, type Command } from "commander";
+import { Option } from "commander";
 import {
   countDiagnostics,
   catalog,
@@ -21,7 +21,8 @@ import {
   type Pass,
   PASSES,
 } from "../../../plugin/internal.ts";
-import { compilerProgress, withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import { compilerProgress, type Context } from "../context.ts";
 import { printable } from "../explain/printable.ts";
 import { renderPlan } from "../explain/renderPlan.ts";
 import { renderRewrites } from "../explain/renderRewrites.ts";
@@ -47,8 +48,8 @@ function isAnalysis(name: string): name is Analysis {
   return Object.hasOwn(ANALYSES, name);
 }
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Given a folder, prints each role's state, the reads, writes and sends of each handler, the rewrites that " +
         "are safe, the reasons why others are refused, and the result of the plan. Given a diagnostic code, " +
@@ -59,17 +60,12 @@ export function declare(command: Command, run: Run): void {
     .addOption(
       new Option("--after <pass>", "print the output of a compiler pass or analysis").choices(SHOWN_PASSES).hideHelp(),
     )
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven explain voting\n  riven explain voting --effects\n  riven explain RVN302",
-    )
-    .action((subject: string, options: ExplainOptions) =>
-      run(command, (context) => {
-        if (/^rvn\d+$/i.test(subject)) return explainCode(subject.toUpperCase(), context);
-        if (options.after !== undefined) return explainPass(subject, options.after, context);
-        return explainFolder(subject, options.effects === true, context);
-      }),
-    );
+    .examples("riven explain voting", "riven explain voting --effects", "riven explain RVN302")
+    .performs((subject: string, options: ExplainOptions, context: Context) => {
+      if (/^rvn\d+$/i.test(subject)) return explainCode(subject.toUpperCase(), context);
+      if (options.after !== undefined) return explainPass(subject, options.after, context);
+      return explainFolder(subject, options.effects === true, context);
+    });
 }
 
 function explainCode(code: string, { io, colours }: Context): Outcome {
@@ -84,8 +80,6 @@ function explainCode(code: string, { io, colours }: Context): Outcome {
   const page = readPage(code);
   const { title, explanation, scenario, help } = page;
   return {
-    diagnostics: [],
-    root: io.cwd,
     text: renderPage(code, page, colours.isColorSupported),
     result: {
       ...{ code, name, severity, group, title, explanation, scenario, help },
@@ -117,7 +111,7 @@ function explainPass(folder: string, after: Pass | Analysis, { io, colours }: Co
     breakLength: 120,
     maxArrayLength: null,
   });
-  return { diagnostics: [], root, text, result: { pass: after, milliseconds: found.milliseconds, output } };
+  return { text, result: { pass: after, milliseconds: found.milliseconds, output } };
 }
 
 function explainFolder(folder: string, effects: boolean, { io, colours, progress }: Context): Outcome {
@@ -133,7 +127,7 @@ function explainFolder(folder: string, effects: boolean, { io, colours, progress
   const rewrites = describeRewrites(exploration, name);
   const plan = describePlan(rewrite);
   const sections = [
-    renderRoles(roles, { effects }, colours),
+    renderRoles(roles, effects, colours),
     renderRewrites(exploration, { ...colours, name }),
     renderPlan(plan, colours),
   ];
@@ -143,5 +137,5 @@ function explainFolder(folder: string, effects: boolean, { io, colours, progress
       ? []
       : [`${countDiagnostics(diagnostics)}; riven check ${displayPath(path, io.cwd)} shows them.`];
   const text = [...sections, ...more].filter((section) => section !== "").join("\n\n");
-  return { diagnostics: [], root, text, result: { roles, rewrites, plan } };
+  return { text, result: { roles, rewrites, plan } };
 }

@@ -1,11 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { Command } from "commander";
-import { folderWith, replaceFiles } from "../../../plugin/internal.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { existingFolder, displayPath } from "../folder.ts";
+import { folderWith } from "../../../plugin/internal.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
+import { existingFolder, displayPath, writeFiles } from "../folder.ts";
 import { planInit } from "../init/planInit.ts";
-import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 
 interface InitCommandOptions {
@@ -14,8 +13,8 @@ interface InitCommandOptions {
   readonly dryRun?: true;
 }
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Adds the dependency to package.json, enables the editor plugin in tsconfig.json if the project's " +
         "TypeScript supports plugins, and writes a small example protocol. Preserves existing settings and " +
@@ -25,8 +24,8 @@ export function declare(command: Command, run: Run): void {
     .option("--example <folder>", "folder for the example (default: src/voting, or voting if there is no src)")
     .option("--no-example", "do not write the example")
     .option("--dry-run", "list the changes without writing them")
-    .addHelpText("after", "\nExamples:\n  riven init --dry-run\n  riven init\n  riven init --example protocols/voting")
-    .action((folder: string, options: InitCommandOptions) => run(command, (context) => init(folder, options, context)));
+    .examples("riven init --dry-run", "riven init", "riven init --example protocols/voting")
+    .performs(init);
 }
 
 function init(folder: string, options: InitCommandOptions, { io }: Context): Outcome {
@@ -35,7 +34,7 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
   const example = options.example === false ? undefined : (options.example ?? standard);
   const { changes, hasPlugins } = planInit(path, { example, version: io.version });
   const dryRun = options.dryRun === true;
-  if (!dryRun) write(path, changes);
+  if (!dryRun) writeFiles(changes, path);
   const place = (file: string): string => displayPath(join(path, file), io.cwd);
   const width = Math.max(...changes.map((change) => place(change.path).length));
   const lines = changes.map((change) => `${place(change.path).padEnd(width)}  ${change.description}`);
@@ -51,15 +50,7 @@ function init(folder: string, options: InitCommandOptions, { io }: Context): Out
       ? ""
       : nextSteps(hasExample && example !== undefined ? place(example) : "", needsInstall) + editorStep(hasPlugins);
   const result = { dryRun, written: changes.map((change) => place(change.path)) };
-  return { diagnostics: [], root: path, text: text + next, result };
-}
-
-function write(folder: string, changes: readonly { readonly path: string; readonly text: string }[]): void {
-  try {
-    replaceFiles(folder, changes);
-  } catch (error) {
-    throw new UsageError(`Nothing was changed: ${error instanceof Error ? error.message : String(error)}`);
-  }
+  return { text: text + next, result };
 }
 
 function nextSteps(example: string, needsInstall: boolean): string {

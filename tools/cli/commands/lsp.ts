@@ -1,7 +1,7 @@
-import type { Command } from "commander";
-import type { Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
 
-export function declare(command: Command, run: Run): void {
+/** Declares only the help. riven.ts starts the server, without loading the rest of the command line. */
+export function declare(command: RivenCommand): void {
   command
     .description(
       "Serves diagnostics, fixes, hovers and code lenses over the Language Server Protocol on standard input " +
@@ -9,13 +9,5 @@ export function declare(command: Command, run: Run): void {
     )
     .option("--stdio", "accepted for compatibility; the server always uses standard input and output")
     .option("--clientProcessId <pid>", "exit when the editor process with this id exits")
-    .addHelpText("after", "\nExample command for an editor's settings:\n  npx riven lsp --stdio")
-    .action(() =>
-      run(command, async ({ io }) => {
-        // Imported lazily, so that other commands do not load the server.
-        const { serveStandardStreams } = await import("../../../plugin/editor/lsp/serveStandardStreams.ts");
-        await serveStandardStreams(io.version);
-        return { diagnostics: [], root: io.cwd, text: "", result: null };
-      }),
-    );
+    .addHelpText("after", "\nExample command for an editor's settings:\n  npx riven lsp --stdio");
 }

@@ -1,14 +1,13 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Command } from "commander";
 import { digest } from "../../../runtime/index.ts";
 import { migrate, type MigrateResult, type Migration, type RoleMigration } from "../../maintenance/migrate.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
 import type { Io } from "../io.ts";
 import { loadDefault, loadSystem } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
-import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { CLUSTER_HELP, deployOnData, maintainData, type DataOptions } from "../repartition/maintainData.ts";
 
@@ -21,8 +20,8 @@ interface MigrateCommandOptions extends DataOptions {
 const SHAPE =
   "A migration has a function for each role that changes: export default { Store: (stored) => ({ ...stored, … }) }.";
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Applies your migration to the stored fields of each node, and checks the result against the current " +
         "types. The system must be stopped. The old data is moved to a backup directory. An interrupted migration " +
@@ -36,16 +35,13 @@ export function declare(command: Command, run: Run): void {
     .option("--cluster <file>", CLUSTER_HELP)
     .option("--with <file>", "the migration module; without it, stored values must already match the new types")
     .option("--base", "migrate the data of a system that runs with --base")
-    .option("--partitions <n>", "the partition count that was passed to riven run", wholeNumber(1, MAX_PARTITIONS))
+    .partitionsOption("the partition count that was passed to riven run")
     .option("--dry-run", "convert and check the data without writing it")
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven migrate twopc --data /tmp/twopc --with migrations/decisions.ts\n" +
-        "  riven migrate twopc --data /tmp/twopc --base --with migrations/decisions.ts --dry-run",
+    .examples(
+      "riven migrate twopc --data /tmp/twopc --with migrations/decisions.ts",
+      "riven migrate twopc --data /tmp/twopc --base --with migrations/decisions.ts --dry-run",
     )
-    .action((folder: string, options: MigrateCommandOptions) =>
-      run(command, (context) => migrateData(folder, options, context)),
-    );
+    .performs(migrateData);
 }
 
 async function migrateData(folder: string, options: MigrateCommandOptions, context: Context): Promise<Outcome> {

@@ -1,5 +1,5 @@
 import { readFileSync, rmSync } from "node:fs";
-import { type Command, Option } from "commander";
+import { Option } from "commander";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import {
   compile,
@@ -16,7 +16,8 @@ import { MOST_MACHINES } from "../../optimizer/allocate.ts";
 import { optimize } from "../../optimizer/optimize.ts";
 import { profile, programOf } from "../../optimizer/profile.ts";
 import { UsageError } from "../../usageError.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import { displayPath, existingFolder } from "../folder.ts";
 import { wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -40,14 +41,14 @@ const GOOD_ENOUGH = 0.85;
 const REPARTITION =
   "The protocol has durable state. If a cluster has stored it with other components or partitions, run riven repartition\nbefore you start the new build.";
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Profiles the protocol under its workload, and prices every legal plan. " +
         "Prints the plan, its predicted speedup, the bottleneck and the change to the protocol that would gain " +
         "the most. The workload is bench.ts, otherwise run.ts, otherwise generated clients. See docs/guides/optimize.md.",
     )
-    .argument("[folder]", "the protocol's folder", ".")
+    .folderArgument()
     .option(
       "--machines <n>",
       "the budget, counting every node (default: print the speedup for each budget)",
@@ -61,27 +62,20 @@ export function declare(command: Command, run: Run): void {
     .option("--force", "with --write, replace a plan that was written or edited by hand")
     .addOption(new Option("--check", "fail if the existing plan is more than 15 % behind the best").conflicts("write"))
     .option("--no-cache", "profile again, even if the source has not changed")
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven plan voting\n  riven plan voting --machines 12 --write\n" +
-        "  riven plan paxos --machines 20 --one-address --quick\n  riven plan paxos --check",
+    .examples(
+      "riven plan voting",
+      "riven plan voting --machines 12 --write",
+      "riven plan paxos --machines 20 --one-address --quick",
+      "riven plan paxos --check",
     )
-    .action((folder: string, options: PlanOptions) =>
-      run(command, async (context) => {
-        const interruption = new AbortController();
-        void context.io.interrupted().then(() => interruption.abort());
-        return plan(folder, options, context, interruption.signal).catch((error: unknown): Outcome => {
-          if (!interruption.signal.aborted) throw error;
-          return {
-            diagnostics: [],
-            root: context.io.cwd,
-            text: "Interrupted. Nothing was written.",
-            result: null,
-            failed: true,
-          };
-        });
-      }),
-    );
+    .performs((folder: string, options: PlanOptions, context: Context) => {
+      const interruption = new AbortController();
+      void context.io.interrupted().then(() => interruption.abort());
+      return plan(folder, options, context, interruption.signal).catch((error: unknown): Outcome => {
+        if (!interruption.signal.aborted) throw error;
+        return { text: "Interrupted. Nothing was written.", result: null, failed: true };
+      });
+    });
 }
 
 async function plan(folder: string, options: PlanOptions, context: Context, signal: AbortSignal): Promise<Outcome> {
@@ -178,8 +172,6 @@ async function plan(folder: string, options: PlanOptions, context: Context, sign
               : "There is no plan to write."
             : undefined;
   return {
-    diagnostics: [],
-    root,
     text: [
       renderPrediction(prediction, rendering),
       ...(isChanged && isDurable ? [REPARTITION] : []),

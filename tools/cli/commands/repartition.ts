@@ -1,10 +1,9 @@
 import { resolve } from "node:path";
-import type { Command } from "commander";
 import { repartition } from "../../repartition/repartition.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
 import { loadSystem } from "../loadModules.ts";
-import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { CLUSTER_HELP, deployOnData, maintainData, type DataOptions } from "../repartition/maintainData.ts";
 import { renderRepartition } from "../repartition/renderRepartition.ts";
@@ -15,37 +14,32 @@ interface RepartitionCommandOptions extends DataOptions {
   readonly dryRun?: true;
 }
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Rewrites the logs in a data directory after a partition count or key function changes. The system must " +
         "be stopped. Each entry moves to the partition that owns it according to the routing table in rewritten/. " +
         "The old data is moved to a backup directory. An interrupted command either has no effect or is completed " +
         "by the next run or repartition.",
     )
-    .argument("[folder]", "the protocol's folder", ".")
+    .folderArgument()
     .requiredOption(
       "--data <dir>",
       "the data directory that was passed to riven run, or written by riven cluster backup",
     )
     .option("--cluster <file>", CLUSTER_HELP)
-    .option(
-      "--partitions <n>",
+    .partitionsOption(
       "new partition count of every partitioned component (default: as in the cluster file or rewritten/)",
-      wholeNumber(1, MAX_PARTITIONS),
     )
     .option("--component <name>", "repartition only the components with this name")
     .option("--accept-data-loss", "keep only the owner's copy of an entry that two partitions have")
     .option("--dry-run", "read and check the data without writing it")
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven repartition twopc --data /tmp/twopc --partitions 5\n" +
-        "  riven repartition twopc --data /tmp/twopc --partitions 5 --dry-run\n" +
-        "  riven repartition twopc --data /tmp/twopc --component committer",
+    .examples(
+      "riven repartition twopc --data /tmp/twopc --partitions 5",
+      "riven repartition twopc --data /tmp/twopc --partitions 5 --dry-run",
+      "riven repartition twopc --data /tmp/twopc --component committer",
     )
-    .action((folder: string, options: RepartitionCommandOptions) =>
-      run(command, (context) => repartitionData(folder, options, context)),
-    );
+    .performs(repartitionData);
 }
 
 async function repartitionData(folder: string, options: RepartitionCommandOptions, context: Context): Promise<Outcome> {

@@ -1,13 +1,13 @@
 import { resolve } from "node:path";
-import { Option, type Command } from "commander";
+import { Option } from "commander";
 import { runInMemory } from "../../cluster/runInMemory.ts";
 import { hasFailed } from "../../cluster/runResult.ts";
 import { launch } from "../../cluster/supervisor/launch.ts";
-import { nearestConfig } from "../../../plugin/internal.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadSystem, requireDriver, rewrittenFile, systemFile } from "../loadModules.ts";
-import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
+import { loadSystem, requireDriver, modulesOf } from "../loadModules.ts";
+import { seconds, wholeNumber } from "../numbers.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
 import { renderRun } from "../run/renderRun.ts";
@@ -32,46 +32,32 @@ const GENERATED_NOTE =
   "There is no run.ts, so the clients were generated from the payload types, and any reply completed an operation.\n" +
   "Write a run.ts to measure a real workload.";
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Runs the system that run.ts describes under closed-loop clients, and reports throughput, latency and CPU " +
         "time. Uses the code in rewritten/, or the original protocol if there is no plan. Without a run.ts, Riven " +
         "generates clients from the payload types. Over TCP, each instance is a separate process that exits with " +
         "the command.",
     )
-    .argument("[folder]", "the protocol's folder", ".")
+    .folderArgument()
     .addOption(new Option("--transport <kind>", "message transport").choices(["memory", "tcp"]).default("memory"))
     .option("--base", "run the original protocol instead of the rewritten one")
-    .option(
-      "--partitions <n>",
-      "override the partition count of every partitioned component",
-      wholeNumber(1, MAX_PARTITIONS),
-    )
+    .partitionsOption()
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000))
     .option("--inflight <n>", "concurrent operations per client", wholeNumber(1, 10_000))
     .option("--seconds <s>", "time to measure", seconds, 5)
-    .addOption(
-      new Option("--warm-up <s>", "time to run before measuring, for JIT compilation")
-        .argParser(seconds)
-        .default(2)
-        .hideHelp(),
-    )
+    .tuningOption("--warm-up <s>", seconds, 2)
     .option("--base-port <port>", "first TCP port to listen on (default: free ports)", wholeNumber(1, 65_000))
     .option("--data <dir>", "directory that stores durable state across runs (default: a temporary directory)")
-    .addOption(
-      new Option("--give-up <s>", "client timeout for an operation, such as one lost in a crash")
-        .argParser(seconds)
-        .hideHelp(),
+    .tuningOption("--give-up <s>", seconds)
+    .examples(
+      "riven run voting",
+      "riven run voting --transport tcp --partitions 3",
+      "riven run voting --transport tcp --base --seconds 10",
+      "riven run twopc --transport tcp --data /tmp/twopc",
     )
-    .addHelpText(
-      "after",
-      "\nExamples:\n  riven run voting\n  riven run voting --transport tcp --partitions 3\n" +
-        "  riven run voting --transport tcp --base --seconds 10\n  riven run twopc --transport tcp --data /tmp/twopc",
-    )
-    .action((folder: string, options: RunCommandOptions) =>
-      run(command, (context) => runSystem(folder, options, context)),
-    );
+    .performs(runSystem);
 }
 
 async function runSystem(folder: string, options: RunCommandOptions, context: Context): Promise<Outcome> {
@@ -96,14 +82,8 @@ async function runSystem(folder: string, options: RunCommandOptions, context: Co
   const run = await withUsageErrors(() =>
     options.transport === "memory"
       ? runInMemory(system, common)
-      : launch(system, {
-          ...common,
-          modulePath: systemFile(path),
-          tsconfig: nearestConfig(path),
-          rewrittenPath: rewritten === undefined ? undefined : rewrittenFile(path),
-          basePort: options.basePort,
-        }),
+      : launch(system, { ...common, ...modulesOf(path, rewritten), basePort: options.basePort }),
   );
   const text = [renderRun(run, colours), ...(system.generated === undefined ? [] : [GENERATED_NOTE])].join("\n\n");
-  return { diagnostics: [], root: io.cwd, text, result: run, failed: hasFailed(run) };
+  return { text, result: run, failed: hasFailed(run) };
 }

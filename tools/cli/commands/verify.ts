@@ -1,34 +1,34 @@
-import { Option, type Command } from "commander";
-import type { RewrittenSystem } from "../../../runtime/index.ts";
+import { Option } from "commander";
+import type { Pass } from "../../../plugin/internal.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
+import { verifyPasses, findingsOf, type VerifiedPass, MAX_STEPS } from "../../verify/campaign/campaign.ts";
+import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
+import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
+import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
+import { verifyExactly } from "../../verify/exhaustive/verifyExactly.ts";
+import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import {
-  skipsInvariants,
   SCHEDULERS,
-  mergeReach,
-  shrinkViolation,
-  verifySystem,
   WORKLOADS,
   type SchedulerName,
-  type Problem,
-  type Verification,
-  type VerifyOptions,
   type Violation,
   type Workload,
   type WorkloadName,
 } from "../../verify/index.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadProbedWorkloads, type ProtocolSource } from "../loadModules.ts";
-import { UsageError, withUsageErrors } from "../../usageError.ts";
-import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
+import { loadProbedWorkloads, type LoadedWorkloads, loadWorkloads } from "../loadModules.ts";
+import { withUsageErrors } from "../../usageError.ts";
+import { MAX_CLIENTS, MAX_OPERATIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
-import { SKIPPED_INVARIANTS } from "../verify/renderReach.ts";
-import { renderUnstableRoute, renderVerification } from "../verify/renderVerification.ts";
+import { renderExact } from "../verify/renderExact.ts";
+import { gradeOf } from "../verify/renderReach.ts";
+import { renderUnstableRoute, renderVerification, renderViolation } from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
-import { reportCounterexample, type Report } from "../verify/reportCounterexample.ts";
-import { runExactVerification } from "../verify/verifyExactly.ts";
+import { reportCounterexample } from "../verify/reportCounterexample.ts";
 
 interface VerifyCommandOptions extends OutputOptions {
   readonly seeds: number;
@@ -65,8 +65,8 @@ const CONFLICTS_WITH_REPLAY = [
 /** These options apply only to sampled runs. */
 const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Runs the rewritten protocol in a simulator that delivers messages in any order, and replays the original against " +
         "each run to check refinement. The verifier is independent of the static analysis. It shrinks a counterexample " +
@@ -90,11 +90,7 @@ export function declare(command: Command, run: Run): void {
     )
     .option("--clients <n>", "number of clients (default: from run.ts)", wholeNumber(1, MAX_CLIENTS))
     .option("--operations <n>", "operations per client (default: from run.ts)", wholeNumber(1, MAX_OPERATIONS))
-    .option(
-      "--partitions <n>",
-      "partitions per partitioned component (default: from the plan)",
-      wholeNumber(1, MAX_PARTITIONS),
-    )
+    .partitionsOption("partitions per partitioned component (default: from the plan)")
     .option("--faults", "inject message loss, crashes and restarts (default: from run.ts)")
     .option("--no-faults", "inject no faults")
     .addOption(
@@ -109,147 +105,95 @@ export function declare(command: Command, run: Run): void {
     )
     .option("--crashes <n>", "with --exact: maximum number of node crashes and restarts", wholeNumber(0, MAX_CRASHES))
     .option("--seconds <n>", "with --exact: time limit in seconds", wholeNumber(1), 60)
-    .addOption(
-      new Option("--shrink <n>", "maximum number of runs for shrinking a counterexample")
-        .argParser(wholeNumber(0))
-        .default(1000)
-        .hideHelp(),
-    )
+    .tuningOption("--shrink <n>", wholeNumber(0), 1000)
     .option("--save <file>", "write the counterexample to a file that --replay reads")
     .option("--save-test <file>", "write a Jest test that fails while the counterexample reproduces")
     .option("--svg <file>", "write a diagram of both runs")
     .addOption(new Option("--replay <file>", "replay a saved counterexample").conflicts(CONFLICTS_WITH_REPLAY))
-    .addHelpText("after", EXAMPLES)
-    .action((folder: string | undefined, options: VerifyCommandOptions) =>
-      run(command, (context) => {
-        if (options.exact !== true) checkOnlyWithExact(command);
-        return options.replay !== undefined
-          ? replayFile(options.replay, folder, options, context)
-          : options.exact === true
-            ? runExactVerification(folder ?? ".", options, context)
-            : verify(folder ?? ".", options, context);
-      }),
-    );
+    .onlyWith("exact", ["crashes", "seconds"])
+    .examples(
+      "riven verify voting",
+      "riven verify voting --seed 17",
+      "riven verify voting --workload boundary",
+      "riven verify twopc --faults --seeds 5000",
+      "riven verify voting --exact --clients 2 --operations 1",
+      "riven verify voting --save lost-vote.json --svg lost-vote.svg",
+      "riven verify --replay lost-vote.json --save-test lost-vote.test.ts",
+    )
+    .addHelpText("after", "\n--save, --save-test and --svg write a file only if there is a counterexample.")
+    .performs((folder: string | undefined, options: VerifyCommandOptions, context: Context) => {
+      if (options.replay !== undefined) return replayFile(options.replay, folder, options, context);
+      const path = existingFolder(folder ?? ".", context.io.cwd);
+      return options.exact === true ? checkAllRuns(path, options, context) : sampleRuns(path, options, context);
+    });
 }
 
-function checkOnlyWithExact(command: Command): void {
-  for (const option of ["crashes", "seconds"])
-    if (command.getOptionValueSource(option) === "cli") throw new UsageError(`--${option} requires --exact.`);
-}
-
-const EXAMPLES = `
-Examples:
-  riven verify voting
-  riven verify voting --seed 17
-  riven verify voting --workload boundary
-  riven verify twopc --faults --seeds 5000
-  riven verify voting --exact --clients 2 --operations 1
-  riven verify voting --save lost-vote.json --svg lost-vote.svg
-  riven verify --replay lost-vote.json --save-test lost-vote.test.ts
-
---save, --save-test and --svg write a file only if there is a counterexample.`;
-
-async function verify(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
-  const { io, colours, progress } = context;
+async function sampleRuns(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
+  const { io, colours } = context;
   checkOutputs(options, io.cwd);
-  const path = existingFolder(folder, io.cwd);
-  const { workloads, source, rewritten, counter } = await loadProbedWorkloads(path, io, options.workload);
-  const [first, ...others] = workloads;
-  const { seed, clients, operations, partitions, faults, scheduler } = options;
-  const settings = { rewritten, clients, operations, partitions, faults, scheduler };
-  const verified: VerifiedWorkload[] = [];
-  let reported = performance.now();
-  const verifyWith = ({ name, system }: Workload, withFaults = faults): Promise<VerifiedWorkload> =>
-    withUsageErrors(() => ({
-      name,
-      system,
-      faults: withFaults,
-      ...verifySystem({
-        ...settings,
-        faults: withFaults,
-        system,
-        ...(verified.length > 0 && { maxSteps: FURTHER_STEPS }),
-        ...(seed === undefined
-          ? { seeds: Math.ceil(options.seeds * shareOf(name, verified.length === 0)) }
-          : { seeds: 1, firstSeed: seed }),
-        onProgress: ({ done, seeds }) => {
-          if (done % PROGRESS_STEP !== 0 && performance.now() < reported + PROGRESS_MILLISECONDS) return;
-          reported = performance.now();
-          progress(`${String(done)} of ${String(seeds)} runs (${name} workload) ...`);
-        },
-      }),
-    }));
+  const loaded = await loadProbedWorkloads(folder, io, options.workload);
+  const passes = await withUsageErrors(() => verifyPasses(listPasses(loaded, options, context)));
+  const totals = findingsOf(passes, options.workload === undefined ? loaded.workloads : []);
+  const findings = {
+    ...totals,
+    ...(totals.reach && { reach: { ...totals.reach, branches: loaded.counter?.branches } }),
+  };
+  const decisive =
+    passes.find(({ violations }) => violations.length > 0) ??
+    passes.find(({ coverage }) => comparedRuns(coverage) > 0) ??
+    (passes[0] as VerifiedPass);
+  const { name: workload, violations, coverage } = decisive;
+  const { system, faults } = decisive.options;
+  const result = { ...findings, verdict: "counterexample", workload, violations, coverage, counterexample: null };
 
-  const primary = await verifyWith(first);
-  verified.push(primary);
+  if (violations[0] !== undefined) {
+    const explained = explain(violations[0], decisive, folder, options, context);
+    const command = commandFor(displayPath(folder, io.cwd), {
+      ...options,
+      ...(faults === true && { faults }),
+      ...(workload !== loaded.workloads[0].name && { workload }),
+    });
+    const text = renderViolation(explained.violation, explained.text, command, colours);
+    return { text, result: { ...result, counterexample: explained.result }, failed: true };
+  }
+  const unstableRoute = options.seed === undefined ? checkRouting(folder, loaded, context) : undefined;
+  if (unstableRoute !== undefined)
+    return { text: renderUnstableRoute(unstableRoute, colours), result: { ...result, unstableRoute }, failed: true };
+
+  const failed = gradeOf(findings) === "not verified";
+  const reason = findings.unfinishedRuns > 0 ? "bound reached" : "nothing exercised";
+  const further = passes.filter((pass) => pass !== decisive);
+  const text = renderVerification({ ...findings, coverage, further }, system.name, colours);
+  return { text, result: { ...result, verdict: failed ? reason : "refines" }, failed };
+}
+
+function listPasses(
+  { workloads, rewritten }: LoadedWorkloads,
+  options: VerifyCommandOptions,
+  { progress }: Context,
+): readonly Pass[] {
+  const { seed, clients, operations, partitions, scheduler } = options;
+  const settings = { rewritten, clients, operations, partitions, scheduler, firstSeed: seed };
+  let reported = performance.now();
+  const passOf = ({ name, system }: Workload, isFirst: boolean, faults = options.faults): Pass => {
+    const seeds = seed === undefined ? Math.ceil(options.seeds * shareOf(name, isFirst)) : 1;
+    const onProgress = ({ done }: VerifyProgress): void => {
+      if (done % PROGRESS_STEP !== 0 && performance.now() < reported + PROGRESS_MILLISECONDS) return;
+      reported = performance.now();
+      progress(`${String(done)} of ${String(seeds)} runs (${name} workload) ...`);
+    };
+    return {
+      name,
+      options: { ...settings, system, faults, seeds, onProgress, maxSteps: isFirst ? undefined : MAX_STEPS },
+    };
+  };
   // A seed identifies one run of one workload.
-  const continues = (): boolean => seed === undefined && verified.every(({ violations }) => violations.length === 0);
-  for (const workload of others) if (continues()) verified.push(await verifyWith(workload));
+  if (seed !== undefined) return [passOf(workloads[0], true)];
+  const passes = workloads.map((workload, i) => passOf(workload, i === 0));
   // A build gives generated clients faults, whatever run.ts says.
   const generated = workloads.find(({ name, system }) => name === "generated" && system.simulation?.faults === false);
-  if (generated !== undefined && faults === undefined && continues()) verified.push(await verifyWith(generated, true));
-  const refuted = verified.find(({ violations }) => violations.length > 0);
-  const exercising =
-    primary.verdict === "nothing exercised" ? verified.find((one) => one.verdict === "refines") : undefined;
-  const decisive = refuted ?? exercising ?? primary;
-  const { verdict, violations, coverage, name: workload, system } = decisive;
-  const [violation] = violations;
-  const report =
-    violation &&
-    explain(
-      violation,
-      { ...settings, system, faults: decisive.faults },
-      { ...options, folder: path, workload },
-      context,
-    );
-  const explained = violation && report ? [{ ...violation, ...withoutCycleTrace(report.problem) }] : violations;
-  const unstable =
-    refuted === undefined && seed === undefined ? checkRouting(path, source, rewritten, context) : undefined;
-  const reach = { ...verified.map((one) => one.reach).reduce(mergeReach), branches: counter?.branches };
-  const caveats = verified
-    .flatMap((one) => one.caveats)
-    .filter(
-      (caveat, i, all) =>
-        all.findIndex(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler) === i,
-    );
-  const isUnchecked = verdict === "refines" && options.workload === undefined && skipsInvariants(workloads);
-  const command = commandFor(displayPath(path, io.cwd), {
-    ...options,
-    faults: decisive.faults,
-    ...(workload !== first.name && { workload }),
-  });
-  const further = verified.filter((one) => one !== decisive);
-  const endedEarly = verified.some((one) => one.endedEarly);
-  return {
-    diagnostics: [],
-    root: io.cwd,
-    text:
-      unstable === undefined
-        ? renderVerification(
-            { verdict, violations: explained, coverage, reach, caveats, endedEarly, further },
-            system.name,
-            command,
-            colours,
-            report?.text,
-          ) + (isUnchecked ? `\n${SKIPPED_INVARIANTS}` : "")
-        : renderUnstableRoute(unstable, colours),
-    result: {
-      verdict: unstable === undefined ? verdict : "counterexample",
-      workload,
-      violations,
-      coverage,
-      counterexample: report?.result ?? null,
-      unstableRoute: unstable ?? null,
-      reach,
-      caveats,
-      endedEarly,
-      workloads: verified.map((one) => ({ name: one.name, verdict: one.verdict, runs: one.coverage.runs })),
-    },
-    failed: verdict !== "refines" || unstable !== undefined || reach.rejected !== undefined,
-  };
+  return generated === undefined || options.faults !== undefined ? passes : [...passes, passOf(generated, false, true)];
 }
-
-type VerifiedWorkload = Workload & Verification & Pick<VerifyCommandOptions, "faults">;
 
 /** Returns the number of a workload's runs for each of `--seeds`. */
 function shareOf(name: WorkloadName, isFirst: boolean): number {
@@ -258,44 +202,30 @@ function shareOf(name: WorkloadName, isFirst: boolean): number {
 }
 
 /** Shrinks a violation, renders it, and writes the files that the options ask for. */
-function explain(
-  violation: Violation,
-  verified: VerifyOptions & { readonly rewritten: RewrittenSystem },
-  options: VerifyCommandOptions & { readonly folder: string; readonly workload: WorkloadName },
-  context: Context,
-): Report | undefined {
-  const shrunk = shrinkViolation(
-    {
-      ...verified,
-      budget: options.shrink,
-      onShrink: ({ tried, budget, steps }) =>
-        context.progress(
-          `shrinking the counterexample: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
-        ),
-    },
-    violation,
-  );
-  return reportCounterexample(
-    { ...options, system: verified.system, rewritten: verified.rewritten, ...shrunk },
-    context,
-  );
+function explain(violation: Violation, pass: Pass, folder: string, options: VerifyCommandOptions, context: Context) {
+  const onShrink = ({ tried, budget, steps }: ShrinkProgress): void =>
+    context.progress(
+      `shrinking the counterexample: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
+    );
+  const shrunk = shrinkIfRepeatable({ ...pass.options, budget: options.shrink, onShrink }, violation);
+  const { system, rewritten } = pass.options;
+  const report =
+    shrunk && reportCounterexample({ folder, workload: pass.name, system, rewritten, ...shrunk }, options, context);
+  if (report === undefined) return { violation: asUnrepeatable(violation), text: "", result: null };
+  // The diagram already explains each edge of a cycle.
+  const trace = report.problem.kind === "cycle" ? [] : report.problem.trace;
+  return { ...report, violation: { ...violation, ...report.problem, trace } };
 }
 
 function checkRouting(
   folder: string,
-  source: ProtocolSource | undefined,
-  { routing }: RewrittenSystem,
+  { source, rewritten }: LoadedWorkloads,
   { progress }: Context,
 ): UnstableRoute | undefined {
-  const routes = Object.values(routing.roles).flatMap(({ handlers }) => Object.values(handlers));
+  const routes = Object.values(rewritten.routing.roles).flatMap(({ handlers }) => Object.values(handlers));
   if (source === undefined || routes.every(({ key }) => key === undefined)) return undefined;
   progress("loading the routing table again under another clock and seed ...");
   return findUnstableRoute(folder, source.spec, source.modules);
-}
-
-/** Drops the trace of a cycle, because the diagram already explains each edge. */
-function withoutCycleTrace(problem: Problem): Problem {
-  return problem.kind === "cycle" ? { ...problem, trace: [] } : problem;
 }
 
 /** Returns the command that reproduces a run, without its `--seed`. */
@@ -309,9 +239,36 @@ function commandFor(folder: string, options: VerifyCommandOptions): string {
   ].join(" ");
 }
 
+/** Runs `riven verify --exact`, which model checks small configurations. */
+async function checkAllRuns(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
+  const { io, colours, progress } = context;
+  const { workloads, rewritten } = await loadWorkloads(folder, io, options.workload);
+  const [{ system }] = workloads;
+  const { clients, operations, partitions, crashes, seconds } = options;
+  const verification = await withUsageErrors(() =>
+    verifyExactly({
+      system,
+      rewritten,
+      clients,
+      operations,
+      partitions,
+      crashes,
+      bounds: { milliseconds: 1000 * seconds },
+      onProgress: ({ configuration, coverage, waiting }) =>
+        progress(
+          `${String(configuration.clients)} x ${String(configuration.operations)} operations: ${String(coverage.pairs)} pairs, ` +
+            `${String(waiting)} pending, all runs checked up to ${String(coverage.depth)} steps ...`,
+        ),
+    }),
+  );
+  return {
+    text: renderExact(verification, system.name, colours),
+    result: verification,
+    failed: verification.verdict !== "refines",
+  };
+}
+
 /** Progress is reported after this many runs, or after this time if runs are slow. */
 const [PROGRESS_STEP, PROGRESS_MILLISECONDS] = [50, 2000];
-/** The step limit for workloads after the first. Generated clients may provoke endless exchanges. */
-const FURTHER_STEPS = 6000;
 /** With more crashes, the state space is too large to explore. */
 const MAX_CRASHES = 10;

@@ -1,13 +1,13 @@
 import { basename, resolve } from "node:path";
-import { Option, type Command } from "commander";
+import { Option } from "commander";
 import { countDiagnostics, sourceFiles } from "../../../plugin/diagnostics/index.ts";
 import { compile, findPredictedPlan, readPrediction } from "../../../plugin/internal.ts";
-import { withSharedOptions, type Context, type Run } from "../context.ts";
-import { displayPath } from "../folder.ts";
-import { MAX_PARTITIONS, wholeNumber } from "../numbers.ts";
+import type { RivenCommand } from "../command.ts";
+import type { Context } from "../context.ts";
+import { displayPath, checkTarget, writeFiles } from "../folder.ts";
+import { wholeNumber } from "../numbers.ts";
 import { UsageError } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
-import { checkTarget, writeFiles } from "../verify/outputs.ts";
 import { builtPage } from "../../viz/builtPage.ts";
 import { fillPage } from "../../viz/fillPage.ts";
 import { computeLayout } from "../../viz/layout/computeLayout.ts";
@@ -28,8 +28,8 @@ interface VizOptions extends RunOptions {
   readonly json?: true;
 }
 
-export function declare(command: Command, run: Run): void {
-  withSharedOptions(command)
+export function declare(command: RivenCommand): void {
+  command
     .description(
       "Writes a self-contained HTML page that shows the roles, their components and partitions, the messages " +
         "between them, the justification for each rewrite, and any refused steps. SVG and Mermaid output are " +
@@ -52,40 +52,23 @@ export function declare(command: Command, run: Run): void {
     .option("--seed <n>", "seed for --run", wholeNumber(0), 1)
     .option("--clients <n>", "number of clients for --run", wholeNumber(1, 16), 2)
     .option("--operations <n>", "operations per client for --run", wholeNumber(1, 16), 1)
-    .option(
-      "--partitions <n>",
-      "partition count of every partitioned component for --run",
-      wholeNumber(1, MAX_PARTITIONS),
-    )
+    .partitionsOption("partition count of every partitioned component for --run")
     .option("--faults", "inject message loss, crashes and restarts into --run")
-    .addHelpText("after", EXAMPLES)
-    .action((folder: string | undefined, options: VizOptions) =>
-      run(command, (context) => {
-        checkRunOptions(command, options);
-        return show(folder, options, context);
-      }),
-    );
+    .onlyWith("run", ["seed", "clients", "operations", "partitions", "faults"])
+    .examples(
+      "riven viz voting --open",
+      "riven viz voting --out docs/voting.html",
+      "riven viz voting --run --seed 7 --open",
+      "riven viz --replay lost-vote.json --open",
+      "riven viz voting --format svg --view before --out docs/before.svg",
+      "riven viz voting --format mermaid",
+    )
+    .performs(show);
 }
-
-/** Rejects options that would otherwise be silently ignored. */
-function checkRunOptions(command: Command, { run, replay, format, json }: VizOptions): void {
-  for (const option of ["seed", "clients", "operations", "partitions", "faults"])
-    if (run !== true && command.getOptionValueSource(option) === "cli")
-      throw new UsageError(`--${option} requires --run.`);
-  if ((run === true || replay !== undefined) && format !== "html" && json !== true)
-    throw new UsageError("Only the HTML page can show a run.", `Remove --format ${format}.`);
-}
-
-const EXAMPLES = `
-Examples:
-  riven viz voting --open
-  riven viz voting --out docs/voting.html
-  riven viz voting --run --seed 7 --open
-  riven viz --replay lost-vote.json --open
-  riven viz voting --format svg --view before --out docs/before.svg
-  riven viz voting --format mermaid`;
 
 async function show(folder: string | undefined, options: VizOptions, { io, progress }: Context): Promise<Outcome> {
+  if ((options.run ?? options.replay) !== undefined && options.format !== "html" && options.json !== true)
+    throw new UsageError("Only the HTML page can show a run.", `Remove --format ${options.format}.`);
   const path = folderOf(folder, options, io);
   const name = basename(path);
   // With --json, a file is written only if --out names one.
@@ -107,7 +90,7 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
   progress("drawing ...");
   // The JSON output needs no layout, so it works without Graphviz.
   const text = file === undefined && options.json === true ? "" : await draw(picture, options);
-  if (file === undefined) return { diagnostics: [], root, text: text.trimEnd(), result: { picture, written: null } };
+  if (file === undefined) return { text: text.trimEnd(), result: { picture, written: null } };
   writeFiles([{ path: resolve(io.cwd, file), text }]);
   const opened = options.open !== true || (await openFile(resolve(io.cwd, file)));
   const lines = [
@@ -118,12 +101,7 @@ async function show(folder: string | undefined, options: VizOptions, { io, progr
       ? []
       : [`${countDiagnostics(diagnostics)}; riven check ${displayPath(path, io.cwd)} shows them.`]),
   ];
-  return {
-    diagnostics: [],
-    root,
-    text: lines.join("\n"),
-    result: { picture, written: displayPath(resolve(io.cwd, file), io.cwd) },
-  };
+  return { text: lines.join("\n"), result: { picture, written: displayPath(resolve(io.cwd, file), io.cwd) } };
 }
 
 function forecastOf(folder: string, { cards, roles }: Picture): Forecast | undefined {

@@ -2,22 +2,18 @@
 import type { Colours } from "../../../plugin/diagnostics/index.ts";
 import type { FieldDescription, HandlerDescription, RoleDescription } from "../../../plugin/internal.ts";
 
-export interface Detail {
-  /** Lists every effect with its guard, instead of the footprint. */
-  readonly effects: boolean;
+/** @param showsEffects Lists every effect with its guard, instead of the footprint. */
+export function renderRoles(roles: readonly RoleDescription[], showsEffects: boolean, colours: Colours): string {
+  return roles.map((role) => renderRole(role, showsEffects, colours)).join("\n\n");
 }
 
-export function renderRoles(roles: readonly RoleDescription[], detail: Detail, colours: Colours): string {
-  return roles.map((role) => renderRole(role, detail, colours)).join("\n\n");
-}
-
-function renderRole(role: RoleDescription, detail: Detail, colours: Colours): string {
+function renderRole(role: RoleDescription, showsEffects: boolean, colours: Colours): string {
   const outside = role.external ? colours.dim(" (external)") : "";
   return [
     `${colours.bold(role.name)}${outside}  ${colours.dim(role.place)}`,
     ...renderFields("state", role.state),
     ...renderFields("configuration", role.configuration),
-    ...role.handlers.flatMap((handler) => renderHandler(handler, detail, colours)),
+    ...role.handlers.flatMap((handler) => renderHandler(handler, showsEffects, colours)),
   ].join("\n");
 }
 
@@ -25,7 +21,7 @@ function renderFields(title: string, fields: readonly FieldDescription[]): reado
   return fields.map(({ name, is }, i) => entry(2, i === 0 ? title : "", `${name}: ${is}`));
 }
 
-function renderHandler(handler: HandlerDescription, detail: Detail, colours: Colours): readonly string[] {
+function renderHandler(handler: HandlerDescription, showsEffects: boolean, colours: Colours): readonly string[] {
   const footprint = [
     ...list("reads", handler.reads),
     ...list("writes", handler.writes),
@@ -33,7 +29,7 @@ function renderHandler(handler: HandlerDescription, detail: Detail, colours: Col
   ];
   return [
     `  ${colours.cyan(handler.signature)}`,
-    ...(detail.effects ? list("effects", handler.effects) : footprint),
+    ...(showsEffects ? list("effects", handler.effects) : footprint),
     ...list("may throw", handler.mayThrow),
     ...list("opaque", handler.opaque),
   ];

@@ -71,11 +71,7 @@ function renderComponents({ components }: PredictedPlan, { dim }: Colours): stri
     `${microseconds.toFixed(1)} µs`,
   ]);
   const table = [["role", "component", "partitions", "load", "per command"], ...rows];
-  // The table aligns to the right, which suits only the last two columns.
-  const padded = table.map((row) =>
-    row.map((cell, i) => (i < 3 ? cell.padEnd(Math.max(...table.map((other) => other[i]?.length ?? 0))) : cell)),
-  );
-  const [head = "", ...lines] = renderTable(padded, "  ").split("\n");
+  const [head = "", ...lines] = renderTable(table, "  ", 3).split("\n");
   return [dim(head), ...lines].join("\n");
 }
 

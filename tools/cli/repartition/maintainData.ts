@@ -56,17 +56,12 @@ export async function maintainData<Result extends ExchangeResult>(
       finished === undefined
         ? ""
         : `Completed an earlier command that was interrupted. The old data is in ${finished}.\n`;
-    return {
-      diagnostics: [],
-      root: io.cwd,
-      text: earlier + render(result),
-      result: { dryRun, refused: null, ...result },
-    };
+    return { text: earlier + render(result), result: { dryRun, refused: null, ...result } };
   } catch (error) {
     if (!(error instanceof MaintenanceRefusal)) throw error;
     const unchanged = error.message.includes(UNCHANGED) ? "" : `\n${UNCHANGED}`;
     const text = `${colours.red("refused")} ${error.message}${unchanged}`;
-    return { diagnostics: [], root: io.cwd, text, result: { dryRun, refused: error.message }, failed: true };
+    return { text, result: { dryRun, refused: error.message }, failed: true };
   }
 }
 

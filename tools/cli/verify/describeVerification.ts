@@ -2,7 +2,7 @@ import type { VerifiedOutput } from "../../build/verifyOutput.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
 import { renderDiagramAsText } from "../../verify/counterexample/render/renderText.ts";
 import type { Context } from "../context.ts";
-import { ENDED_EARLY, isPartial, renderReach, SKIPPED_INVARIANTS } from "./renderReach.ts";
+import { gradeOf, renderGaps } from "./renderReach.ts";
 
 /**
  * Returns the text and JSON that `riven build` prints about its verification, except for diagnostics.
@@ -18,30 +18,23 @@ export function describeVerification(
   const { report, diagnostics, cached } = verified;
   const { inputs: _inputs, ...details } = report ?? { inputs: [] };
   const isRefused = diagnostics.some(({ severity }) => severity === "error");
-  if (isRefused || report?.reach === undefined || report.runs === 0) {
+  if (isRefused || report === undefined || gradeOf(report) === "not verified") {
     const diagram = report?.counterexample?.diagram;
     return {
       text: diagram === undefined ? "" : renderDiagramAsText(diagram, { width: io.columns ?? 100, colours }),
       result: { verdict: isRefused && report !== undefined ? "counterexample" : "not verified", cached, ...details },
     };
   }
-  const { reach, runs, unfinishedRuns, workloads, caveats } = report;
-  const verdict = isPartial({ ...report, reach }) ? "partly verified" : "verified";
+  const { runs, workloads } = report;
+  const verdict = gradeOf(report);
+  // The other caveats are diagnostics.
+  const caveats = report.caveats.filter(({ kind }) => kind === "assumption" || kind === "loading");
   const clients = workloads.includes("declared") ? "generated clients and those of run.ts" : "generated clients";
   const lines = [
     wrap(
       `${colours.green(verdict)}: ${count(runs, "run")} with ${clients} matched the original${cached ? " (cached)" : ""}.`,
     ),
-    ...(unfinishedRuns === 0
-      ? []
-      : [`  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`]),
-    ...(report.endedEarly === true ? [ENDED_EARLY] : []),
-    ...(report.skipsInvariants === true ? [SKIPPED_INVARIANTS] : []),
-    // The other caveats are diagnostics.
-    ...renderReach(
-      reach,
-      caveats.filter(({ kind }) => kind === "assumption" || kind === "loading"),
-    ),
+    ...renderGaps({ ...report, caveats }),
   ];
   return { text: lines.join("\n"), result: { verdict, cached, ...details } };
 }

@@ -1,15 +1,15 @@
 /** The files that `riven verify` can write for a counterexample. */
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve, sep } from "node:path";
-import type { SystemDefinition } from "../../../runtime/index.ts";
-import { endingOf, type ImportEnding, replaceFiles, specifierOf } from "../../../plugin/internal.ts";
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, resolve, sep } from "node:path";
+import { endingOf, type ImportEnding, specifierOf, outputIndex } from "../../../plugin/internal.ts";
+import type { SystemUnderTest } from "../../verify/counterexample/recordedRun.ts";
 import { renderDiagramAsSvg } from "../../verify/counterexample/render/renderSvg.ts";
 import { printCounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { printJestTest } from "../../verify/counterexample/jestTest.ts";
-import type { Counterexample, Diagram, WorkloadName } from "../../verify/index.ts";
-import { displayPath } from "../folder.ts";
+import type { Counterexample, Diagram, WorkloadName, ShrinkEffort } from "../../verify/index.ts";
+import { displayPath, checkTarget, writeFiles } from "../folder.ts";
 import type { Io } from "../io.ts";
-import { rewrittenFile, systemFile } from "../loadModules.ts";
+import { systemFile } from "../loadModules.ts";
 import { UsageError } from "../../usageError.ts";
 
 /** Paths as given on the command line. */
@@ -35,36 +35,28 @@ export function checkOutputs({ save, saveTest, svg }: OutputOptions, cwd: string
     );
 }
 
-/** @throws UsageError if `file` is a folder, or its parent folder does not exist. */
-export function checkTarget(file: string, cwd: string): void {
-  const path = resolve(cwd, file);
-  if (statSync(dirname(path), { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new UsageError(`There is no folder ${displayPath(dirname(path), cwd)} to write ${file} to.`);
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) throw new UsageError(`${file} is a folder.`);
-}
-
-export interface ReportedCounterexample {
+export interface ReportedCounterexample extends SystemUnderTest {
   /** The absolute path of the protocol's folder. */
   readonly folder: string;
   readonly workload: WorkloadName;
-  readonly system: SystemDefinition;
   readonly counterexample: Counterexample;
-  readonly diagram: Diagram | undefined;
+  /** Absent when the counterexample was read from a file. */
+  readonly effort?: ShrinkEffort;
 }
 
 /** Writes all requested files, or none of them. */
 export function writeOutputs(
   options: OutputOptions,
-  reported: ReportedCounterexample,
+  { folder, workload, counterexample, system }: ReportedCounterexample,
+  diagram: Diagram | undefined,
   { cwd }: Io,
 ): readonly WrittenFile[] {
   const { save, saveTest, svg } = options;
-  const { folder, workload, counterexample, diagram, system } = reported;
   if (svg !== undefined && diagram === undefined)
     throw new UsageError("A run that was aborted by a host call has no diagram.", "Omit --svg.");
   const files: { readonly kind: WrittenFile["kind"]; readonly file: string; readonly text: string }[] = [];
   if (save !== undefined) {
-    const protocol = withSlashes(relative(dirname(resolve(cwd, save)), folder)) || ".";
+    const protocol = displayPath(folder, dirname(resolve(cwd, save)));
     files.push({
       kind: "counterexample",
       file: save,
@@ -73,10 +65,11 @@ export function writeOutputs(
   }
   if (saveTest !== undefined) {
     const from = dirname(resolve(cwd, saveTest));
-    const moduleOf = (file: string): string => specifierOf(withSlashes(file), withSlashes(from), importEnding(folder));
+    const moduleOf = (file: string): string =>
+      specifierOf(file.replaceAll(sep, "/"), from.replaceAll(sep, "/"), importEnding(folder));
     const modules = {
       systemModule: existsSync(systemFile(folder)) ? moduleOf(systemFile(folder)) : undefined,
-      rewrittenModule: moduleOf(rewrittenFile(folder)),
+      rewrittenModule: moduleOf(outputIndex(folder)),
       roleModules: system.generated?.modules?.map(moduleOf) ?? [],
     };
     files.push({ kind: "test", file: saveTest, text: printJestTest({ counterexample, system, ...modules }) });
@@ -87,30 +80,8 @@ export function writeOutputs(
   return files.map(({ kind, file }) => ({ kind, file: displayPath(resolve(cwd, file), cwd) }));
 }
 
-/** Writes all files or none. Paths are absolute. */
-export function writeFiles(files: readonly { readonly path: string; readonly text: string }[]): void {
-  try {
-    replaceFiles("", files);
-  } catch (error) {
-    throw new UsageError(`Nothing was written: ${error instanceof Error ? error.message : String(error)}`);
-  }
-}
-
 /** Returns the extension of relative imports in this project. The emitted files follow the author's convention. */
 function importEnding(folder: string): ImportEnding {
-  const text = readFileSync(rewrittenFile(folder), "utf8");
+  const text = readFileSync(outputIndex(folder), "utf8");
   return endingOf(/from "(\.\/[^"]*)";/.exec(text)?.[1] ?? "");
-}
-
-function withSlashes(path: string): string {
-  return path.split(sep).join("/");
-}
-
-/** @throws UsageError if `file` does not exist or is not a regular file. */
-export function readTextFile(file: string, cwd: string): string {
-  const path = resolve(cwd, file);
-  const stats = statSync(path, { throwIfNoEntry: false });
-  if (stats === undefined) throw new UsageError(`There is no file ${file}.`, "riven verify --save FILE writes one.");
-  if (!stats.isFile()) throw new UsageError(`${file} is not a file.`);
-  return readFileSync(join(path), "utf8");
 }

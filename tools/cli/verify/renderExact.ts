@@ -1,7 +1,7 @@
 /** Renders the result of `riven verify --exact` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { ContainmentCounterexample, ExactCheck, ExactVerification } from "../../verify/index.ts";
-import { renderRejected, renderUnreached } from "./renderReach.ts";
+import { renderRejected, renderUnreached, HOW_TO_EXERCISE } from "./renderReach.ts";
 
 export function renderExact(
   { verdict, checks, unreachedHandlers, rejected }: ExactVerification,
@@ -33,9 +33,7 @@ export function renderExact(
     case "nothing exercised":
       return [
         wrap(`${unverified}: no operation completes on a rewritten path.`),
-        wrap(
-          "help: make the clients of run.ts issue operations that complete and reach several instances of a node. Try more --operations or more keys.",
-        ),
+        wrap(HOW_TO_EXERCISE),
         ...renderRejected(rejected),
       ].join("\n");
   }

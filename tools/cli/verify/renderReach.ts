@@ -1,23 +1,38 @@
 /** States what a passed verification did not exercise. */
 import { describeHandler, resumptionOf } from "../../../runtime/kernel/wire/reservedHandlers.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
+import type { Findings } from "../../verify/campaign/campaign.ts";
 import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
 
 /** More names than this are counted, not listed; `--json` has all of them. */
 const MAX_NAMES = 8;
 
-export const SKIPPED_INVARIANTS = "  The invariants were not checked, because that needs a driver in run.ts.";
+export const HOW_TO_EXERCISE =
+  "help: make the clients of run.ts issue operations that complete and reach several instances of a node. Try more --operations or more keys.";
 
-export const ENDED_EARLY = "  Slow or runaway activations ended the verification before its last run.";
+/** Grades a verification that has found no counterexample. */
+export function gradeOf(findings: Findings): "verified" | "partly verified" | "not verified" {
+  const { runs, reach, caveats, unfinishedRuns, endedEarly } = findings;
+  if (runs === 0 || reach === undefined) return "not verified";
+  const isPartial = hasGaps(reach) || caveats.length > 0 || unfinishedRuns > 0 || endedEarly === true;
+  return isPartial ? "partly verified" : "verified";
+}
 
-/** Tests whether a passed verification left something unchecked, and so is only partial. */
-export function isPartial(passed: {
-  readonly reach: Reach;
-  readonly caveats: readonly Caveat[];
-  readonly unfinishedRuns: number;
-  readonly endedEarly?: boolean;
-}): boolean {
-  return hasGaps(passed.reach) || passed.caveats.length > 0 || passed.unfinishedRuns > 0 || passed.endedEarly === true;
+/** Returns one indented item for everything that a verification has left unchecked. */
+export function renderGaps({
+  unfinishedRuns,
+  endedEarly,
+  skipsInvariants,
+  reach,
+  caveats,
+}: Findings): readonly string[] {
+  const unfinished = `  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`;
+  return [
+    ...(unfinishedRuns > 0 ? [unfinished] : []),
+    ...(endedEarly ? ["  Slow or runaway activations ended the verification before its last run."] : []),
+    ...(skipsInvariants ? ["  The invariants were not checked, because that needs a driver in run.ts."] : []),
+    ...(reach === undefined ? [] : renderReach(reach, caveats)),
+  ];
 }
 
 /** Tests whether a branch, handler, forward or partition never ran, a handler never succeeded, or a message was rejected. */

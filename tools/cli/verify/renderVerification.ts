@@ -1,69 +1,48 @@
 /** Renders the result of `riven verify` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
+import type { Findings, VerifiedPass } from "../../verify/campaign/campaign.ts";
+import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
-import type { Coverage, Problem, Verification, Violation, WorkloadName } from "../../verify/index.ts";
-import { ENDED_EARLY, isPartial, renderReach } from "./renderReach.ts";
+import type { Coverage, Problem, Violation } from "../../verify/index.ts";
+import { gradeOf, HOW_TO_EXERCISE, renderGaps } from "./renderReach.ts";
 
-interface Summary extends Omit<Verification, "seeds"> {
-  /** The workloads after the first. `reach`, `caveats` and `endedEarly` include them, and `coverage` does not. */
-  readonly further: readonly {
-    readonly name: WorkloadName;
-    readonly coverage: Coverage;
-    readonly faults?: boolean | undefined;
-  }[];
+interface Summary extends Findings {
+  /** The coverage of the first pass that has exercised the rewrite. */
+  readonly coverage: Coverage;
+  readonly further: readonly VerifiedPass[];
 }
 
-/**
- * @param command The command that reproduces a violation, without its `--seed`.
- * @param details The diagram and code of the first violation, if available.
- */
-export function renderVerification(
-  { verdict, violations, coverage, reach, caveats, endedEarly, further }: Summary,
-  system: string,
-  command: string,
-  colours: Colours,
-  details = "",
-): string {
-  const unfinishedRuns = further.reduce((sum, workload) => sum + workload.coverage.unfinishedRuns, 0);
-  switch (verdict) {
-    case "refines":
-      return [
-        `${colours.green(isPartial({ reach, caveats, unfinishedRuns, endedEarly }) ? "partly verified" : "verified")} ${colours.bold(system)}: ${coverage.instances === 0 ? "no role is rewritten, and no check failed" : "the rewritten system refined the original"} in ${runs(coverage.runs - coverage.idleRuns)}.`,
-        ...renderCoverage(coverage),
-        ...further.map(renderFurther),
-        ...(endedEarly ? [ENDED_EARLY] : []),
-        ...renderReach(reach, caveats),
-      ].join("\n");
-    case "counterexample":
-      return violations
-        .map((violation, i) => renderViolation(violation, i === 0 ? details : "", command, colours))
-        .join("\n\n");
-    case "bound reached":
-      return [
-        wrap(
-          `${colours.red("not verified")} ${colours.bold(system)}: ${runs(coverage.unfinishedRuns)} of ${coverage.runs} did not reach quiescence ` +
-            "within the step limit and could not be checked. The other runs had no violation.",
-        ),
-        "help: check that the nodes do not exchange messages forever, or use fewer --operations.",
-      ].join("\n\n");
-    case "nothing exercised":
-      return [
-        wrap(
-          `${colours.red("not verified")} ${colours.bold(system)}: no run completed an operation on a rewritten path.`,
-        ),
-        wrap(
-          "help: make the clients of run.ts issue operations that complete and reach several instances of a node. Try more --operations or more keys.",
-        ),
-        renderReach(reach, caveats).join("\n"),
-      ].join("\n\n");
+/** Renders a verification that has found no counterexample. */
+export function renderVerification(summary: Summary, system: string, colours: Colours): string {
+  const { coverage, further, unfinishedRuns } = summary;
+  const grade = gradeOf(summary);
+  if (grade === "not verified") {
+    const [reason, help] =
+      unfinishedRuns > 0
+        ? ["no run that exercised the rewrite reached quiescence within the step limit", HOW_TO_FINISH]
+        : ["no run completed an operation on a rewritten path", HOW_TO_EXERCISE];
+    const headline = `${colours.red(grade)} ${colours.bold(system)}: ${reason}.`;
+    return [wrap(headline), wrap(help), renderGaps(summary).join("\n")].join("\n\n");
   }
+  const result =
+    coverage.instances === 0
+      ? "no role is rewritten, and no check failed"
+      : "the rewritten system refined the original";
+  return [
+    `${colours.green(grade)} ${colours.bold(system)}: ${result} in ${runs(comparedRuns(coverage))}.`,
+    ...renderCoverage(coverage),
+    ...further.map(renderFurther),
+    ...renderGaps(summary),
+  ].join("\n");
 }
 
-function renderFurther({ name, coverage, faults }: Summary["further"][number]): string {
-  const { unfinishedRuns, idleRuns } = coverage;
-  const unfinished = unfinishedRuns === 0 ? "" : `; ${runs(unfinishedRuns)} did not become quiescent`;
-  if (coverage.runs === idleRuns) return `  no run of the ${name} workload exercised the rewrite`;
-  return `  ${runs(coverage.runs - idleRuns - unfinishedRuns)} of the ${name} workload also matched the original${faults === true ? " under faults" : ""}${unfinished}`;
+const HOW_TO_FINISH = "help: check that the nodes do not exchange messages forever, or use fewer --operations.";
+
+function renderFurther({ name, coverage, options }: VerifiedPass): string {
+  const compared = comparedRuns(coverage);
+  if (compared === 0)
+    return `  no run of the ${name} workload exercised the rewrite${coverage.unfinishedRuns > 0 ? " to its end" : ""}`;
+  return `  ${runs(compared)} of the ${name} workload also matched the original${options.faults === true ? " under faults" : ""}`;
 }
 
 export function renderUnstableRoute({ handler, summary }: UnstableRoute, colours: Colours): string {
@@ -135,7 +114,8 @@ function renderFaults(coverage: Coverage): readonly string[] {
   ];
 }
 
-function renderViolation(violation: Violation, details: string, command: string, colours: Colours): string {
+/** @param command The command that reproduces the violation, without its `--seed`. */
+export function renderViolation(violation: Violation, details: string, command: string, colours: Colours): string {
   const { seed } = violation;
   return [
     renderProblem(violation, `in the run of seed ${seed}`, colours),

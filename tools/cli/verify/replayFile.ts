@@ -1,6 +1,8 @@
 /** `riven verify --replay FILE`: replays a saved counterexample. */
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { wrap } from "../../../plugin/diagnostics/index.ts";
+import { errorText } from "../../errorText.ts";
 import { parseCounterexampleFile, type CounterexampleFile } from "../../verify/counterexample/counterexampleFile.ts";
 import { replay } from "../../verify/index.ts";
 import type { Context } from "../context.ts";
@@ -8,7 +10,7 @@ import { existingFolder, displayPath } from "../folder.ts";
 import { loadProbedWorkloads } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
-import { checkOutputs, readTextFile, type OutputOptions } from "./outputs.ts";
+import { checkOutputs, type OutputOptions } from "./outputs.ts";
 import { renderProblem } from "./renderVerification.ts";
 import { reportCounterexample } from "./reportCounterexample.ts";
 
@@ -30,10 +32,7 @@ export async function replayFile(
   const { setup, choices, problem } = saved;
   const counterexample = { setup, choices, problem };
   const report = await withUsageErrors(() =>
-    reportCounterexample(
-      { ...options, folder: path, workload, system, rewritten, counterexample, effort: undefined },
-      context,
-    ),
+    reportCounterexample({ folder: path, workload, system, rewritten, counterexample }, options, context),
   );
   if (report === undefined) {
     const { verdict } = replay({ system, rewritten, choices, ...setup });
@@ -42,7 +41,7 @@ export async function replayFile(
         `${colours.red("not verified")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
         wrap("The run no longer reaches quiescence, so it cannot be compared with the original."),
       ].join("\n\n");
-      return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null }, failed: true };
+      return { text, result: { verdict, counterexample: null }, failed: true };
     }
     const text = [
       `${colours.green("not reproduced")} ${colours.bold(`${problem.kind} in ${system.name}`)}`,
@@ -52,11 +51,9 @@ export async function replayFile(
       wrap(problem.summary, "  "),
       `riven verify ${displayPath(path, io.cwd)} searches for other violations.`,
     ].join("\n\n");
-    return { diagnostics: [], root: io.cwd, text, result: { verdict, counterexample: null } };
+    return { text, result: { verdict, counterexample: null } };
   }
   return {
-    diagnostics: [],
-    root: io.cwd,
     text: [renderProblem(report.problem, `saved in ${file}`, colours), report.text].join("\n\n"),
     result: { verdict: "counterexample", counterexample: report.result },
     failed: true,
@@ -65,11 +62,12 @@ export async function replayFile(
 
 /** @throws UsageError if the file does not exist or is not a counterexample. */
 export function readCounterexample(file: string, cwd: string): CounterexampleFile {
-  const text = readTextFile(file, cwd);
+  const path = resolve(cwd, file);
+  const help = "riven verify --save FILE writes such files.";
+  if (!existsSync(path)) throw new UsageError(`There is no file ${file}.`, help);
   try {
-    return parseCounterexampleFile(text);
+    return parseCounterexampleFile(readFileSync(path, "utf8"));
   } catch (error) {
-    if (!(error instanceof Error)) throw error;
-    throw new UsageError(`${file} cannot be replayed: ${error.message}`, "riven verify --save FILE writes such files.");
+    throw new UsageError(`${file} cannot be replayed: ${errorText(error)}`, help);
   }
 }

@@ -1,26 +1,9 @@
 import type { Context } from "../context.ts";
 import { sourceFiles } from "../../../plugin/diagnostics/index.ts";
-import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
-import {
-  explainCounterexample,
-  type Counterexample,
-  type Problem,
-  type ShrinkEffort,
-  type WorkloadName,
-} from "../../verify/index.ts";
-import { writeOutputs, type OutputOptions, type WrittenFile } from "./outputs.ts";
+import { explainCounterexample, type Problem } from "../../verify/index.ts";
+import { writeOutputs, type OutputOptions, type WrittenFile, type ReportedCounterexample } from "./outputs.ts";
 import { renderCounterexample } from "./renderCounterexample.ts";
 import { involvedHandlers, type SourceLocation } from "./sourceLocations.ts";
-
-export interface ReportOptions extends OutputOptions {
-  /** The absolute path of the protocol's folder. */
-  readonly folder: string;
-  readonly workload: WorkloadName;
-  readonly system: SystemDefinition;
-  readonly rewritten: RewrittenSystem;
-  readonly counterexample: Counterexample;
-  readonly effort: ShrinkEffort | undefined;
-}
 
 export interface Report {
   /** The problem that the replay found, which may differ from the saved one. */
@@ -34,8 +17,12 @@ export interface Report {
  * Replays a counterexample, renders it and writes the requested files. Returns undefined, and writes nothing, if the
  * run no longer fails.
  */
-export function reportCounterexample(options: ReportOptions, { io, colours }: Context): Report | undefined {
-  const { folder, system, rewritten, counterexample, effort } = options;
+export function reportCounterexample(
+  reported: ReportedCounterexample,
+  options: OutputOptions,
+  { io, colours }: Context,
+): Report | undefined {
+  const { folder, system, rewritten, counterexample, effort } = reported;
   const explained = explainCounterexample({ system, rewritten }, counterexample);
   if (explained === undefined) return undefined;
   const { problem, diagram, involved, run } = explained;
@@ -45,14 +32,9 @@ export function reportCounterexample(options: ReportOptions, { io, colours }: Co
     { setup: counterexample.setup, effort, diagram, handlers },
     { colours, width: io.columns ?? DEFAULT_WIDTH, name: sources.name, text: sources.text },
   );
-  const written = writeOutputs(options, { folder, workload: options.workload, system, counterexample, diagram }, io);
+  const written = writeOutputs(options, reported, diagram, io);
   const { setup, choices } = counterexample;
-  const place = ({ name, file, line, endLine }: SourceLocation): object => ({
-    name,
-    file: sources.name(file),
-    line,
-    endLine,
-  });
+  const place = (location: SourceLocation): SourceLocation => ({ ...location, file: sources.name(location.file) });
   return {
     problem,
     text: [text, ...printWritten(written)].join("\n\n"),

@@ -8,6 +8,7 @@ import {
   isProtocolFolder,
   readInputFiles,
 } from "../../../plugin/internal.ts";
+import { errorText } from "../../errorText.ts";
 import { UsageError } from "../../usageError.ts";
 
 /** A batch ends after this many milliseconds without an event. */
@@ -41,7 +42,7 @@ export class ProtocolChanges {
       }, DEBOUNCE_MILLISECONDS);
     });
     this.#watcher.on("error", (error) => {
-      this.#failure = error instanceof Error ? error.message : String(error);
+      this.#failure = errorText(error);
       this.#isQuietAgain = true;
       this.#wake();
     });

@@ -27,7 +27,7 @@ export async function watchAndBuild(
       return write(engine.check(folder));
     } catch (error) {
       engine.reset();
-      return { diagnostics: [], root: folder, text: `error: ${describe(error)}`, result: null };
+      return { text: `error: ${describe(error)}`, result: null };
     }
   };
   try {
@@ -42,7 +42,7 @@ export async function watchAndBuild(
   } finally {
     await changes.close();
   }
-  return { diagnostics: [], root: folder, text: "", result: null };
+  return { text: "", result: null };
 }
 
 /** Formats an error, with a stack trace unless it is a usage error. */

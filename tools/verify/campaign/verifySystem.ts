@@ -7,7 +7,15 @@ import { CoverageCounter, isIdle } from "./coverage.ts";
 import { verifyRepeatably } from "./simulateAndVerify.ts";
 import { planRuns } from "./plannedRun.ts";
 import { ReachCounter } from "../reach.ts";
-import type { Caveat, Coverage, SeedVerdict, Verification, Verdict, Violation } from "../verdict.ts";
+import {
+  type Caveat,
+  type Coverage,
+  type SeedVerdict,
+  type Verification,
+  type Verdict,
+  type Violation,
+  distinctCaveats,
+} from "../verdict.ts";
 import type { VerifyOptions } from "./verifyOptions.ts";
 
 /** Each run that the watchdog interrupts takes seconds, so verification stops after a few. */
@@ -49,11 +57,7 @@ export function verifySystem(options: VerifyOptions): Verification {
     steps += SETUP_STEPS + (run?.steps ?? 0);
     if (codeOf(options)?.reload !== undefined) steps += LOADING_STEPS * plan.deployment.instances.length;
     if (problem !== undefined) violations.push({ ...problem, seed, scheduler, runs: seeds.length + 1 });
-    if (
-      caveat !== undefined &&
-      !caveats.some(({ kind, handler }) => kind === caveat.kind && handler === caveat.handler)
-    )
-      caveats.push({ ...caveat, seed });
+    if (caveat !== undefined) caveats.push({ ...caveat, seed });
     if (caveat?.kind === "loading") {
       plan = planRuns(options); // a node remembers the initial state of its first copy
       return verifySeed(seed);
@@ -83,7 +87,7 @@ export function verifySystem(options: VerifyOptions): Verification {
   return {
     verdict: verdictOf(violations, coverage),
     violations,
-    caveats,
+    caveats: distinctCaveats(caveats),
     coverage,
     reach: reached.reach,
     endedEarly: wantsMore(),

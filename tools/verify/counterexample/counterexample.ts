@@ -1,11 +1,11 @@
 /** A recorded run together with the violation that it exhibits. */
-import type { Activation, SimulatedRun } from "../../simulator/index.ts";
+import { type Activation, type SimulatedRun, withHostTraps } from "../../simulator/index.ts";
 import type { Problem, Violation } from "../verdict.ts";
 import type { VerifyOptions } from "../campaign/verifyOptions.ts";
 import type { Diagram } from "./diagram/diagram.ts";
 import { drawRun } from "./diagram/drawRun.ts";
 import { RunReplayer, type RecordedRun, type RunSetup, type SystemUnderTest } from "./recordedRun.ts";
-import { shrinkRun, stepsOf, type ShrinkProgress } from "./shrinkRun.ts";
+import { shrinkRun, stepsOf, type ShrinkOptions } from "./shrinkRun.ts";
 
 export interface Counterexample extends RecordedRun {
   readonly problem: Problem;
@@ -24,11 +24,7 @@ export interface ShrinkEffort {
   readonly stepsAfter: number;
 }
 
-export interface ShrinkViolationOptions extends VerifyOptions {
-  /** The maximum number of candidate runs. 0 disables shrinking. */
-  readonly budget: number;
-  readonly onShrink?: ((progress: ShrinkProgress) => void) | undefined;
-}
+export type ShrinkViolationOptions = VerifyOptions & ShrinkOptions;
 
 /**
  * Shrinks the run of a violation to a small counterexample. The result is deterministic.
@@ -45,10 +41,28 @@ export function shrinkViolation(
   options: ShrinkViolationOptions,
   { seed }: Pick<Violation, "seed">,
 ): ShrunkCounterexample {
+  const shrunk = shrinkIfRepeatable(options, { seed });
+  if (shrunk === undefined) throw new Error(`The run of seed ${String(seed)} has no violation.`);
+  return shrunk;
+}
+
+/** Explains why a violation has no counterexample. */
+export function asUnrepeatable(violation: Violation): Violation {
+  return {
+    ...violation,
+    summary: `${violation.summary} The run could not be repeated, so some state outlives the nodes.`,
+  };
+}
+
+/** Like {@link shrinkViolation}, but returns undefined if the run of the seed no longer fails. */
+export function shrinkIfRepeatable(
+  options: ShrinkViolationOptions,
+  { seed }: Pick<Violation, "seed">,
+): ShrunkCounterexample | undefined {
   const replayer = new RunReplayer(options);
   const failing = replayer.verify(replayer.setupOf(options, seed));
-  if (failing.problem === undefined) throw new Error(`The run of seed ${String(seed)} has no violation.`);
-  const { smallest, tried } = shrinkRun(replayer, failing, { budget: options.budget, onProgress: options.onShrink });
+  if (failing.problem === undefined) return undefined;
+  const { smallest, tried } = withHostTraps(() => shrinkRun(replayer, failing, options));
   const { setup, choices, problem, run } = smallest;
   return {
     counterexample: { setup, choices, problem: problem ?? failing.problem },

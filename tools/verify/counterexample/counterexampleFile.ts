@@ -1,4 +1,5 @@
 /** The versioned JSON format of a saved counterexample. */
+import { errorText } from "../../errorText.ts";
 import type { Choices, FaultOptions } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
 import { WORKLOADS, type WorkloadName } from "../campaign/workloads.ts";
@@ -114,6 +115,6 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
-    throw new Error(`it is not JSON: ${error instanceof Error ? error.message : String(error)}`);
+    throw new Error(`it is not JSON: ${errorText(error)}`);
   }
 }

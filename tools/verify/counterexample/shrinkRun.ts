@@ -5,9 +5,9 @@ import type { VerifiedRun, RunReplayer, RunSetup } from "./recordedRun.ts";
 import { shrinkChoices, type Trial } from "./shrinkChoices.ts";
 
 export interface ShrinkOptions {
-  /** The maximum number of candidate runs. */
+  /** The maximum number of candidate runs. 0 disables shrinking. */
   readonly budget: number;
-  readonly onProgress?: ((progress: ShrinkProgress) => void) | undefined;
+  readonly onShrink?: ((progress: ShrinkProgress) => void) | undefined;
 }
 
 export interface ShrinkProgress {
@@ -40,7 +40,7 @@ const MAX_RUNAWAYS = 2;
 export function shrinkRun(
   replayer: RunReplayer,
   failing: VerifiedRun,
-  { budget: offered, onProgress }: ShrinkOptions,
+  { budget: offered, onShrink }: ShrinkOptions,
 ): ShrunkRun {
   // Every candidate would wait for the watchdog.
   if (failing.ranAway) return { smallest: failing, tried: 0 };
@@ -57,7 +57,7 @@ export function shrinkRun(
     const result = replayer.verify(setup, choices, { maxSteps });
     if (result.ranAway) runaways++;
     const fails = result.problem !== undefined && familyOf(result.problem.kind) === family;
-    if (tried % 16 === 0) onProgress?.({ tried, budget, steps: stepsOf(smallest.run) });
+    if (tried % 16 === 0) onShrink?.({ tried, budget, steps: stepsOf(smallest.run) });
     return fails ? result : undefined;
   };
 

@@ -1,8 +1,8 @@
 /** The request that a build sends to the verifier's process, and the report that it receives. Both are JSON. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
+import type { Findings } from "../campaign/campaign.ts";
 import type { Diagram } from "../counterexample/diagram/diagram.ts";
-import type { Reach } from "../reach.ts";
-import type { Caveat, Problem } from "../verdict.ts";
+import type { Problem } from "../verdict.ts";
 import type { WorkloadName } from "../campaign/workloads.ts";
 import type { UnstableRoute } from "./routingStability.ts";
 
@@ -24,20 +24,7 @@ export interface VerificationJob {
   readonly fatal?: readonly string[];
 }
 
-export interface VerificationReport {
-  readonly workloads: readonly WorkloadName[];
-  /** The runs that were compared with the original and exercised the rewrite. */
-  readonly runs: number;
-  readonly steps: number;
-  /** The runs that did not become quiescent, and so could not be compared. */
-  readonly unfinishedRuns: number;
-  /** Present when slow or runaway activations left some of the budget unspent. */
-  readonly endedEarly?: true;
-  /** Present when the system has invariants, but no driver with which to check them. */
-  readonly skipsInvariants?: true;
-  /** Absent when no run was made. */
-  readonly reach?: Reach;
-  readonly caveats: readonly (Caveat & { readonly workload: WorkloadName })[];
+export interface VerificationReport extends Findings {
   /** The reasons why the original, or one of its workloads, could not be run. */
   readonly skipped: readonly string[];
   readonly counterexample?: FoundCounterexample;

@@ -9,7 +9,8 @@ import { describeMachine } from "../../tools/bench/machine.ts";
 import { median } from "../../tools/measure/statistics.ts";
 import type { Prices } from "../../tools/measure/measurements.ts";
 import { priceExisting } from "../../tools/optimizer/optimize.ts";
-import { cost, PRICES, total } from "../../tools/optimizer/price.ts";
+import { cost, PRICES } from "../../tools/optimizer/price.ts";
+import { total } from "../../tools/collections.ts";
 import { HOT } from "../../tools/optimizer/profile.ts";
 import { observe } from "./observe.ts";
 

@@ -14,8 +14,8 @@ export interface CapacityOptions {
   /** The first contender is the baseline. All have the same system and the same rewrite. */
   readonly contenders: readonly Contender[];
   readonly settings: Settings;
-  /** The parent of the directories for logs. */
-  readonly data: string | undefined;
+  /** The parent of the directories for logs. @defaultValue the system's temporary directory */
+  readonly data?: string | undefined;
   readonly signal: AbortSignal;
   readonly progress: (text: string) => void;
   /** Receives the results so far. */
@@ -117,9 +117,11 @@ class ReplayLog {
     const results = await replayInTurns(subjects.map(({ process }) => process));
     const replays = results.map((result, i): ProcessReplay => {
       const { contender, process } = subjects[i] as Subject;
-      if ("divergence" in result) throw divergenceOf(`${process.name} (${contender})`, result.divergence);
-      const { microseconds, utilisation, messagesPerWrite } = result;
-      return { contender, process: process.name, round, microseconds, utilisation, messagesPerWrite };
+      if ("divergence" in result)
+        throw new UsageError(
+          `${process.name} (${contender}) did not repeat its recording: ${result.divergence}. ${WHY_IT_DIVERGES}`,
+        );
+      return { contender, process: process.name, round, ...result };
     });
     this.#update({ replays: [...this.#capacity.replays, ...replays] });
     return replays;
@@ -135,12 +137,8 @@ class ReplayLog {
   }
 }
 
-function divergenceOf(process: string, reason: string): UsageError {
-  return new UsageError(
-    `${process} did not repeat its recording: ${reason}. Its handlers may depend on something other than their ` +
-      "messages, timers, clock and random numbers, such as a package with its own state.",
-  );
-}
+const WHY_IT_DIVERGES =
+  "Its handlers may depend on something other than their messages, timers, clock and random numbers, such as a package with its own state.";
 
 function workloadOf(system: Contender["system"], launch: Contender["launch"], clients: number): Workload {
   const { generated } = system;

@@ -7,37 +7,28 @@ import { join } from "node:path";
 import { deploy } from "../../runtime/index.ts";
 import { countComponents } from "../cluster/runResult.ts";
 import { errorText } from "../errorText.ts";
-import { measureCapacity } from "./capacity.ts";
+import { measureCapacity, type CapacityOptions } from "./capacity.ts";
 import type { Contender } from "./contenders.ts";
 import { CpuGroups } from "./cpuGroups.ts";
 import { HeldSignals } from "../cluster/heldSignals.ts";
 import { describeMachine } from "./machine.ts";
 import { MeasuredSystem } from "./measuredSystem.ts";
 import { printProgress } from "./progress.ts";
-import type { Capacity, Comparison, ContenderSummary, Profile, Settings, Trial, Window } from "./result.ts";
+import type { Capacity, Comparison, ContenderSummary, Profile, Trial, Window } from "./result.ts";
 import { schedule, type Step } from "./schedule.ts";
 import { medianWindow } from "./summary.ts";
 
 export type Method = "capacity" | "whole-system";
 
-export interface CompareOptions {
+export interface CompareOptions extends Omit<CapacityOptions, "signal" | "save"> {
   readonly name: string;
-  /** The first contender is the baseline. */
-  readonly contenders: readonly Contender[];
-  readonly settings: Settings;
   /** Omits the other method. */
   readonly only?: Method | undefined;
   /** Limits the CPU of each process if cgroups are available. */
   readonly limited: boolean;
-  /**
-   * The parent of each contender's data directory.
-   * @defaultValue the system's temporary directory
-   */
-  readonly data?: string | undefined;
   /** The command line to record in the result. */
   readonly command: string;
   readonly log: (line: string) => void;
-  readonly progress: (text: string) => void;
   /** Receives the results so far, after every trial and at the end. */
   readonly save: (comparison: Comparison) => void;
   /**
@@ -51,7 +42,7 @@ export interface CompareOptions {
  * Signals are deferred until the result is saved.
  */
 export async function compare(options: CompareOptions): Promise<Comparison> {
-  const { contenders, settings, only, data, progress, save } = options;
+  const { contenders, settings, only, save } = options;
   const { groups, refusal } =
     options.limited && only !== "capacity" ? openGroups() : { groups: undefined, refusal: "CPU limits are disabled" };
   const contest = new Contest(options, groups);
@@ -78,14 +69,8 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
         capacity = measured;
         saveProgress();
       };
-      await measureCapacity({
-        contenders,
-        settings,
-        data,
-        progress,
-        signal: interruption.signal,
-        save: onResult,
-      }).finally(() => signals.throwIfAny());
+      const { signal } = interruption;
+      await measureCapacity({ ...options, signal, save: onResult }).finally(() => signals.throwIfAny());
     }
     for (const planned of only === "capacity" ? [] : contest.planned) {
       signals.throwIfAny();

@@ -1,6 +1,7 @@
 /** Measures the idle and steal time of the whole machine. */
 import { existsSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
+import { sum } from "../collections.ts";
 
 /** Fractions of the time of all cores, from 0 to 1. */
 export interface MachineUse {
@@ -36,8 +37,4 @@ function readTimes(): Times {
   const figures = line.trim().split(/\s+/).slice(1, 9).map(Number);
   const [, , , idle = 0, waiting = 0, , , steal = 0] = figures;
   return { idle: idle + waiting, steal, total: sum(figures) };
-}
-
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }

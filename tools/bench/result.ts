@@ -5,7 +5,9 @@ import type { LatencySummary } from "../cluster/clients/loadMeter.ts";
 import type { ClientLoad } from "../cluster/clients/clientPool.ts";
 import type { ComponentCount } from "../cluster/runResult.ts";
 import type { ProfileEntry } from "../cluster/supervisor/profile.ts";
+import type { ReplayedCost } from "../measure/measurements.ts";
 import type { Machine } from "./machine.ts";
+import type { MachineUse } from "./machineMeter.ts";
 
 export interface Comparison {
   readonly format: 2;
@@ -67,16 +69,11 @@ export interface RecordingSummary {
 }
 
 /** One process, saturated with its recorded traffic. */
-export interface ProcessReplay {
+export interface ProcessReplay extends ReplayedCost {
   readonly contender: string;
   readonly process: string;
   /** Starts at 1. The survey of all components is round 0. */
   readonly round: number;
-  /** The CPU time for each command of the whole system. */
-  readonly microseconds: number;
-  /** The share of the time in which the process ran, from 0 to 1. */
-  readonly utilisation: number;
-  readonly messagesPerWrite: number;
 }
 
 /** The measurements of one contender in one step of the schedule. */
@@ -105,7 +102,7 @@ export type Purpose =
   | "half"
   | "unloaded";
 
-export interface Window {
+export interface Window extends MachineUse {
   readonly purpose: Purpose;
   readonly load: ClientLoad;
   /** True if CPU limits applied. */
@@ -113,9 +110,6 @@ export interface Window {
   readonly seconds: number;
   readonly commandsPerSecond: number;
   readonly latency: LatencySummary;
-  /** `idle` and `steal` are fractions of the whole machine's time, from 0 to 1. */
-  readonly idle: number;
-  readonly steal: number;
   /** The share of a core that the busiest client process used. */
   readonly clientShare: number;
   readonly busiest: ProcessWindow;

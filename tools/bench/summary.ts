@@ -1,4 +1,5 @@
 /** Summarises a comparison. Speedups are computed against the baseline of the same round, then aggregated. */
+import type { LatencySummary } from "../cluster/clients/loadMeter.ts";
 import type { Comparison, ProcessReplay, ProcessWindow, Purpose, Trial, Window } from "./result.ts";
 import { median } from "../measure/statistics.ts";
 
@@ -10,10 +11,7 @@ export interface Estimate {
   readonly rounds: number;
 }
 
-export interface Latency {
-  readonly p50Microseconds: number;
-  readonly p99Microseconds: number;
-}
+export type Latency = Pick<LatencySummary, "p50Microseconds" | "p99Microseconds">;
 
 export interface Row {
   readonly contender: string;

@@ -11,9 +11,10 @@ import {
   type SystemDefinition,
 } from "../../runtime/index.ts";
 import { compileCached } from "../build/compilation.ts";
-import { jobFor } from "../build/verifyOutput.ts";
+import { jobFor } from "../build/verificationJob.ts";
 import { defaultOf } from "../cluster/supervisor/childProgram.ts";
-import { openProgram, type Program } from "../verify/worker/openProgram.ts";
+import type { BranchCounter } from "../verify/branches.ts";
+import { openProgram } from "../verify/worker/openProgram.ts";
 import { generateSystem } from "../workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
@@ -120,7 +121,7 @@ export interface LoadedWorkloads {
   readonly rewritten: RewrittenSystem;
   /** Undefined when `run.ts` describes roles that are declared outside its folder. */
   readonly source: ProtocolSource | undefined;
-  readonly counter?: Program["counter"];
+  readonly counter?: BranchCounter;
 }
 
 /** @param selected Restricts the result to one workload. */

@@ -5,9 +5,10 @@ import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:tls";
 import { On, peer, Role, self, type Ref } from "../../decorators/index.ts";
 import { deploy, instances, system } from "../../runtime/index.ts";
+import { sum } from "../collections.ts";
 import type { Calibration } from "./measurements.ts";
 import { cpuTime } from "./stopwatch.ts";
-import { sum, timeHandlers } from "./takeProfile.ts";
+import { timeHandlers } from "./takeProfile.ts";
 
 const ECHOES = 36_000;
 /** Other processes can only add to a time, so the fastest of several short batches counts. */

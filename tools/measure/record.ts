@@ -1,11 +1,12 @@
 /** Runs a whole system in one process, and records the inputs of the busiest instance of each component. */
 import { join } from "node:path";
 import { type DeployedInstance, type Deployment, identityOf, printInstance } from "../../runtime/index.ts";
+import { sum } from "../collections.ts";
 import type { RecordOptions, Recordings } from "./measurements.ts";
 import { Recorder } from "./recording.ts";
 import type { Station } from "./station.ts";
 import { describeFailures, inFlightOf, steadyRun, WINDOWS } from "./steadyRun.ts";
-import { sum, timeHandlers } from "./takeProfile.ts";
+import { timeHandlers } from "./takeProfile.ts";
 
 const LEAST_COMMANDS = 1200;
 /**

@@ -17,6 +17,7 @@ import {
   type TcpTransportOptions,
   ALL_PARTS,
 } from "../../runtime/index.ts";
+import { sum } from "../collections.ts";
 import type { Replay, ReplayOptions } from "./measurements.ts";
 import { readScript, type Script } from "./recording.ts";
 import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
@@ -24,7 +25,6 @@ import { ScriptPlayer, type Stage } from "./scriptPlayer.ts";
 import { seededInputs } from "./seededInputs.ts";
 import { FIRST_MEASURED } from "./steadyRun.ts";
 import { cpuTime } from "./stopwatch.ts";
-import { sum } from "./takeProfile.ts";
 
 /** The number of turns in which a process plays one window, when several replays take turns. */
 const SLICES = 8;

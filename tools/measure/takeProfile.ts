@@ -7,6 +7,7 @@ import {
   resumptionOf,
   type StateObserver,
 } from "../../runtime/index.ts";
+import { sum, entry } from "../collections.ts";
 import { median } from "./statistics.ts";
 import type { Copy, HandlerProfile, HotValue, Profile, RoleProfile, Variant, Workload } from "./measurements.ts";
 import type { Input, Station } from "./station.ts";
@@ -377,21 +378,10 @@ function columnsIn(value: unknown, path: readonly string[]): readonly (readonly 
   return Object.entries(value).flatMap(([name, inner]) => columnsIn(inner, [...path, name]));
 }
 
-function entry<K, V>(map: Map<K, V>, key: K, create: () => NoInfer<V>): V {
-  if (!map.has(key)) map.set(key, create());
-  return map.get(key) as V;
-}
-
 function add(totals: Map<string, number>, key: string, amount: number): void {
   totals.set(key, (totals.get(key) ?? 0) + amount);
 }
 
 function record<V, W>(map: ReadonlyMap<string, V>, convert: (value: V, key: string) => W): { [key: string]: W } {
   return Object.fromEntries([...map].map(([key, value]) => [key, convert(value, key)]));
-}
-
-export function sum(values: Iterable<number>): number {
-  let total = 0;
-  for (const value of values) total += value;
-  return total;
 }

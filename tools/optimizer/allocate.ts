@@ -7,8 +7,9 @@
  * then accounts for that term.
  */
 import type { Trial } from "../../plugin/internal.ts";
+import { total } from "../collections.ts";
 import type { Calibration } from "../measure/measurements.ts";
-import { busiestPartition, flushCost, pauseCost, total, type ComponentLoad } from "./price.ts";
+import { busiestPartition, flushCost, pauseCost, type ComponentLoad } from "./price.ts";
 
 /** Plans whose busiest processes differ by less than this factor count as equally fast. */
 export const TOLERANCE = 1.03;

@@ -15,6 +15,7 @@ import {
   type Prediction,
 } from "../../plugin/internal.ts";
 import type { Protocol } from "../../plugin/model/index.ts";
+import { total } from "../collections.ts";
 import { UsageError } from "../usageError.ts";
 import {
   allocate,
@@ -31,7 +32,7 @@ import {
 import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
 import type { Profile } from "../measure/measurements.ts";
 import type { ProgramOptions } from "../measure/measuringProgram.ts";
-import { busiestPartition, FITTED_MACHINES, total } from "./price.ts";
+import { busiestPartition, FITTED_MACHINES } from "./price.ts";
 import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
 import { findLimit, suggest, type Fixer } from "./suggest.ts";
 import { RARE_ONE_IN } from "../workload/generateDriver.ts";

@@ -1,8 +1,8 @@
 /** Counts the rounds that a plan would run under a profile, and the state that its loans would copy. */
 import type { Component, Span } from "../../plugin/model/index.ts";
+import { sum } from "../collections.ts";
 import type { HandlerProfile, RoleProfile } from "../measure/measurements.ts";
 import { MOST_KEYS } from "../measure/stateUse.ts";
-import { sum } from "../measure/takeProfile.ts";
 import { handlerProfile } from "./profile.ts";
 
 type Partitioning = NonNullable<Component["partitioning"]>;

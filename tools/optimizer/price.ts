@@ -17,6 +17,7 @@ import {
   runEverywhere,
 } from "../../plugin/model/index.ts";
 import { CONTINUATIONS, partitionOf, replyHandler, resumptionOf } from "../../runtime/index.ts";
+import { total } from "../collections.ts";
 import type { Calibration, HandlerProfile, HotValue, Prices, PureCalls, RoleProfile } from "../measure/measurements.ts";
 import { activationsWith, handlerProfile, HOT, hotValues } from "./profile.ts";
 import { pausesOf, type Pause } from "./pauses.ts";
@@ -483,8 +484,4 @@ function sharesOf(spread: Spread, partitions: number): readonly number[] {
 /** Returns the cost of a partition's writes per command. A write carries at least one message. */
 export function flushCost(writes: number, messages: number, { flush, prices = PRICES }: Calibration): number {
   return prices.flush * flush * Math.min(writes, messages / 2);
-}
-
-export function total<T>(items: readonly T[], count: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + count(item), 0);
 }

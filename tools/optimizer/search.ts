@@ -11,9 +11,10 @@ import {
   type Trial,
 } from "../../plugin/internal.ts";
 import type { Protocol, Role } from "../../plugin/model/index.ts";
+import { total } from "../collections.ts";
 import type { RoleOption } from "./allocate.ts";
 import type { Calibration, RoleProfile } from "../measure/measurements.ts";
-import { busiestPartition, loadsOf, savingOf, total } from "./price.ts";
+import { busiestPartition, loadsOf, savingOf } from "./price.ts";
 import { handlerProfile, heatOf, skewOf } from "./profile.ts";
 
 /** The number of partitions at which keys and plans are compared before machines are allocated. */

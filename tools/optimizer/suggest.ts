@@ -14,9 +14,10 @@ import {
   tryPlan,
 } from "../../plugin/internal.ts";
 import { type Component, contains, findHandler, type Protocol } from "../../plugin/model/index.ts";
+import { total } from "../collections.ts";
 import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
 import { requestsOf } from "./describeAllocation.ts";
-import { type ComponentLoad, total } from "./price.ts";
+import type { ComponentLoad } from "./price.ts";
 import { activationsWith, handlerProfile, skewOf } from "./profile.ts";
 import { optionOf, searchRole, type SearchedRole } from "./search.ts";
 

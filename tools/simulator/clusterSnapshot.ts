@@ -5,12 +5,6 @@ import { type DeployedInstance, type Deployment, roleOf } from "../../runtime/in
 /**
  * Presents the nodes of a simulated cluster to invariants. One snapshot serves a whole run: it caches a view of each
  * instance until the caller invalidates it.
- *
- * @example
- * const snapshot = new ClusterSnapshot(deployment, (instance) => cluster.inspect(instance), history);
- * cluster.perform(instance, command, owner);
- * snapshot.invalidate(instance);
- * const holds = invariant.always(snapshot);
  */
 export class ClusterSnapshot implements Snapshot {
   readonly #deployment: Deployment;

@@ -43,47 +43,25 @@ export class Departures {
   ): readonly LogicalMessage[] {
     const messages: LogicalMessage[] = [];
     const dispatch = (outgoing: Outgoing): void => {
-      if (outgoing.internal) return this.#forward(outgoing, origin, sender);
-      const message =
-        outgoing.fragment === undefined
-          ? this.#sendWhole(outgoing, origin, sender, now)
-          : this.#sendFragment(outgoing, origin, sender, now);
-      if (message !== undefined) messages.push(message);
+      const create = (payload: Uint8Array): LogicalMessage => {
+        const message = this.#createMessage(outgoing, payload, origin, sender, now);
+        messages.push(message);
+        return message;
+      };
+      if (outgoing.internal) {
+        if (sender === undefined) throw new Error(`${printInstance(origin)} cannot forward ${outgoing.handler}.`);
+        this.transmit(outgoing, origin, { kind: "forward", outgoing, activation: sender });
+      } else if (outgoing.fragment === undefined) {
+        this.transmit(outgoing, origin, { kind: "message", outgoing, message: create(outgoing.payload) });
+      } else {
+        const send = this.#sealed.add(outgoing, origin);
+        const fragments = this.#sealed.complete(send);
+        if (fragments !== undefined) send.message = create(this.#merge(fragments, origin));
+        this.transmit(outgoing, origin, { kind: "fragment", outgoing, send });
+      }
     };
     for (const outgoing of sent) this.#options.interceptor.send(outgoing, origin, dispatch);
     return messages;
-  }
-
-  #forward(outgoing: Outgoing, origin: DeployedInstance, activation: Activation | undefined): void {
-    if (activation === undefined) throw new Error(`${printInstance(origin)} cannot forward ${outgoing.handler}.`);
-    this.transmit(outgoing, origin, { kind: "forward", outgoing, activation });
-  }
-
-  #sendWhole(
-    outgoing: Outgoing,
-    origin: DeployedInstance,
-    sender: Activation | undefined,
-    now: number,
-  ): LogicalMessage {
-    const message = this.#createMessage(outgoing, outgoing.payload, origin, sender, now);
-    this.transmit(outgoing, origin, { kind: "message", outgoing, message });
-    return message;
-  }
-
-  #sendFragment(
-    outgoing: Outgoing,
-    origin: DeployedInstance,
-    sender: Activation | undefined,
-    now: number,
-  ): LogicalMessage | undefined {
-    const send = this.#sealed.add(outgoing, origin);
-    const fragments = this.#sealed.complete(send);
-    if (fragments !== undefined) {
-      const payload = this.#merge(fragments, origin);
-      send.message = this.#createMessage(outgoing, payload, origin, sender, now);
-    }
-    this.transmit(outgoing, origin, { kind: "fragment", outgoing, send });
-    return send.message;
   }
 
   /** Predicts the payload that the receiver will merge from the fragments. */

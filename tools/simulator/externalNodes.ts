@@ -1,14 +1,14 @@
 /** Runs the external nodes of a simulation, and records the history that they observe. */
 import {
   type Choose,
-  decodePayload,
   type DeployedInstance,
   type Incoming,
   OutcomeUnknown,
   type Outgoing,
   resumptionOf,
 } from "../../runtime/index.ts";
-import type { ExternalStep, LogicalMessage, OperationCounts, Step } from "./trace/run.ts";
+import { total } from "../collections.ts";
+import { type ExternalStep, type LogicalMessage, type OperationCounts, type Step, eventOf } from "./trace/run.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
 import type { Command } from "./simulatedCluster.ts";
 import type { PendingTimer } from "./host/simulatedClock.ts";
@@ -34,9 +34,8 @@ export class ExternalNodes {
   }
 
   get operations(): OperationCounts {
-    const sum = (count: (client: SimulatedClient) => number): number =>
-      this.#options.clients.reduce((total, client) => total + count(client), 0);
-    return { issued: sum(({ issued }) => issued), completed: sum(({ completed }) => completed) };
+    const { clients } = this.#options;
+    return { issued: total(clients, ({ issued }) => issued), completed: total(clients, ({ completed }) => completed) };
   }
 
   retire(): void {
@@ -55,7 +54,7 @@ export class ExternalNodes {
   }
 
   receive(client: SimulatedClient, incoming: Incoming, message: LogicalMessage): void {
-    this.#note("received", client, message);
+    this.#note("received", message);
     const step = this.#perform(client, message.handler, { kind: "deliver", incoming });
     client.complete(step.returned);
     this.#send(step.sent, client);
@@ -80,20 +79,10 @@ export class ExternalNodes {
   }
 
   #send(sent: readonly Outgoing[], client: SimulatedClient): void {
-    for (const message of this.#options.send(sent, client.instance)) this.#note("sent", client, message);
+    for (const message of this.#options.send(sent, client.instance)) this.#note("sent", message);
   }
 
-  #note(kind: "sent" | "received", { instance: { node } }: SimulatedClient, message: LogicalMessage): void {
-    const other = kind === "sent" ? message.to : message.from;
-    const { handler, payload, ask } = message;
-    const event = {
-      kind,
-      node,
-      other,
-      message: handler,
-      payload: decodePayload(payload),
-      ...(ask && { request: ask.id }),
-    };
-    this.history.push({ event, message, at: this.#options.now() });
+  #note(kind: "sent" | "received", message: LogicalMessage): void {
+    this.history.push({ event: eventOf(kind, message), message, at: this.#options.now() });
   }
 }

@@ -6,6 +6,7 @@ import type { DeployedNode, Deployment, Incoming, Outgoing } from "../../runtime
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { PacketContent, Packet } from "./network.ts";
+import { pick } from "./schedulers/streams.ts";
 import type { ChannelCounts } from "./trace/run.ts";
 
 /** One in this many packets on reliable channels is duplicated; 0 means none. Each run draws its own value. */
@@ -28,7 +29,7 @@ export class Forwards {
     this.#roles = deployment.roles;
     this.#scheduler = scheduler;
     this.#incarnations = incarnations;
-    this.#duplication = hasChannels(deployment) ? pick(DUPLICATION_RATES, scheduler) : 0;
+    this.#duplication = hasChannels(deployment) ? pick((n) => scheduler.choose(n, "network"), DUPLICATION_RATES) : 0;
   }
 
   get counts(): Omit<ChannelCounts, "held" | "parked" | "predicted" | "unpredicted"> {
@@ -125,8 +126,4 @@ function hasChannels({ table }: Deployment): boolean {
   return Object.values(table.roles).some(({ handlers }) =>
     Object.values(handlers).some(({ channel }) => channel !== undefined),
   );
-}
-
-function pick<T>(alternatives: readonly [T, ...T[]], scheduler: Scheduler): T {
-  return alternatives[scheduler.choose(alternatives.length, "network")] ?? alternatives[0];
 }

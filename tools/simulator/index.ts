@@ -11,7 +11,7 @@ export { recordChoices, replayScheduler } from "./schedulers/replayScheduler.ts"
 export { streamsOf } from "./schedulers/streams.ts";
 export { swarmScheduler } from "./schedulers/swarmScheduler.ts";
 export { modelCheck, type ModelCheckResult, type ModelCheckOptions, type Progress } from "./modelcheck/modelCheck.ts";
-export { createStateSpace, type StateSpace } from "./modelcheck/stateSpace.ts";
+export { StateSpace } from "./modelcheck/stateSpace.ts";
 export type { HistorySummary } from "./modelcheck/histories.ts";
 export type { StateSpaceOptions } from "./modelcheck/options.ts";
 export type { StateNumber } from "./modelcheck/transitionSystem.ts";
@@ -22,7 +22,7 @@ export { NO_CHANNELS, NO_COORDINATION, NO_FAULTS, type DurableFields, type Step 
 export { ClusterSnapshot } from "./clusterSnapshot.ts";
 export { nameOf as nameOfTimer, type PendingTimer } from "./host/simulatedClock.ts";
 export type { RecordedInput } from "./host/simulatedInputs.ts";
-export { changesOf, isInFields, isContainer, withoutSinks } from "./trace/access.ts";
+export { changesOf, enclosing, isInFields, isContainer, withoutSinks } from "./trace/access.ts";
 export type { Access, AccessKind, Cell } from "./trace/access.ts";
 export type {
   Activation,
@@ -38,3 +38,5 @@ export type {
   StoredByInstance,
 } from "./trace/run.ts";
 export { codeOf, type LoadedCode } from "./loadedCode.ts";
+export { permute } from "./keyOrders.ts";
+export { eventOf } from "./trace/run.ts";

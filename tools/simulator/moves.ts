@@ -2,6 +2,7 @@
 import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { Alternative, Scheduler } from "./schedulers/scheduler.ts";
 import type { FaultInjector } from "./faults/faultInjector.ts";
+import type { SimulatedCluster } from "./simulatedCluster.ts";
 import type { EventIds } from "./trace/eventIds.ts";
 import type { Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
@@ -9,8 +10,15 @@ import type { Arrival, Network } from "./network.ts";
 import type { OneShots } from "./host/oneShots.ts";
 import type { SimulatedClient } from "./simulatedClient.ts";
 import type { PendingTimer } from "./host/simulatedClock.ts";
-import type { SimulatedStorage } from "./host/simulatedStorage.ts";
-import { timersOf, type SimulatedTimer } from "./host/simulatedTimer.ts";
+
+/** A repeated timer fires at arbitrary moments, and again at quiescence, so that work that waits for it completes. */
+const FIRINGS = { early: 3, total: 6 };
+
+interface RepeatedTimer {
+  readonly instance: DeployedInstance;
+  readonly handler: string;
+  fired: number;
+}
 
 /** An enabled event. */
 export type Move =
@@ -18,7 +26,7 @@ export type Move =
   | (Alternative & { readonly kind: "resend" | "heal" })
   | (Alternative & { readonly kind: "operation"; readonly client: SimulatedClient })
   | (Alternative & { readonly kind: "sync" | "start"; readonly instance: DeployedInstance })
-  | (Alternative & { readonly kind: "timer"; readonly timer: SimulatedTimer; readonly atQuiescence: boolean })
+  | (Alternative & { readonly kind: "timer"; readonly timer: RepeatedTimer; readonly atQuiescence: boolean })
   | (Alternative & {
       readonly kind: "oneShot";
       readonly instance: DeployedInstance;
@@ -26,19 +34,11 @@ export type Move =
       readonly atQuiescence: boolean;
     });
 
-interface Processes {
-  readonly continuing: ReadonlySet<DeployedInstance>;
-  storageOf(instance: DeployedInstance): SimulatedStorage<unknown>;
-  pendingTimers(instance: DeployedInstance): readonly PendingTimer[];
-  repeatedTimers(instance: DeployedInstance): readonly string[];
-  isStopped(instance: DeployedInstance): boolean;
-}
-
 export interface MovesOptions {
   readonly deployment: Deployment;
   readonly scheduler: Scheduler;
   readonly ids: EventIds;
-  readonly cluster: Processes;
+  readonly cluster: SimulatedCluster<unknown>;
   readonly network: Network;
   readonly forwards: Forwards;
   readonly incarnations: Incarnations;
@@ -49,14 +49,16 @@ export interface MovesOptions {
 
 export class Moves {
   readonly #options: MovesOptions;
-  readonly #timers: readonly SimulatedTimer[];
+  readonly #timers: readonly RepeatedTimer[];
   readonly #withStorage: readonly DeployedInstance[];
   readonly #withOneShots: readonly DeployedInstance[];
 
   constructor(options: MovesOptions) {
     const { deployment, cluster } = options;
     this.#options = options;
-    this.#timers = timersOf(deployment, cluster);
+    this.#timers = deployment.instances.flatMap((instance) =>
+      cluster.hostOf(instance).timers.map(({ handler }) => ({ instance, handler, fired: 0 })),
+    );
     this.#withStorage = deployment.instances.filter((instance) => cluster.storageOf(instance).length > 0);
     this.#withOneShots = deployment.instances.filter(({ role }) =>
       [...(deployment.roles.get(role)?.timers.values() ?? [])].some(({ trigger }) => trigger.kind === "after"),
@@ -119,7 +121,7 @@ export class Moves {
     const { ids, oneShots, cluster } = this.#options;
     for (const timer of this.#timers) {
       const { instance, handler } = timer;
-      if (!timer.mayFire(atQuiescence) || !this.#mayFireAt(instance)) continue;
+      if (timer.fired >= (atQuiescence ? FIRINGS.total : FIRINGS.early) || !this.#mayFireAt(instance)) continue;
       moves.push({ id: ids.of(timer), kind: "timer", place: instance.number, handler, timer, atQuiescence });
     }
     const { continuing } = cluster;

@@ -100,11 +100,6 @@ export class Network {
     for (const arrival of this.#inFlight) arrival.due = 0;
   }
 
-  /** The link of each packet that may arrive now. */
-  get links(): readonly Link[] {
-    return this.arrivals().map(({ packet: { origin, destination } }) => ({ origin, destination }));
-  }
-
   send(packet: Packet): void {
     const { origin, destination, content } = packet;
     const arrival: Arrival = {

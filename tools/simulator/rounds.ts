@@ -1,6 +1,7 @@
 /** Maps the rounds of each coordinator to the activations that they belong to. */
-import type { DeployedInstance, DeployedNode, Deployment, HostCoordination } from "../../runtime/index.ts";
-import { NO_COORDINATION, type Activation, type CoordinationCounts } from "./trace/run.ts";
+import type { DeployedInstance, DeployedNode, Deployment } from "../../runtime/index.ts";
+import type { SimulatedCluster } from "./simulatedCluster.ts";
+import { NO_COORDINATION, type Activation } from "./trace/run.ts";
 
 interface CoordinatorRounds {
   /** The number of undecided rounds that began in the coordinator's current incarnation. */
@@ -13,17 +14,13 @@ interface CoordinatorRounds {
   readonly isOutbox: boolean;
 }
 
-interface Processes {
-  coordinationOf(instance: DeployedInstance): HostCoordination | undefined;
-}
-
 export class Rounds {
-  readonly #processes: Processes;
+  readonly #cluster: SimulatedCluster<unknown>;
   readonly #coordinators = new Map<DeployedInstance, CoordinatorRounds>();
-  readonly #counts = { ...NO_COORDINATION };
+  readonly counts = { ...NO_COORDINATION };
 
-  constructor({ instances, table }: Deployment, processes: Processes) {
-    this.#processes = processes;
+  constructor({ instances, table }: Deployment, cluster: SimulatedCluster<unknown>) {
+    this.#cluster = cluster;
     for (const instance of instances) {
       const { coordinates, logsForwardsTo } = table.roles[instance.role]?.components[instance.component] ?? {};
       const isOutbox = logsForwardsTo !== undefined;
@@ -32,48 +29,34 @@ export class Rounds {
     }
   }
 
-  get counts(): CoordinationCounts {
-    return this.#counts;
-  }
-
   /** Attributes a round to `activation` if its latest fragment made a coordinator decide the round. */
   noteFragment(instance: DeployedInstance, activation: Activation): void {
     const rounds = this.#coordinators.get(instance);
     if (rounds === undefined) return;
     const before = rounds.decided;
-    const decided = this.#processes.coordinationOf(instance)?.decided ?? 0;
+    const decided = this.#cluster.hostOf(instance).coordination?.decided ?? 0;
     rounds.decided = decided;
     if (before === undefined || decided <= before) return;
     for (let round = before + 1; round <= decided; round++) rounds.activations.set(round, activation);
     if (rounds.isOutbox) return;
     rounds.inFlight--;
-    this.#counts.decided++;
+    this.counts.decided++;
   }
 
   /** Counts a new round if `instance` is a coordinator. */
   noteBegun(instance: DeployedInstance): void {
     const rounds = this.#coordinators.get(instance);
     if (rounds === undefined || rounds.isOutbox) return;
-    this.#counts.begun++;
-    if (rounds.inFlight++ > 0) this.#counts.overlapping++;
+    this.counts.begun++;
+    if (rounds.inFlight++ > 0) this.counts.overlapping++;
   }
 
   /** Returns the activation of a round that a coordinator repeats after a restart. */
   repeated(coordinator: DeployedInstance, round: number): Activation {
     const activation = this.#coordinators.get(coordinator)?.activations.get(round);
     if (activation === undefined) throw new Error(`Round ${String(round)} was never decided.`);
-    this.#counts.repeated++;
+    this.counts.repeated++;
     return activation;
-  }
-
-  /** Counts a message that a stopped instance has deferred. */
-  noteStopped(): void {
-    this.#counts.stopped++;
-  }
-
-  /** Counts a message that was merged from fragments. */
-  noteMerged(): void {
-    this.#counts.merged++;
   }
 
   /** Abandons the undecided rounds of a restarted node. */

@@ -7,7 +7,6 @@ import {
   type DeployedInstance,
   type Deployment,
   replayFields,
-  type HostCoordination,
   type Incoming,
   type Outgoing,
   type OwnershipError,
@@ -16,7 +15,7 @@ import {
   ALL_PARTS,
 } from "../../runtime/index.ts";
 import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
-import { permute, permutableOrders } from "./keyOrders.ts";
+import { permutableOrders } from "./keyOrders.ts";
 import { inOwnProcess } from "./loadedCode.ts";
 import { Recorder } from "./trace/recorder.ts";
 import { PASS_THROUGH, type Interceptor } from "./interceptor.ts";
@@ -24,7 +23,7 @@ import { HostCallError } from "./host/hostCalls.ts";
 import { SimulatedClock, type PendingTimer } from "./host/simulatedClock.ts";
 import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
-import type { DurableFields, KeyOrders, Step } from "./trace/run.ts";
+import type { DurableFields, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
 import { simulatePort } from "../workload/simulatePort.ts";
 
@@ -82,10 +81,6 @@ interface RunningProcess<Owner> {
  * Runs the hosts of a deployment in one process, one step at a time, and reports the effects of each step. The caller
  * delivers the messages. It labels each step with an `Owner`, which is returned with any messages that are released
  * later.
- *
- * @example
- * const cluster = new SimulatedCluster<string>(deployment, deployment.instances);
- * const { sent, accesses } = cluster.perform(instance, { kind: "fire", handler: "tick" }, "first tick");
  */
 export class SimulatedCluster<Owner> {
   /** One sentence for each message that failed input validation. */
@@ -177,49 +172,18 @@ export class SimulatedCluster<Owner> {
     };
   }
 
-  /** Reorders some collections of an instance between two steps. */
-  permute(instance: DeployedInstance, orders: KeyOrders): void {
-    permute(this.#slotOf(instance).current.host, orders);
+  /** Returns the host of an instance's current process. Only {@link perform} may make it run a handler. */
+  hostOf(instance: DeployedInstance): ComponentHost {
+    return this.#slotOf(instance).current.host;
   }
 
   storageOf(instance: DeployedInstance): SimulatedStorage<Owner | undefined> {
     return this.#slotOf(instance).storage;
   }
 
-  /** Offers a message to an instance's channels, and returns the messages to handle now, in order. */
-  accept(instance: DeployedInstance, incoming: Incoming): readonly Incoming[] {
-    return this.#slotOf(instance).current.host.channels?.accept(incoming) ?? [incoming];
-  }
-
-  /** Removes and returns the parked messages that the latest step has unblocked. */
-  takeWoken(instance: DeployedInstance): { readonly woken: readonly Incoming[]; readonly isInVain: boolean } {
-    const { channels, counters } = this.#slotOf(instance).current.host;
-    const { parkedInVain } = counters;
-    return { woken: channels?.takeWoken() ?? [], isInVain: counters.parkedInVain > parkedInVain };
-  }
-
-  /** Returns the messages that wait at an instance for state that has not arrived. */
-  parked(instance: DeployedInstance): readonly Incoming[] {
-    return this.#slotOf(instance).current.host.channels?.parked ?? [];
-  }
-
-  /** Returns undefined for an instance that is neither a coordinator nor a coordinated partition. */
-  coordinationOf(instance: DeployedInstance): HostCoordination | undefined {
-    return this.#slotOf(instance).current.host.coordination;
-  }
-
   /** Tests whether an instance currently handles only its coordinator's messages. */
   isStopped(instance: DeployedInstance): boolean {
-    return this.coordinationOf(instance)?.isStopped === true;
-  }
-
-  /** Returns the messages that wait at an instance because it is stopped. */
-  deferred(instance: DeployedInstance): readonly Incoming[] {
-    return this.#slotOf(instance).current.host.channels?.stopped ?? [];
-  }
-
-  repeatedTimers(instance: DeployedInstance): readonly string[] {
-    return this.#slotOf(instance).current.host.timers.map(({ handler }) => handler);
+    return this.hostOf(instance).coordination?.isStopped === true;
   }
 
   /** The numbers of held and parked messages, over all incarnations. */
@@ -228,10 +192,6 @@ export class SimulatedCluster<Owner> {
     const sum = (count: Counted): number =>
       incarnations.reduce((total, counters) => total + counters[count], this.#countedBefore[count]);
     return { held: sum("held"), parked: sum("parked"), predicted: sum("predicted"), unpredicted: sum("unpredicted") };
-  }
-
-  takeAcknowledgements(instance: DeployedInstance): readonly Acknowledgement[] {
-    return this.#slotOf(instance).current.host.channels?.takeAcknowledgements() ?? [];
   }
 
   /** Delivers an acknowledgement, and returns the messages that it releases. */
@@ -253,20 +213,6 @@ export class SimulatedCluster<Owner> {
     const { storage, durable } = this.#slotOf(instance);
     const fields = replayFields(storage.recover());
     return new Map([...durable.keys()].map((field) => [field, fields.get(field)]));
-  }
-
-  /** Returns a read-only view of an instance between two steps. */
-  inspect(instance: DeployedInstance): object {
-    return this.#slotOf(instance).current.host.inspect();
-  }
-
-  /** Returns the start or recovery handlers that must run before any other handler. */
-  startHandlers(instance: DeployedInstance): readonly string[] {
-    return this.#slotOf(instance).current.host.startHandlers;
-  }
-
-  hasVolatileState(instance: DeployedInstance): boolean {
-    return this.#slotOf(instance).current.host.hasVolatileState;
   }
 
   pendingTimers(instance: DeployedInstance): readonly PendingTimer[] {

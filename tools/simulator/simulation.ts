@@ -64,10 +64,6 @@ const LONG_STEPS = 1_800;
  * @throws HostCallError if a handler performs I/O, or uses the clock, a timer or a random source in a module that no
  * loader has bound.
  * @throws Error if a class cannot be constructed.
- * @example
- * const deployment = deploy(system, { clients: 2 });
- * const run = simulate({ deployment, operations: 4, scheduler: randomScheduler(1), faults: true });
- * console.log(run.operations.completed, run.hash);
  */
 export function simulate(options: SimulationOptions): SimulatedRun {
   return withoutHostCalls(() => new Simulation(options).run());
@@ -98,20 +94,13 @@ class Simulation {
   readonly #arrivals = new Map<Incoming, number>();
   #now = 0;
 
-  constructor({
-    deployment,
-    operations,
-    scheduler,
-    maxSteps,
-    faults,
-    interceptor: createHooks,
-    watch,
-  }: SimulationOptions) {
+  constructor(options: SimulationOptions) {
+    const { deployment, operations, scheduler, maxSteps, faults, watch } = options;
     this.#deployment = deployment;
     this.#scheduler = scheduler;
     this.#maxSteps = maxSteps ?? 100_000;
     this.#watch = watch;
-    const hooks = createHooks?.({
+    const hooks = options.interceptor?.({
       deployment,
       scheduler,
       incarnationOf: (node) => this.#incarnations.incarnationOf(node),
@@ -172,7 +161,7 @@ class Simulation {
 
   run(): SimulatedRun {
     for (; this.#now < this.#maxSteps && this.#cluster.violation === undefined; this.#now++) {
-      this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.inspect(instance));
+      this.#watch?.(this.#now, this.#deployment, (instance) => this.#cluster.hostOf(instance).inspect());
       if (this.#now >= FAULTY_STEPS) this.#injector?.end(this.#now);
       if (this.#now === LONG_STEPS && this.#deployment.system.generated?.style === "long") this.#external.retire();
       this.#injector?.inject(this.#now);
@@ -225,13 +214,14 @@ class Simulation {
 
   /** Returns the messages that are still parked or deferred, as activations without fragments. */
   #parked(): readonly Activation[] {
-    return this.#deployment.instances.flatMap((instance) =>
-      [...this.#cluster.parked(instance), ...this.#cluster.deferred(instance)].flatMap((incoming) => {
+    return this.#deployment.instances.flatMap((instance) => {
+      const { parked = [], stopped = [] } = this.#cluster.hostOf(instance).channels ?? {};
+      return [...parked, ...stopped].flatMap((incoming) => {
         const message = this.#messageOf(incoming);
         if (message === undefined) return [];
         return [this.#activations.create(message.id, instance, incoming.handler, { kind: "message", message })];
-      }),
-    );
+      });
+    });
   }
 
   #applyMove(move: Move): void {
@@ -277,17 +267,17 @@ class Simulation {
   /** Passes a message through the channels of its destination, and returns the messages to handle now, in order. */
   #offer(destination: DeployedInstance, outgoing: Outgoing): readonly Incoming[] {
     const wasStopped = this.#cluster.isStopped(destination);
-    const accepted = this.#cluster.accept(destination, outgoing);
+    const accepted = this.#cluster.hostOf(destination).channels?.accept(outgoing) ?? [outgoing];
     if (accepted.length > 0) return accepted;
     this.#arrivals.set(outgoing, this.#now);
     if (outgoing.stamp !== undefined) this.#forwards.noteStalled(outgoing);
-    else if (wasStopped) this.#rounds.noteStopped();
+    else if (wasStopped) this.#rounds.counts.stopped++;
     return accepted;
   }
 
   /** Sends the acknowledgements that `origin` owes for the forwards that it has applied. */
   #sendAcknowledgements(origin: DeployedInstance): void {
-    for (const acknowledgement of this.#cluster.takeAcknowledgements(origin)) {
+    for (const acknowledgement of this.#cluster.hostOf(origin).channels?.takeAcknowledgements() ?? []) {
       const destination = this.#deployment.instances[acknowledgement.sender];
       if (destination === undefined) throw new Error(`There is no instance ${String(acknowledgement.sender)}.`);
       const incarnation = this.#incarnations.incarnationOf(origin.node);
@@ -307,7 +297,7 @@ class Simulation {
   #handle(instance: DeployedInstance, incoming: Incoming): void {
     const content = this.#forwards.contentOf(incoming);
     const message = this.#messageOf(incoming);
-    if (content.kind === "fragment") this.#rounds.noteMerged();
+    if (content.kind === "fragment") this.#rounds.counts.merged++;
     const client = this.#external.clientAt(instance);
     if (client !== undefined && message !== undefined) this.#external.receive(client, incoming, message);
     else if (content.kind === "forward") this.#deliver(content.activation, instance, incoming);
@@ -317,7 +307,10 @@ class Simulation {
   }
 
   #handleWoken(instance: DeployedInstance): void {
-    const { woken, isInVain } = this.#cluster.takeWoken(instance);
+    const { channels, counters } = this.#cluster.hostOf(instance);
+    const { parkedInVain } = counters;
+    const woken = channels?.takeWoken() ?? [];
+    const isInVain = counters.parkedInVain > parkedInVain;
     for (const incoming of woken) {
       const message = isInVain ? this.#messageOf(incoming) : undefined;
       const arrivals = (incoming.fragmentsOf ?? [incoming]).map((one) => this.#arrivals.get(one) ?? 0);
@@ -400,7 +393,7 @@ class Simulation {
     if (this.#cluster.isStopped(instance)) return;
     const handlers = this.#incarnations.takeStartHandlers(instance);
     if (handlers.length === 0) return;
-    for (const round of [...(this.#cluster.coordinationOf(instance)?.repeats ?? [])]) {
+    for (const round of [...(this.#cluster.hostOf(instance).coordination?.repeats ?? [])]) {
       const activation = this.#rounds.repeated(instance, round);
       this.#runFragment(activation, instance, activation.handler, { kind: "repeat", round });
     }

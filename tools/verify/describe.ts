@@ -1,18 +1,13 @@
 /** Describes instances, messages and activations, using the protocol's names. */
-import { decodePayload, type DeployedInstance, printPayload } from "../../runtime/index.ts";
+import { decodePayload, type DeployedInstance, printPayload, type Deployment } from "../../runtime/index.ts";
 import { nameOfTimer, type Activation, type LogicalMessage, type SimulatedRun } from "../simulator/index.ts";
 
 const LONGEST_PAYLOAD = 90;
 
 /** Returns for example `leader collector.1`, or only the node id if the node has a single instance. */
-export function describeInstance(
-  { deployment }: SimulatedRun,
-  { role, id, component, partition }: DeployedInstance,
-): string {
-  const components = deployment.roles.get(role)?.components ?? [];
-  const partitions = components.find(({ name }) => name === component)?.partitions ?? 1;
-  const suffix = partitions > 1 ? `.${String(partition)}` : "";
-  return components.length > 1 || suffix !== "" ? `${id} ${component}${suffix}` : id;
+export function describeInstance({ deployment }: SimulatedRun, instance: DeployedInstance): string {
+  const label = instanceLabel(deployment, instance);
+  return label === undefined ? instance.id : `${instance.id} ${label}`;
 }
 
 /** Returns for example `voted({ id: "b1" })`. */
@@ -43,4 +38,15 @@ export function describeActivation(
     case "recover":
       return `${where} ran ${activation.handler} during recovery`;
   }
+}
+
+/** Returns the shortest label that distinguishes an instance within its node, or undefined if it is the only one. */
+export function instanceLabel(
+  { roles }: Deployment,
+  { role, component, partition }: DeployedInstance,
+): string | undefined {
+  const components = roles.get(role)?.components ?? [];
+  const partitions = components.find(({ name }) => name === component)?.partitions ?? 1;
+  const suffix = partitions > 1 ? `.${String(partition)}` : "";
+  return components.length > 1 || suffix !== "" ? `${component}${suffix}` : undefined;
 }

@@ -1,5 +1,5 @@
 /** Tracks the values of a node's cells, as far as accesses have revealed them. */
-import { isContainer, type Access } from "../simulator/index.ts";
+import { enclosing, isContainer, type Access } from "../simulator/index.ts";
 
 export class KnownValues {
   /** `at` is the number of the access that revealed the value. */
@@ -33,9 +33,6 @@ export class KnownValues {
 
   /** Tests whether an enclosing container was written after access number `since`. */
   #wasReplaced(container: Access["cell"]["parent"], since: number): boolean {
-    for (let place = container; place !== undefined; place = place.parent) {
-      if ((this.#written.get(place.name) ?? 0) > since) return true;
-    }
-    return false;
+    return enclosing(container).some(({ name }) => (this.#written.get(name) ?? 0) > since);
   }
 }

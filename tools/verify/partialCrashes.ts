@@ -7,6 +7,7 @@
  * such a restart is replayed on one node.
  */
 import type { DeployedInstance, DeployedNode, Deployment, RoutingTable } from "../../runtime/index.ts";
+import { mapValues } from "../collections.ts";
 import type { SimulatedRun } from "../simulator/index.ts";
 import { describeActivation, describeInstance } from "./describe.ts";
 import type { Problem } from "./verdict.ts";
@@ -25,10 +26,10 @@ export function withShards(original: Deployment, { shards, deployment }: Simulat
     if (routes === undefined || rewritten?.owners === undefined) continue;
     // A copy starts with only its own entries of a durable field, as the partition does.
     const { partitions, owners } = rewritten;
-    const trimmed = Object.entries(routes.components).map(
-      ([name, route]) => [name, { ...route, partitions, owners }] as const,
-    );
-    roles[role] = { ...routes, components: Object.fromEntries(trimmed) };
+    roles[role] = {
+      ...routes,
+      components: mapValues(routes.components, (route) => ({ ...route, partitions, owners })),
+    };
   }
   return { ...original, instances, nodes: instances.map(({ node }) => node), table: { ...original.table, roles } };
 }

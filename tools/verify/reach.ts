@@ -127,14 +127,7 @@ export class ReachCounter {
   }
 }
 
-/**
- * Combines the reach of two verifications of the same nodes.
- *
- * @example
- * ```ts
- * const reach = workloads.map(({ system }) => verifySystem({ system, rewritten }).reach).reduce(mergeReach);
- * ```
- */
+/** Combines the reach of two verifications of the same nodes. */
 export function mergeReach(a: Reach, b: Reach): Reach {
   const inBoth = (key: Exclude<keyof Reach, "handlers" | "rejected" | "branches">): readonly string[] =>
     a[key].filter((name) => b[key].includes(name));

@@ -61,14 +61,6 @@ export interface Caveat {
 export type Problem = Omit<Violation, "seed" | "scheduler" | "runs">;
 
 /**
- * - `refines`: the original can produce the run's history.
- * - `violated`: the run has a violation.
- * - `idle`: the run completed no operation or took no rewritten path.
- * - `unfinished`: the run reached the step limit before quiescence, and was not checked.
- */
-export type SeedVerdict = "refines" | "violated" | "idle" | "unfinished";
-
-/**
  * - `refines`: no run had a violation, and at least one exercised the rewrite.
  * - `counterexample`: a run had a violation.
  * - `bound reached`: no run had a violation, but some did not reach quiescence. This is not a pass, because missing
@@ -118,8 +110,6 @@ export interface Verification {
   readonly reach: Reach;
   /** True if the time limit or runaway activations ended verification before the seeds or the budget ran out. */
   readonly endedEarly: boolean;
-  /** The verdict of each seed, in order. */
-  readonly seeds: readonly { readonly seed: number; readonly verdict: SeedVerdict }[];
 }
 
 /** Counts the runs that were compared with the original and exercised the rewrite. */

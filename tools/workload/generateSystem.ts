@@ -25,8 +25,6 @@ const OPERATIONS = 5;
  * @param modules The namespaces of the modules that export the roles.
  * @param declared The system of `run.ts`, if there is one. Its nodes and constructor arguments replace the defaults.
  * @throws Error when a role is not exported, or a constructor parameter has no default.
- * @example
- * const system = generateSystem(spec, [await import("./protocol.ts")], "boundary");
  */
 export function generateSystem(
   spec: WorkloadSpec,

@@ -107,7 +107,7 @@ class Attack {
     }
     const node = this.#pick(this.#happens(REPLICA_RARITY) ? this.#nodesOf("Replica") : proposers);
     const orders = [
-      ...this.#stage.repeatedTimers(node).map((handler): Command => ({ kind: "fire", handler })),
+      ...this.#stage.hostOf(node).timers.map(({ handler }): Command => ({ kind: "fire", handler })),
       ...this.#stage.pendingTimers(node).map((timer): Command => ({ kind: "expire", timer })),
     ];
     if (orders.length > 0) this.#perform(node, this.#pick(orders));
@@ -156,7 +156,7 @@ class Attack {
   }
 
   #start(node: DeployedInstance): void {
-    for (const handler of this.#stage.startHandlers(node)) this.#perform(node, { kind: "fire", handler });
+    for (const handler of this.#stage.hostOf(node).startHandlers) this.#perform(node, { kind: "fire", handler });
   }
 
   #nodesOf(role: string): readonly DeployedInstance[] {

@@ -124,7 +124,7 @@ test("checks invariants in the witness when the strict replay fails", () => {
   const options = { rewritten: countedInSets, seeds: 40, clients: 3, stopAfter: 40 };
   const held = verifySystem({ system: petition, ...options });
   const broken = verifySystem({ system: { ...petition, invariants: [signed] }, ...options });
-  const inWitness = broken.seeds.filter(({ verdict }) => verdict === "violated").length;
+  const inWitness = broken.violations.length;
   expect(held.coverage.witnessRuns).toBeGreaterThan(0);
   expect(broken.coverage.witnessRuns).toBe(held.coverage.witnessRuns);
   expect(inWitness).toBe(held.coverage.runs - held.coverage.idleRuns);

@@ -6,10 +6,10 @@ import * as voting from "../../fixtures/verify/voting.ts";
 const { voting: asWritten, rewrittenVoting } = voting;
 
 test("gives each scheduler a share of the seeds, and the random scheduler the largest", () => {
-  const { verdict, coverage, seeds } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 40 });
+  const { verdict, coverage } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 40 });
   expect(verdict).toBe("refines");
   expect(coverage.runsByScheduler).toEqual({ random: 16, swarm: 8, pos: 8, pct: 8 });
-  expect(seeds).toHaveLength(40);
+  expect(coverage.runs).toBe(40);
   expect(coverage.steps).toBeGreaterThan(40 * 10);
   expect(coverage.writingRuns).toBe(40);
 });
@@ -77,9 +77,8 @@ test("does not pass a system that never reaches quiescence, under any scheduler"
     roles: [instances(Echo, 1), instances(Wall, 1)],
     clients: { driver: Asker },
   });
-  const { verdict, violations, coverage, seeds } = verifySystem({ system: restless, seeds: 5, maxSteps: 300 });
+  const { verdict, violations, coverage } = verifySystem({ system: restless, seeds: 5, maxSteps: 300 });
   expect(verdict).toBe("bound reached");
   expect(violations).toEqual([]);
   expect(coverage).toMatchObject({ runs: 5, unfinishedRuns: 5, idleRuns: 0, steps: 1500 });
-  expect(seeds.map((one) => one.verdict)).toEqual(Array.from({ length: 5 }, () => "unfinished"));
 });

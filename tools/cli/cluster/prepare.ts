@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { Option } from "commander";
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
 import { readPrediction } from "../../../plugin/internal.ts";
-import { readClusterFile } from "../../../runtime/index.ts";
+import { readClusterFile, type ClusterFile } from "../../../runtime/index.ts";
 import { CERTIFICATE_DAYS } from "../../cluster/certificates.ts";
 import { compareVersions } from "../../deploy/diff.ts";
 import { issueCertificates } from "../../deploy/issueCertificates.ts";
@@ -167,7 +167,7 @@ function diff(before: string, after: string, options: DiffCommandOptions, { io }
   return { text, result: upgrade, failed: ["clients first", "stop everything"].includes(upgrade.verdict) };
 }
 
-function describeBundle(bundle: string, file: string, { cwd }: Io): Version {
+function describeBundle(bundle: string, file: string, { cwd }: Io): Version & { readonly file: ClusterFile } {
   const [program, path] = [resolve(cwd, bundle), resolve(cwd, file)];
   if (!existsSync(program)) throw new Error(`There is no bundle ${bundle}. riven bundle writes one.`);
   const args = [program, "describe", "--cluster", path];

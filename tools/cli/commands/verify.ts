@@ -1,7 +1,6 @@
 import { Option } from "commander";
-import type { Pass } from "../../../plugin/internal.ts";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
-import { verifyPasses, findingsOf, type VerifiedPass, MAX_STEPS } from "../../verify/campaign/campaign.ts";
+import { verifyStages, findingsOf, type Stage, type VerifiedStage, MAX_STEPS } from "../../verify/campaign/campaign.ts";
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
 import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
 import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
@@ -132,16 +131,16 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   const { io, colours } = context;
   checkOutputs(options, io.cwd);
   const loaded = await loadProbedWorkloads(folder, io, options.workload);
-  const passes = await withUsageErrors(() => verifyPasses(listPasses(loaded, options, context)));
-  const totals = findingsOf(passes, options.workload === undefined ? loaded.workloads : []);
+  const stages = await withUsageErrors(() => verifyStages(listStages(loaded, options, context)));
+  const totals = findingsOf(stages, options.workload === undefined ? loaded.workloads : []);
   const findings = {
     ...totals,
     ...(totals.reach && { reach: { ...totals.reach, branches: loaded.counter?.branches } }),
   };
   const decisive =
-    passes.find(({ violations }) => violations.length > 0) ??
-    passes.find(({ coverage }) => comparedRuns(coverage) > 0) ??
-    (passes[0] as VerifiedPass);
+    stages.find(({ violations }) => violations.length > 0) ??
+    stages.find(({ coverage }) => comparedRuns(coverage) > 0) ??
+    (stages[0] as VerifiedStage);
   const { name: workload, violations, coverage } = decisive;
   const { system, faults } = decisive.options;
   const result = { ...findings, verdict: "counterexample", workload, violations, coverage, counterexample: null };
@@ -162,20 +161,20 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
 
   const failed = gradeOf(findings) === "not verified";
   const reason = findings.unfinishedRuns > 0 ? "bound reached" : "nothing exercised";
-  const further = passes.filter((pass) => pass !== decisive);
+  const further = stages.filter((stage) => stage !== decisive);
   const text = renderVerification({ ...findings, coverage, further }, system.name, colours);
   return { text, result: { ...result, verdict: failed ? reason : "refines" }, failed };
 }
 
-function listPasses(
+function listStages(
   { workloads, rewritten }: LoadedWorkloads,
   options: VerifyCommandOptions,
   { progress }: Context,
-): readonly Pass[] {
+): readonly Stage[] {
   const { seed, clients, operations, partitions, scheduler } = options;
   const settings = { rewritten, clients, operations, partitions, scheduler, firstSeed: seed };
   let reported = performance.now();
-  const passOf = ({ name, system }: Workload, isFirst: boolean, faults = options.faults): Pass => {
+  const stageOf = ({ name, system }: Workload, isFirst: boolean, faults = options.faults): Stage => {
     const seeds = seed === undefined ? Math.ceil(options.seeds * shareOf(name, isFirst)) : 1;
     const onProgress = ({ done }: VerifyProgress): void => {
       if (done % PROGRESS_STEP !== 0 && performance.now() < reported + PROGRESS_MILLISECONDS) return;
@@ -188,11 +187,13 @@ function listPasses(
     };
   };
   // A seed identifies one run of one workload.
-  if (seed !== undefined) return [passOf(workloads[0], true)];
-  const passes = workloads.map((workload, i) => passOf(workload, i === 0));
+  if (seed !== undefined) return [stageOf(workloads[0], true)];
+  const stages = workloads.map((workload, i) => stageOf(workload, i === 0));
   // A build gives generated clients faults, whatever run.ts says.
   const generated = workloads.find(({ name, system }) => name === "generated" && system.simulation?.faults === false);
-  return generated === undefined || options.faults !== undefined ? passes : [...passes, passOf(generated, false, true)];
+  return generated === undefined || options.faults !== undefined
+    ? stages
+    : [...stages, stageOf(generated, false, true)];
 }
 
 /** Returns the number of a workload's runs for each of `--seeds`. */
@@ -202,15 +203,15 @@ function shareOf(name: WorkloadName, isFirst: boolean): number {
 }
 
 /** Shrinks a violation, renders it, and writes the files that the options ask for. */
-function explain(violation: Violation, pass: Pass, folder: string, options: VerifyCommandOptions, context: Context) {
+function explain(violation: Violation, stage: Stage, folder: string, options: VerifyCommandOptions, context: Context) {
   const onShrink = ({ tried, budget, steps }: ShrinkProgress): void =>
     context.progress(
       `shrinking the counterexample: ${String(steps)} steps, ${String(tried)} of ${String(budget)} runs ...`,
     );
-  const shrunk = shrinkIfRepeatable({ ...pass.options, budget: options.shrink, onShrink }, violation);
-  const { system, rewritten } = pass.options;
+  const shrunk = shrinkIfRepeatable({ ...stage.options, budget: options.shrink, onShrink }, violation);
+  const { system, rewritten } = stage.options;
   const report =
-    shrunk && reportCounterexample({ folder, workload: pass.name, system, rewritten, ...shrunk }, options, context);
+    shrunk && reportCounterexample({ folder, workload: stage.name, system, rewritten, ...shrunk }, options, context);
   if (report === undefined) return { violation: asUnrepeatable(violation), text: "", result: null };
   // The diagram already explains each edge of a cycle.
   const trace = report.problem.kind === "cycle" ? [] : report.problem.trace;

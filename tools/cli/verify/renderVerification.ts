@@ -1,15 +1,15 @@
 /** Renders the result of `riven verify` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { Findings, VerifiedPass } from "../../verify/campaign/campaign.ts";
+import type { Findings, VerifiedStage } from "../../verify/campaign/campaign.ts";
 import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import type { Coverage, Problem, Violation } from "../../verify/index.ts";
 import { gradeOf, HOW_TO_EXERCISE, renderGaps } from "./renderReach.ts";
 
 interface Summary extends Findings {
-  /** The coverage of the first pass that has exercised the rewrite. */
+  /** The coverage of the first stage that has exercised the rewrite. */
   readonly coverage: Coverage;
-  readonly further: readonly VerifiedPass[];
+  readonly further: readonly VerifiedStage[];
 }
 
 /** Renders a verification that has found no counterexample. */
@@ -38,7 +38,7 @@ export function renderVerification(summary: Summary, system: string, colours: Co
 
 const HOW_TO_FINISH = "help: check that the nodes do not exchange messages forever, or use fewer --operations.";
 
-function renderFurther({ name, coverage, options }: VerifiedPass): string {
+function renderFurther({ name, coverage, options }: VerifiedStage): string {
   const compared = comparedRuns(coverage);
   if (compared === 0)
     return `  no run of the ${name} workload exercised the rewrite${coverage.unfinishedRuns > 0 ? " to its end" : ""}`;

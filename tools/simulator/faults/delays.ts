@@ -4,6 +4,7 @@
  * sent.
  */
 import type { DeployedInstance } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import type { Link, Network } from "../network.ts";
 import type { FaultProfile } from "./faultProfile.ts";
 
@@ -27,8 +28,6 @@ export class Delays {
   #until({ origin, destination }: Link, now: number): number {
     if (!this.#faults.isActive) return 0;
     const link = `${String(origin.node.number)} ${String(destination.node.number)}`;
-    let until = this.#stalledUntil.get(link);
-    if (until === undefined) this.#stalledUntil.set(link, (until = now + this.#faults.linkStall()));
-    return until;
+    return entry(this.#stalledUntil, link, () => now + this.#faults.linkStall());
   }
 }

@@ -1,26 +1,21 @@
 /** Injects crashes and network faults into a run, repairs them, and finally heals the system. */
 import type { DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
+import type { SimulatedCluster } from "../simulatedCluster.ts";
 import type { FaultProfile, CrashScope } from "./faultProfile.ts";
 import { Delays } from "./delays.ts";
 import type { Ledger } from "./ledger.ts";
 import type { Incarnations } from "./incarnations.ts";
 import type { Link, Network } from "../network.ts";
 import { NetworkFaults, type NetworkFault } from "./networkFaults.ts";
-import type { Restart, FaultCounts } from "../trace/run.ts";
+import { type Restart, type FaultCounts, NO_FAULTS } from "../trace/run.ts";
 import type { SimulatedStorage } from "../host/simulatedStorage.ts";
 import type { Interceptor } from "../interceptor.ts";
 import { SlowDisks } from "./slowDisks.ts";
 
-interface Processes {
-  storageOf(instance: DeployedInstance): SimulatedStorage<unknown>;
-  beginRestart(instance: DeployedInstance, incarnation: number): void;
-  restart(instance: DeployedInstance, incarnation: number): void;
-}
-
 export interface FaultInjectorOptions {
   readonly deployment: Deployment;
   readonly faults: FaultProfile;
-  readonly cluster: Processes;
+  readonly cluster: SimulatedCluster<unknown>;
   readonly network: Network;
   readonly incarnations: Incarnations;
   readonly ledger: Ledger;
@@ -40,17 +35,15 @@ export class FaultInjector {
   readonly #delays: Delays;
   /** The instance and handler that sent a message in the previous step. */
   #lastSender: { readonly instance: DeployedInstance; readonly handler: string } | undefined;
-  #crashes = 0;
-  #replacements = 0;
-  #losses = 0;
-  #tornWrites = 0;
+  readonly #counts = { ...NO_FAULTS };
 
   constructor(options: FaultInjectorOptions) {
     this.#options = options;
     const { deployment, faults, network, cluster } = options;
     this.#networkFaults = new NetworkFaults(deployment, faults, network);
     this.#delays = new Delays(faults, network);
-    this.#slowDisks = new SlowDisks(faults, deployment.instances, (instance) => cluster.storageOf(instance));
+    const storages = deployment.instances.map((instance) => cluster.storageOf(instance));
+    this.#slowDisks = new SlowDisks(faults, storages);
   }
 
   get isOver(): boolean {
@@ -63,15 +56,8 @@ export class FaultInjector {
   }
 
   get counts(): FaultCounts {
-    return {
-      crashes: this.#crashes,
-      restarts: this.restarts.length,
-      replacements: this.#replacements,
-      losses: this.#losses,
-      tornWrites: this.#tornWrites,
-      slowSyncs: this.#slowDisks.slowSyncs,
-      ...this.#networkFaults.counts,
-    };
+    const { slowSyncs } = this.#slowDisks;
+    return { ...this.#counts, ...this.#networkFaults.counts, restarts: this.restarts.length, slowSyncs };
   }
 
   noteSent(instance: DeployedInstance, handler: string): void {
@@ -107,7 +93,7 @@ export class FaultInjector {
     const { faults, incarnations } = this.#options;
     const cannotArrive = !incarnations.isUp(link.destination) || refused || this.#networkFaults.loses(link);
     const lost = cannotArrive || faults.happens("losses");
-    if (lost) this.#losses++;
+    if (lost) this.#counts.losses++;
     return lost;
   }
 
@@ -175,7 +161,7 @@ export class FaultInjector {
     ledger.close(instance, storage.length, now, undoesLostWork);
     incarnations.markDown(instance);
     this.#delays.noteCrash(instance, now);
-    this.#crashes++;
+    this.#counts.crashes++;
   }
 
   /** Discards a suffix of the unsynced records, and may tear the first of them. */
@@ -183,7 +169,7 @@ export class FaultInjector {
     const { faults } = this.#options;
     const survivors = storage.stable + faults.upTo(storage.length - storage.stable);
     const tear = faults.tear(storage.bytesAfter(survivors));
-    if (tear !== undefined) this.#tornWrites++;
+    if (tear !== undefined) this.#counts.tornWrites++;
     storage.crash(survivors, tear);
   }
 
@@ -215,7 +201,7 @@ export class FaultInjector {
     );
     if (dead.length === 0) return;
     if (dead.every((instance) => incarnations.restartsAlone(instance))) {
-      this.#replacements += dead.length;
+      this.#counts.replacements += dead.length;
       for (const instance of dead) this.#replace(instance);
       return;
     }
@@ -233,7 +219,7 @@ export class FaultInjector {
     for (let attempts = 0; attempts < MAX_RECOVERY_CRASHES && faults.crashesInRecovery(); attempts++) {
       cluster.beginRestart(instance, incarnation);
       this.#tear(cluster.storageOf(instance));
-      this.#crashes++;
+      this.#counts.crashes++;
     }
     cluster.restart(instance, incarnation);
     incarnations.markUp(instance);

@@ -3,6 +3,7 @@
  *
  * A rate of n means one in n, and 0 means never. Each table lists the values that a run draws from.
  */
+import { pick } from "../schedulers/streams.ts";
 import type { Scheduler } from "../schedulers/scheduler.ts";
 import type { FaultOptions } from "../options.ts";
 import type { Tail, Tear } from "../host/tornLog.ts";
@@ -75,7 +76,8 @@ export class FaultProfile {
   readonly #timerRate: number;
   /** True if clients issue operations without waiting for replies. */
   readonly hasOpenLoopClients: boolean;
-  readonly #targetsUnsynced: boolean;
+  /** True if crashes prefer nodes that have unsynced records. */
+  readonly targetsUnsynced: boolean;
   readonly #happened = new Map<FaultKind, number>();
   #phase: "before" | "on" | "over" = "before";
 
@@ -83,16 +85,16 @@ export class FaultProfile {
     this.#scheduler = scheduler;
     const kinds = KINDS.filter((kind) => options === true || (options !== false && options[kind] === true));
     // About one run in three has a single kind of fault, at its highest rate.
-    const alone = kinds.length > 1 && this.#draw([false, false, true]) ? this.#draw(kinds) : undefined;
+    const alone = kinds.length > 1 && this.pick([false, false, true]) ? this.pick(kinds) : undefined;
     const rateOf = (kind: FaultKind): number =>
-      alone === undefined ? this.#draw(RATES[kind]) : alone === kind ? (RATES[kind].at(-1) ?? 0) : 0;
+      alone === undefined ? this.pick(RATES[kind]) : alone === kind ? (RATES[kind].at(-1) ?? 0) : 0;
     this.#rates = new Map(kinds.map((kind) => [kind, rateOf(kind)]));
-    this.#repairs = this.#draw(REPAIRS);
-    this.#faultLimit = this.#draw(FAULT_LIMITS);
-    this.#targetsUnsynced = this.#draw([false, true]);
+    this.#repairs = this.pick(REPAIRS);
+    this.#faultLimit = this.pick(FAULT_LIMITS);
+    this.targetsUnsynced = this.pick([false, true]);
     // The first alternative is neutral, so a run with no fault kinds enabled equals the run without faults.
     const drawFor = <T>(alternatives: readonly [T, ...T[]], ...needed: readonly FaultKind[]): T =>
-      needed.every((kind) => kinds.includes(kind)) && kinds.length > 0 ? this.#draw(alternatives) : alternatives[0];
+      needed.every((kind) => kinds.includes(kind)) && kinds.length > 0 ? this.pick(alternatives) : alternatives[0];
     this.#crashLimit = drawFor(CRASH_LIMITS, "crashes");
     this.#crashesAfterSend = drawFor(CRASHES_AFTER_SEND, "crashes");
     this.#stalls = drawFor(STALLS, "clogs");
@@ -124,11 +126,6 @@ export class FaultProfile {
     return this.#phase === "over";
   }
 
-  /** True if crashes prefer nodes that have unsynced records. */
-  get targetsUnsynced(): boolean {
-    return this.#targetsUnsynced;
-  }
-
   slowsDisk(): boolean {
     return this.#isDrawn(this.#rates.get("slowDisks") ?? 0);
   }
@@ -146,7 +143,7 @@ export class FaultProfile {
   crashesAfter(handler: string): boolean {
     const before = this.#happened.get("crashes") ?? 0;
     if (this.#crashesAfterSend === 0 || before >= this.#crashLimit) return false;
-    const isCrashPoint = this.#crashPoints.get(handler) ?? this.#draw([false, true]);
+    const isCrashPoint = this.#crashPoints.get(handler) ?? this.pick([false, true]);
     this.#crashPoints.set(handler, isCrashPoint);
     const crashes = isCrashPoint && this.#happens(this.#crashesAfterSend);
     if (crashes) this.#happened.set("crashes", before + 1);
@@ -155,12 +152,12 @@ export class FaultProfile {
 
   /** Draws the number of steps for which a newly used link stalls. */
   linkStall(): number {
-    return this.#happens(this.#stalls) ? this.upTo(this.#draw(MAX_DELAYS)) : 0;
+    return this.#happens(this.#stalls) ? this.upTo(this.pick(MAX_DELAYS)) : 0;
   }
 
   /** Draws the number of steps by which a crashed process's in-flight messages are delayed. */
   delayAfterCrash(): number {
-    return this.#happens(this.#crashDelays) ? this.upTo(this.#draw(MAX_DELAYS)) : 0;
+    return this.#happens(this.#crashDelays) ? this.upTo(this.pick(MAX_DELAYS)) : 0;
   }
 
   /** Decides whether timers may fire in this step although other events are enabled. */
@@ -178,11 +175,11 @@ export class FaultProfile {
   }
 
   crashScope(): CrashScope {
-    return this.#draw(CRASH_SCOPES);
+    return this.pick(CRASH_SCOPES);
   }
 
   syncDuration(): number {
-    return this.#draw(SYNC_DURATIONS);
+    return this.pick(SYNC_DURATIONS);
   }
 
   /**
@@ -192,11 +189,7 @@ export class FaultProfile {
    */
   tear(bytes: number): Tear | undefined {
     if (bytes === 0 || !this.#happens(TORN_WRITE_RATE)) return undefined;
-    return { bytes: this.upTo(bytes - 1), tail: this.#draw(TAILS) };
-  }
-
-  pick<T>(candidates: readonly T[]): T {
-    return this.#draw(candidates);
+    return { bytes: this.upTo(bytes - 1), tail: this.pick(TAILS) };
   }
 
   /** Draws a non-empty subset. */
@@ -218,9 +211,7 @@ export class FaultProfile {
     return rarity > 0 && this.#scheduler.choose(rarity, "faults") === rarity - 1;
   }
 
-  #draw<T>(alternatives: readonly T[]): T {
-    const drawn = alternatives[this.#scheduler.choose(alternatives.length, "faults")];
-    if (drawn === undefined) throw new Error("There is nothing to draw from.");
-    return drawn;
+  pick<T>(alternatives: readonly T[]): T {
+    return pick((n) => this.#scheduler.choose(n, "faults"), alternatives);
   }
 }

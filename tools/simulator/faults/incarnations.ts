@@ -1,16 +1,12 @@
 /** Tracks which instances are up, the incarnation of each node, and the start handlers that have yet to run. */
 import type { DeployedInstance, DeployedNode, Deployment } from "../../../runtime/index.ts";
-
-export interface Processes {
-  startHandlers(instance: DeployedInstance): readonly string[];
-  hasVolatileState(instance: DeployedInstance): boolean;
-}
+import type { SimulatedCluster } from "../simulatedCluster.ts";
 
 export class Incarnations {
   /** See `SimulatedRun.shards`. */
   readonly shards = new Map<DeployedInstance, DeployedNode>();
   readonly #deployment: Deployment;
-  readonly #processes: Processes;
+  readonly #cluster: SimulatedCluster<unknown>;
   readonly #dead = new Set<DeployedInstance>();
   readonly #incarnations = new Map<DeployedNode, number>();
   /** Start and recovery handlers that have not run yet. */
@@ -18,11 +14,13 @@ export class Incarnations {
   readonly #restartingNode: ReadonlySet<DeployedInstance>;
   readonly #fullyLogged: ReadonlySet<DeployedInstance>;
 
-  constructor(deployment: Deployment, processes: Processes) {
+  constructor(deployment: Deployment, cluster: SimulatedCluster<unknown>) {
     this.#deployment = deployment;
-    this.#processes = processes;
+    this.#cluster = cluster;
     this.#restartingNode = new Set(
-      deployment.instances.filter((instance) => requiresNodeRestart(deployment, processes, instance)),
+      deployment.instances.filter(
+        (instance) => this.instancesOf(instance.node).length === 1 || cluster.hostOf(instance).hasVolatileState,
+      ),
     );
     this.#fullyLogged = new Set(deployment.instances.filter((instance) => logsEverything(deployment, instance)));
     for (const instance of deployment.instances) this.noteStart(instance);
@@ -115,24 +113,14 @@ export class Incarnations {
 
   /** Queues the start or recovery handlers of a new process. */
   noteStart(instance: DeployedInstance): void {
-    const handlers = this.#processes.startHandlers(instance);
+    const handlers = this.#cluster.hostOf(instance).startHandlers;
     if (handlers.length > 0) this.#unstarted.set(instance, handlers);
   }
 }
 
-function requiresNodeRestart(deployment: Deployment, processes: Processes, instance: DeployedInstance): boolean {
-  const role = deployment.roles.get(instance.role);
-  const instances = role?.instances.get(instance.id)?.flat() ?? [];
-  return instances.length === 1 || processes.hasVolatileState(instance);
-}
-
-function isCoordinated({ table }: Deployment): (instance: DeployedInstance) => boolean {
-  return ({ role, component }) => table.roles[role]?.components[component]?.coordinator !== undefined;
-}
-
 function logsEverything(deployment: Deployment, instance: DeployedInstance): boolean {
   const { table, roles } = deployment;
-  const { durable = [], state = {} } = table.roles[instance.role]?.components[instance.component] ?? {};
+  const { durable = [], state = {}, coordinator } = table.roles[instance.role]?.components[instance.component] ?? {};
   const timers = [...(roles.get(instance.role)?.timers.values() ?? [])];
   const setsTimers = timers.some(
     ({ component, trigger }) => component === instance.component && trigger.kind === "after",
@@ -141,5 +129,5 @@ function logsEverything(deployment: Deployment, instance: DeployedInstance): boo
     ([name, { logsForwardsTo }]) => logsForwardsTo !== undefined && [name, logsForwardsTo].includes(instance.component),
   );
   const isMixed = Object.keys(state).some((path) => !durable.includes(path.replace(/\..*/s, "")));
-  return isLogged || (isCoordinated(deployment)(instance) && durable.length > 0 && !setsTimers && !isMixed);
+  return isLogged || (coordinator !== undefined && durable.length > 0 && !setsTimers && !isMixed);
 }

@@ -1,5 +1,6 @@
 /** Tracks, for each fragment, whether its log records became stable or were lost in a crash. */
 import type { DeployedInstance } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import type { Durability, Fragment, Step } from "../trace/run.ts";
 
 export class Ledger {
@@ -15,10 +16,7 @@ export class Ledger {
   watch(fragment: Fragment, stable: number, now: number): void {
     const { durability, instance } = fragment;
     if (durability.position !== undefined && durability.position <= stable) durability.stableAt = now;
-    if (!isOpen(durability)) return;
-    const fragments = this.#open.get(instance);
-    if (fragments === undefined) this.#open.set(instance, [fragment]);
-    else fragments.push(fragment);
+    if (isOpen(durability)) entry(this.#open, instance, () => []).push(fragment);
   }
 
   /** Notes that the first `stable` records of an instance's log are stable. */

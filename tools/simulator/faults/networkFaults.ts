@@ -27,7 +27,7 @@ export class NetworkFaults {
 
   /** Injects faults before a step. */
   inject(): void {
-    const { links } = this.#network;
+    const links = this.#network.arrivals().map(({ packet }) => packet);
     if (links.length > 0 && this.#faults.happens("clogs")) this.#clogLink(this.#faults.pick(links));
     if (this.#faults.happens("partitions")) this.#partition();
     if (this.#faults.happens("omissions")) this.#omit();

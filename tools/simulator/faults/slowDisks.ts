@@ -1,11 +1,9 @@
 /** Slows down the syncs of some disks, so that many activations wait for one sync. */
-import type { DeployedInstance } from "../../../runtime/index.ts";
 import type { FaultProfile } from "./faultProfile.ts";
 import type { SimulatedStorage } from "../host/simulatedStorage.ts";
 
 interface Disk {
   readonly storage: SimulatedStorage<unknown>;
-  readonly isSlow: boolean;
   /** The sync in progress: the log position at which it began, and the earliest step in which it may complete. */
   sync: { readonly from: number; readonly until: number } | undefined;
 }
@@ -13,23 +11,13 @@ interface Disk {
 export class SlowDisks {
   readonly #faults: FaultProfile;
   readonly #disks: Disk[];
-  #slowSyncs = 0;
+  slowSyncs = 0;
 
-  constructor(
-    faults: FaultProfile,
-    instances: readonly DeployedInstance[],
-    storageOf: (instance: DeployedInstance) => SimulatedStorage<unknown>,
-  ) {
+  constructor(faults: FaultProfile, storages: readonly SimulatedStorage<unknown>[]) {
     this.#faults = faults;
-    this.#disks = instances
-      .map(storageOf)
-      .filter((storage) => storage.length > 0)
-      .map((storage) => ({ storage, isSlow: faults.slowsDisk(), sync: undefined }))
-      .filter(({ isSlow }) => isSlow);
-  }
-
-  get slowSyncs(): number {
-    return this.#slowSyncs;
+    this.#disks = storages
+      .filter((storage) => storage.length > 0 && faults.slowsDisk())
+      .map((storage) => ({ storage, sync: undefined }));
   }
 
   /** Updates which disks are busy in step `now`. */
@@ -54,7 +42,7 @@ export class SlowDisks {
 
   #begin(from: number, now: number): Disk["sync"] {
     const steps = this.#faults.syncDuration();
-    if (steps > 0) this.#slowSyncs++;
+    if (steps > 0) this.slowSyncs++;
     return { from, until: now + steps };
   }
 }

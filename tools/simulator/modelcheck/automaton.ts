@@ -11,21 +11,19 @@ import {
   printInOrder,
   printLogical,
 } from "../../../runtime/index.ts";
-import { identifyMove, type Input } from "./input.ts";
+import { entry } from "../../collections.ts";
+import { type Input, describeInput } from "./input.ts";
 import { LocalHost, type LocalLimits, type Outcome } from "./localHost.ts";
 import { PairTable } from "./pairTable.ts";
 import type { Wire } from "./wire.ts";
 
 /** The result of applying an input to a local state. */
-export interface Reaction {
+export interface Reaction extends Omit<Outcome, "departures"> {
   readonly number: number;
   /** The resulting local state. */
   readonly to: number;
   /** The parcel numbers of the messages sent, in order. */
   readonly sent: readonly number[];
-  readonly events: readonly ExternalEvent[];
-  readonly failures: readonly string[];
-  readonly violation: Outcome["violation"];
   /** True if the input was consumed without any other effect. */
   readonly isIdle: boolean;
 }
@@ -61,14 +59,14 @@ export class Automaton {
   readonly #limits: LocalLimits;
   readonly #wire: Wire;
   readonly #needsViews: boolean;
-  readonly #numbers: readonly Map<string, number>[];
+  readonly #numbers = new Map<DeployedInstance, Map<string, number>>();
   readonly #states: LocalState[] = [];
   readonly #texts: string[] = [];
   readonly #table = new PairTable();
   readonly #reactions: Reaction[] = [];
   readonly #moves = new Map<string, number>();
   /** One LRU cache per instance, keyed by local state. */
-  readonly #cachedHosts: readonly Map<number, LocalHost>[];
+  readonly #cachedHosts = new Map<DeployedInstance, Map<number, LocalHost>>();
   /** Hosts that reached a known state by a new path. Their next reaction is compared with that of the first path. */
   readonly #converged = new WeakSet<LocalHost>();
   #textLength = 0;
@@ -81,18 +79,6 @@ export class Automaton {
     this.#limits = limits;
     this.#wire = wire;
     this.#needsViews = needsViews;
-    this.#numbers = deployment.instances.map(() => new Map<string, number>());
-    this.#cachedHosts = deployment.instances.map(() => new Map<number, LocalHost>());
-  }
-
-  /** The number of local states discovered, over all instances. */
-  get size(): number {
-    return this.#states.length;
-  }
-
-  /** The number of pairs of local state and input that have been executed. */
-  get reactions(): number {
-    return this.#reactions.length;
   }
 
   /** An estimate of the memory in use. */
@@ -132,10 +118,8 @@ export class Automaton {
 
   /** Assigns a number to a local input. */
   moveOf(instance: DeployedInstance, input: Input): Move {
-    const name = `${String(instance.number)} ${identifyMove(input)}`;
-    const number = this.#moves.get(name) ?? FIRST_MOVE + this.#moves.size;
-    this.#moves.set(name, number);
-    return { number, input };
+    const name = `${String(instance.number)} ${describeInput(input)}`;
+    return { number: entry(this.#moves, name, () => FIRST_MOVE + this.#moves.size), input };
   }
 
   #record(
@@ -156,7 +140,7 @@ export class Automaton {
 
   #intern(host: LocalHost, from: number | undefined, by: Input | undefined): number {
     const { instance } = host;
-    const numbers = this.#numbersOf(instance);
+    const numbers = entry(this.#numbers, instance, () => new Map());
     const text = host.describe();
     const known = numbers.get(text);
     if (known !== undefined) {
@@ -238,12 +222,8 @@ export class Automaton {
     return host;
   }
 
-  #numbersOf({ number }: DeployedInstance): Map<string, number> {
-    return this.#numbers[number] ?? throwUnknownInstance(number);
-  }
-
-  #cacheOf({ number }: DeployedInstance): Map<number, LocalHost> {
-    return this.#cachedHosts[number] ?? throwUnknownInstance(number);
+  #cacheOf(instance: DeployedInstance): Map<number, LocalHost> {
+    return entry(this.#cachedHosts, instance, () => new Map());
   }
 }
 
@@ -251,10 +231,6 @@ function hiddenStateError(instance: DeployedInstance): Error {
   return new Error(
     `${printInstance(instance)} is not in the same state after the same inputs. Its class has state that the model checker cannot read: a module variable, a static field, a #private field or a closure.`,
   );
-}
-
-function throwUnknownInstance(number: number): never {
-  throw new Error(`There is no instance ${String(number)}.`);
 }
 
 /** Prints an event injectively, as in `Client/client-1 sent propose({ id: "b1" }) to Leader/leader-1`. */

@@ -26,7 +26,7 @@ export interface Bound {
 }
 
 /** Returns the violation in a new state, if there is one. */
-export type StateCheck = (words: Uint32Array, step: Step) => string | undefined;
+export type StateCheck = (words: Uint32Array) => string | undefined;
 /** Returns the violation in a transition, if there is one. */
 export type StepCheck = (step: Step) => string | undefined;
 
@@ -70,8 +70,10 @@ export class BreadthFirst {
   #generated = 0;
   #depth = 0;
   #successors = 0;
-  #violation: { readonly problem: string; readonly path: Path } | undefined;
-  #reached: keyof Bound | undefined;
+  /** The first violation found, with a shortest path to it. */
+  violation: { readonly problem: string; readonly path: Path } | undefined;
+  /** The bound that stopped the search, if any. */
+  reached: keyof Bound | undefined;
   #deadlocks = 0;
   #firstDeadlock: number | undefined;
 
@@ -81,16 +83,6 @@ export class BreadthFirst {
     this.#checkState = checkState;
     this.#checkStep = checkStep;
     this.#visited = exact ? new StateStore() : new FingerprintSet();
-  }
-
-  /** The first violation found, with a shortest path to it. */
-  get violation(): { readonly problem: string; readonly path: Path } | undefined {
-    return this.#violation;
-  }
-
-  /** The bound that stopped the search, if any. */
-  get reached(): keyof Bound | undefined {
-    return this.#reached;
   }
 
   /** The number of terminal states with incomplete operations, and a path to the nearest one. */
@@ -119,14 +111,14 @@ export class BreadthFirst {
     const until = clock() + milliseconds;
     const visit = (words: Uint32Array, length: number, step: Step): void => this.#discover(words, length, step);
     for (let untilCheck = CHECK_INTERVAL; ;) {
-      if (this.#violation !== undefined || this.#reached !== undefined) return true;
+      if (this.violation !== undefined || this.reached !== undefined) return true;
       if (this.#position === this.#level.length) {
         if (this.#queueNext === 0) return true;
         this.#endLevel();
         this.#depth++;
       }
       if (this.#depth === this.#bound.depth) {
-        this.#reached = "depth";
+        this.reached = "depth";
         return true;
       }
       const from = this.#position + 1;
@@ -157,19 +149,19 @@ export class BreadthFirst {
   }
 
   #discover(words: Uint32Array, length: number, step: Step): void {
-    if (this.#violation !== undefined || this.#reached !== undefined) return;
+    if (this.violation !== undefined || this.reached !== undefined) return;
     const ordinal = this.#successors++;
     this.#generated++;
     const stepProblem = this.#checkStep(step);
     if (stepProblem !== undefined) {
-      this.#violation = {
+      this.violation = {
         problem: stepProblem,
         path: this.#parents.length === 0 ? [] : [...this.#pathTo(this.#current), ordinal],
       };
       return;
     }
     if (this.#visited.size === this.#bound.states) {
-      if (!this.#visited.has(words, length)) this.#reached = "states";
+      if (!this.#visited.has(words, length)) this.reached = "states";
       return;
     }
     if (!this.#visited.add(words, length)) return;
@@ -179,8 +171,8 @@ export class BreadthFirst {
     this.#nextLevel.push(length);
     this.#nextLevel.pushAll(words, length);
     this.#queueNext++;
-    const problem = this.#checkState(words.subarray(0, length), step);
-    if (problem !== undefined) this.#violation = { problem, path: this.#pathTo(number) };
+    const problem = this.#checkState(words.subarray(0, length));
+    if (problem !== undefined) this.violation = { problem, path: this.#pathTo(number) };
   }
 
   #endLevel(): void {
@@ -202,7 +194,7 @@ export class BreadthFirst {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
     // Arrays double when they are full, so reserve room for the next doubling.
     const growth = Math.max(this.#visited.bytesToAdd, 2 * this.#nextLevel.bytes);
-    if (this.#bytes + growth > bytes || used > HEAP_SHARE * limit) this.#reached = "bytes";
+    if (this.#bytes + growth > bytes || used > HEAP_SHARE * limit) this.reached = "bytes";
   }
 
   /** Reconstructs the path to a state. The initial state has number 0 and no parent. */

@@ -5,6 +5,7 @@ import {
   type Incoming,
   printInstance,
   printPayload,
+  describeMessage,
 } from "../../../runtime/index.ts";
 import { nameOf, type PendingTimer } from "../host/simulatedClock.ts";
 
@@ -47,24 +48,7 @@ export function printInput(input: Input, at: DeployedInstance): string {
   }
 }
 
-/**
- * Returns a key that is equal exactly for equal local inputs. Arrivals and acknowledgements have parcel numbers
- * instead.
- */
-export function identifyMove(input: Input): string {
-  switch (input.kind) {
-    case "arrival":
-    case "acknowledgement":
-      throw new Error("An arrival is not a local move.");
-    case "request":
-      return input.kind;
-    case "fire":
-      return `fire ${input.handler}`;
-    case "expire":
-      return `expire ${nameOf(input.timer)}`;
-    case "sync":
-      return `sync ${String(input.records)}`;
-    case "crash":
-      return `crash ${String(input.survivors)}`;
-  }
+/** Returns a text that is equal exactly for equal inputs. */
+export function describeInput(input: Input): string {
+  return input.kind === "arrival" ? describeMessage(input.message) : JSON.stringify(input);
 }

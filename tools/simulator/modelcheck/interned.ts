@@ -1,3 +1,5 @@
+import { entry } from "../../collections.ts";
+
 /** Numbers values consecutively, so that states can refer to them. Values with equal texts get equal numbers. */
 export class Interned<Value> {
   readonly values: Value[] = [];
@@ -6,10 +8,6 @@ export class Interned<Value> {
   constructor(private readonly print: (value: Value) => string) {}
 
   numberOf(value: Value): number {
-    const text = this.print(value);
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    this.#numbers.set(text, this.values.length);
-    return this.values.push(value) - 1;
+    return entry(this.#numbers, this.print(value), () => this.values.push(value) - 1);
   }
 }

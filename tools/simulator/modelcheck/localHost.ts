@@ -28,7 +28,7 @@ import { ambient, OPAQUE } from "../../../decorators/ambient.ts";
 import { SimulatedClock, nameOf, type PendingTimer } from "../host/simulatedClock.ts";
 import { SimulatedStorage } from "../host/simulatedStorage.ts";
 import { canonicalText } from "./canonicalText.ts";
-import { identifyMove, type Input } from "./input.ts";
+import { type Input, describeInput } from "./input.ts";
 import type { Departure } from "./wire.ts";
 import { simulatePort } from "../../workload/simulatePort.ts";
 
@@ -372,11 +372,6 @@ function declined({ role }: DeployedInstance): Error {
     `${role} cannot be explored exhaustively: it reads the clock or draws a random value, and the model checker cannot ` +
       "enumerate those. Use simulation: riven verify, without --exact.",
   );
-}
-
-function describeInput(input: Input): string {
-  if (input.kind === "arrival") return describeMessage(input.message);
-  return input.kind === "acknowledgement" ? JSON.stringify(input.acknowledgement) : identifyMove(input);
 }
 
 /** Every callback has a key of its own, so the callbacks of one handler share their limit. */

@@ -12,7 +12,14 @@ import {
 } from "../../../runtime/index.ts";
 import { withoutHostCalls } from "../host/hostCalls.ts";
 import { HistoryError } from "./histories.ts";
-import { BreadthFirst, type Bound, type Path, type SearchProgress } from "./breadthFirst.ts";
+import {
+  BreadthFirst,
+  type Bound,
+  type Path,
+  type SearchProgress,
+  type StateCheck,
+  type StepCheck,
+} from "./breadthFirst.ts";
 import { createWorld, type StateSpaceOptions } from "./options.ts";
 import { eventsOf, type Step, type World } from "./world.ts";
 import type { Snapshot } from "../../../runtime/index.ts";
@@ -103,13 +110,8 @@ export interface ModelCheckResult {
   readonly deadlocks: { readonly count: number; readonly trace: readonly TraceStep[] | undefined };
   /** The estimated probability that any two states shared a fingerprint. It is 0 with `exact: true`. */
   readonly collisionProbability: number;
-  /** The sizes of the model checker's memoisation tables. */
-  readonly tableSizes: {
-    readonly localStates: number;
-    readonly reactions: number;
-    readonly messages: number;
-    readonly histories: number;
-  };
+  /** The number of distinct histories, or of their summaries. */
+  readonly histories: number;
   readonly bytes: number;
   readonly seconds: number;
 }
@@ -135,10 +137,13 @@ const TWO_TO_64 = 2 ** 64;
 export function modelCheck(system: SystemDefinition, options: ModelCheckOptions = {}): ModelCheckResult {
   const { rewritten, partitions, clients = system.simulation?.clients ?? 2, onProgress, exact = false } = options;
   const deployment = deploy(system, { rewritten, partitions, clients });
-  const invariants = invariantsFor(system, options);
-  const world = createWorld(deployment, options, invariants.some(isOverNodes));
-  const checker = new InvariantChecker(deployment, world, invariants, options.failures !== "tolerated");
-  const search = new BreadthFirst(world, options.bound ?? {}, exact, checker.checkState, checker.checkStep);
+  const { overHistories, overNodes } = invariantsFor(system, options);
+  const world = createWorld(deployment, options, overNodes.length > 0);
+  const inHistory = checkHistories(world, overHistories);
+  const inNodes = checkNodes(deployment, world, overNodes);
+  const checkState: StateCheck = (words) => inHistory(words) ?? inNodes(words);
+  const checkStep: StepCheck = options.failures === "tolerated" ? () => undefined : findFailure;
+  const search = new BreadthFirst(world, options.bound ?? {}, exact, checkState, checkStep);
   const startedAt = performance.now();
   let [before, at] = [0, 0];
   const report = (): number => {
@@ -166,12 +171,7 @@ function summarise(world: World, search: BreadthFirst, exact: boolean): Omit<Mod
     violation: violation && { invariant: violation.problem, trace: retrace(world, violation.path) },
     deadlocks: { count: deadlocks.count, trace: deadlocks.path && retrace(world, deadlocks.path) },
     collisionProbability: exact ? 0 : (distinct * (generated - distinct)) / TWO_TO_64,
-    tableSizes: {
-      localStates: world.automaton.size,
-      reactions: world.automaton.reactions,
-      messages: world.wire.size,
-      histories: world.histories.size,
-    },
+    histories: world.histories.size,
     bytes,
   };
 }
@@ -196,80 +196,40 @@ function retrace(world: World, path: Path): readonly TraceStep[] {
 }
 
 /** @throws Error if a requested invariant is not applicable. */
-function invariantsFor(
-  system: SystemDefinition,
-  options: ModelCheckOptions,
-): readonly (Invariant | SnapshotInvariant)[] {
-  const { rewritten, invariants, history = "recorded" } = options;
-  if (invariants === undefined) {
-    return [
-      ...(history === "recorded" ? historyInvariants(system) : []),
-      ...(rewritten === undefined ? snapshotInvariants(system) : []),
-    ];
-  }
-  for (const invariant of invariants) {
-    if (isOverNodes(invariant)) {
-      if (rewritten !== undefined)
-        throw new Error(`${invariant.name} reads node state, so it cannot be checked on a rewritten system.`);
-    } else if (history !== "recorded")
-      throw new Error(`${invariant.name} reads the history, so it requires history: "recorded".`);
-  }
-  return invariants;
+function invariantsFor(system: SystemDefinition, { rewritten, invariants, history = "recorded" }: ModelCheckOptions) {
+  const overHistories =
+    invariants?.filter((one) => "holds" in one) ?? (history === "recorded" ? historyInvariants(system) : []);
+  const overNodes =
+    invariants?.filter((one) => "always" in one) ?? (rewritten === undefined ? snapshotInvariants(system) : []);
+  if (overNodes[0] !== undefined && rewritten !== undefined)
+    throw new Error(`${overNodes[0].name} reads node state, so it cannot be checked on a rewritten system.`);
+  if (overHistories[0] !== undefined && history !== "recorded")
+    throw new Error(`${overHistories[0].name} reads the history, so it requires history: "recorded".`);
+  return { overHistories, overNodes };
 }
 
-function isOverNodes(invariant: Invariant | SnapshotInvariant): invariant is SnapshotInvariant {
-  return "always" in invariant;
-}
-
-class InvariantChecker {
-  readonly #deployment: Deployment;
-  readonly #world: World;
-  readonly #overNodes: readonly SnapshotInvariant[];
-  readonly #overHistories: readonly Invariant[];
-  readonly #reportsFailures: boolean;
-  /** Histories that are known to satisfy every invariant. */
-  readonly #validHistories = new Set<number>();
-
-  constructor(
-    deployment: Deployment,
-    world: World,
-    invariants: readonly (Invariant | SnapshotInvariant)[],
-    reportsFailures: boolean,
-  ) {
-    this.#deployment = deployment;
-    this.#world = world;
-    this.#overNodes = invariants.filter(isOverNodes);
-    this.#overHistories = invariants.flatMap((one) => (isOverNodes(one) ? [] : [one]));
-    this.#reportsFailures = reportsFailures;
-  }
-
-  readonly checkState = (words: Uint32Array): string | undefined =>
-    this.#checkHistory(this.#world.historyOf(words)) ?? this.#checkNodes(words);
-
-  readonly checkStep = ({ reactions }: Step): string | undefined => {
-    if (!this.#reportsFailures) return undefined;
-    for (const { failures } of reactions) if (failures.length > 0) return failures.join("; ");
-    return undefined;
-  };
-
-  #checkHistory(history: number): string | undefined {
-    if (this.#overHistories.length === 0 || this.#validHistories.has(history)) return undefined;
-    const events = this.#world.histories.eventsOf(history);
-    const violated = this.#overHistories.find(({ holds }) => !holds(events));
-    if (violated === undefined) this.#validHistories.add(history);
+function checkHistories(world: World, invariants: readonly Invariant[]): StateCheck {
+  const valid = new Set<number>();
+  return (words) => {
+    const history = world.historyOf(words);
+    if (invariants.length === 0 || valid.has(history)) return undefined;
+    const events = world.histories.eventsOf(history);
+    const violated = invariants.find(({ holds }) => !holds(events));
+    if (violated === undefined) valid.add(history);
     return violated?.name;
-  }
+  };
+}
 
-  #checkNodes(words: Uint32Array): string | undefined {
-    if (this.#overNodes.length === 0) return undefined;
-    const world = this.#world;
+function checkNodes(deployment: Deployment, world: World, invariants: readonly SnapshotInvariant[]): StateCheck {
+  if (invariants.length === 0) return () => undefined;
+  return (words) => {
     const snapshot: Snapshot = {
-      all: (role) => nodesOf(this.#deployment, role, (instance) => world.localState(words, instance).view),
+      all: (role) => nodesOf(deployment, role, (instance) => world.localState(words, instance).view),
       get history() {
         return world.histories.eventsOf(world.historyOf(words));
       },
     };
-    for (const { name, always } of this.#overNodes) {
+    for (const { name, always } of invariants) {
       try {
         if (!always(snapshot)) return name;
       } catch (error) {
@@ -278,5 +238,9 @@ class InvariantChecker {
       }
     }
     return undefined;
-  }
+  };
+}
+
+function findFailure({ reactions }: Step): string | undefined {
+  return reactions.find(({ failures }) => failures.length > 0)?.failures.join("; ");
 }

@@ -6,26 +6,14 @@ import type { StateNumber, Transition, TransitionSystem } from "./transitionSyst
 import { eventsOf, type Step, type World } from "./world.ts";
 
 /**
- * Returns the state graph of a deployment, which is built lazily as the caller traverses it.
+ * The state graph of a deployment, which is built lazily as the caller traverses it.
  *
  * A transition's event lists what external nodes received and sent, in order. There is usually one item, and more when
- * a client responds to a reply. A handler that throws changes nothing and sends nothing. A violation of ownership is an
- * event too, which an unrewritten system never has.
+ * a client responds to a reply. A violation of ownership is an event too, which an unrewritten system never has.
  *
  * States omit the history by default, because the caller sees the events on the transitions. Protocol code runs both in
- * this function and during traversal, so wrap both in `withoutHostCalls`, which is too slow to enter once per state.
- *
- * @example
- * withoutHostCalls(() => {
- *   const space = createStateSpace(deploy(system, { clients: 1 }), { operations: 2 });
- *   for (const { event } of space.successors(space.initial)) console.log(event);
- * });
+ * the constructor and during traversal, so wrap both in `withoutHostCalls`, which is too slow to enter per state.
  */
-export function createStateSpace(deployment: Deployment, options: StateSpaceOptions = {}): StateSpace {
-  return new StateSpace(deployment, options);
-}
-
-/** A lazily built transition system that reports its size. {@link createStateSpace} returns one. */
 export class StateSpace implements TransitionSystem {
   readonly initial: StateNumber;
   readonly #world: World;
@@ -36,16 +24,6 @@ export class StateSpace implements TransitionSystem {
     let initial = 0;
     this.#world.visitInitial((words, length) => (initial = this.#store.numberOf(words, length)));
     this.initial = initial;
-  }
-
-  /** The number of states discovered so far. */
-  get size(): number {
-    return this.#store.size;
-  }
-
-  /** An estimate of the memory in use. */
-  get bytes(): number {
-    return this.#store.bytes + this.#world.bytes;
   }
 
   /** The handlers for which a message has arrived on some transition discovered so far, as `Role.handler`. */

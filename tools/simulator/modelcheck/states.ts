@@ -4,7 +4,7 @@
  */
 
 import { PairTable } from "./pairTable.ts";
-import { enlarged } from "./wordList.ts";
+import { WordList } from "./wordList.ts";
 
 export interface States {
   readonly size: number;
@@ -93,22 +93,21 @@ export class StateStore implements States {
   #capacity = FIRST_CAPACITY;
   /** Each state's number plus one, so that 0 marks a free slot. */
   #slots = new Uint32Array(FIRST_CAPACITY);
-  #words = new Uint32Array(FIRST_CAPACITY);
-  /** The offset of each state in the word array, followed by the end of the last. */
-  #starts = new Uint32Array(FIRST_CAPACITY);
-  #size = 0;
+  readonly #words = new WordList();
+  /** The offset in `#words` at which each state ends. */
+  readonly #ends = new WordList();
 
   get size(): number {
-    return this.#size;
+    return this.#ends.length;
   }
 
   get bytes(): number {
-    return 4 * (this.#capacity + this.#words.length + this.#starts.length);
+    return 4 * this.#capacity + this.#words.bytes + this.#ends.bytes;
   }
 
   get bytesToAdd(): number {
-    const isNearlyFull = this.#words.length - (this.#starts[this.#size] ?? 0) < MAX_STATE_WORDS;
-    return (this.#isFull ? 8 * this.#capacity : 0) + (isNearlyFull ? 8 * this.#words.length : 0);
+    const isNearlyFull = this.#words.bytes / 4 - this.#words.length < MAX_STATE_WORDS;
+    return (this.#isFull ? 8 * this.#capacity : 0) + (isNearlyFull ? 2 * this.#words.bytes : 0);
   }
 
   has(words: Uint32Array, length: number): boolean {
@@ -116,9 +115,9 @@ export class StateStore implements States {
   }
 
   add(words: Uint32Array, length: number): boolean {
-    const before = this.#size;
+    const before = this.size;
     this.numberOf(words, length);
-    return this.#size > before;
+    return this.size > before;
   }
 
   /** Returns the number of a state, and adds the state if it is new. */
@@ -127,18 +126,20 @@ export class StateStore implements States {
     const slot = this.#slotOf(words, length);
     const known = this.#slots[slot] ?? 0;
     if (known !== 0) return known - 1;
-    this.#slots[slot] = this.#size + 1;
-    return this.#append(words, length);
+    this.#words.pushAll(words, length);
+    this.#ends.push(this.#words.length);
+    this.#slots[slot] = this.size;
+    return this.size - 1;
   }
 
   /** Returns a view of a state's words, which the caller must not modify. */
   read(number: number): Uint32Array {
-    if (number >= this.#size) throw new Error(`There is no state ${String(number)}.`);
-    return this.#words.subarray(this.#starts[number], this.#starts[number + 1]);
+    if (number >= this.size) throw new Error(`There is no state ${String(number)}.`);
+    return this.#words.slice(this.#ends.get(number - 1), this.#ends.get(number));
   }
 
   get #isFull(): boolean {
-    return this.#size >= this.#capacity * MAX_LOAD;
+    return this.size >= this.#capacity * MAX_LOAD;
   }
 
   /** Finds the slot that holds a state, or the free slot where it belongs. */
@@ -152,31 +153,18 @@ export class StateStore implements States {
   }
 
   #equals(number: number, words: Uint32Array, length: number): boolean {
-    const start = this.#starts[number] ?? 0;
-    if ((this.#starts[number + 1] ?? 0) - start !== length) return false;
-    for (let i = 0; i < length; i++) if (this.#words[start + i] !== words[i]) return false;
+    const start = this.#ends.get(number - 1);
+    if (this.#ends.get(number) - start !== length) return false;
+    for (let i = 0; i < length; i++) if (this.#words.get(start + i) !== words[i]) return false;
     return true;
-  }
-
-  #append(words: Uint32Array, length: number): number {
-    const start = this.#starts[this.#size] ?? 0;
-    if (start + length > this.#words.length) this.#words = enlarged(this.#words, start + length);
-    if (this.#size + 2 > this.#starts.length) this.#starts = enlarged(this.#starts, this.#size + 2);
-    this.#words.set(words.subarray(0, length), start);
-    this.#starts[this.#size + 1] = start + length;
-    return this.#size++;
   }
 
   #grow(): void {
     this.#capacity *= 2;
     this.#slots = new Uint32Array(this.#capacity);
-    const mask = this.#capacity - 1;
-    for (let number = 0; number < this.#size; number++) {
+    for (let number = 0; number < this.size; number++) {
       const words = this.read(number);
-      hash(words, words.length);
-      let slot = lower & mask;
-      while (this.#slots[slot] !== 0) slot = (slot + 1) & mask;
-      this.#slots[slot] = number + 1;
+      this.#slots[this.#slotOf(words, words.length)] = number + 1;
     }
   }
 }

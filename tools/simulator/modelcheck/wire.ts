@@ -9,6 +9,7 @@ import {
   describeMessage,
   type Outgoing,
 } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import type { Input } from "./input.ts";
 import { fifoHandlers } from "../network.ts";
 
@@ -109,11 +110,6 @@ export class Wire {
   }
 
   #intern(text: string, create: (number: number) => Parcel): number {
-    const known = this.#numbers.get(text);
-    if (known !== undefined) return known;
-    const number = this.#parcels.length;
-    this.#parcels.push(create(number));
-    this.#numbers.set(text, number);
-    return number;
+    return entry(this.#numbers, text, () => this.#parcels.push(create(this.#parcels.length)) - 1);
   }
 }

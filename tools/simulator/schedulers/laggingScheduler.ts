@@ -9,9 +9,6 @@ const LAGS = [4, 16, 64] as const;
  * Creates a scheduler like {@link randomScheduler} that delays the forwards between the components of a node for as
  * long as other messages can be sent or delivered. A stale read needs a whole round trip through a client to overtake
  * one forward, which an unbiased scheduler rarely arranges.
- *
- * @example
- * simulate({ deployment, operations: 4, scheduler: laggingScheduler(1) });
  */
 export function laggingScheduler(seed: number): Scheduler {
   const inner = randomScheduler(seed);

@@ -31,12 +31,7 @@ const PRIORITIES = 2 ** 30;
  */
 const FAIRNESS_FACTOR = 4;
 
-/**
- * Creates a PCT scheduler, which targets bugs that depend on the order of `depth` events.
- *
- * @example
- * simulate({ deployment, operations: 4, scheduler: pctScheduler(1, { depth: 3, events: 200 }) });
- */
+/** Creates a PCT scheduler, which targets bugs that depend on the order of `depth` events. */
 export function pctScheduler(seed: number, options: PctOptions): Scheduler {
   const streams = streamsOf(seed);
   const events = new ChainedEvents(streams.strategy, options);

@@ -10,12 +10,7 @@ import { streamsOf, withStrategy, type Draw } from "./streams.ts";
 
 const PRIORITIES = 2 ** 30;
 
-/**
- * Creates a scheduler that samples the orders of conflicting events about uniformly.
- *
- * @example
- * simulate({ deployment, operations: 4, scheduler: posScheduler(1) });
- */
+/** Creates a scheduler that samples the orders of conflicting events about uniformly. */
 export function posScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const priorities = new Map<number, number>();

@@ -1,5 +1,5 @@
-import type { Alternative, Scheduler } from "./scheduler.ts";
-import { pick, streamsOf, withStrategy, type Draw, type Streams } from "./streams.ts";
+import type { Scheduler } from "./scheduler.ts";
+import { pick, streamsOf, withStrategy } from "./streams.ts";
 
 /** Arrivals outweigh other events, so that operations make progress before new ones begin. */
 const ARRIVAL_WEIGHT = 3;
@@ -15,55 +15,32 @@ const SLOW_DELIVERY_RATE = 8;
 /**
  * Creates a seeded random scheduler. When it chooses the next event, it favours arrivals, delays some messages and
  * fires timers occasionally. All other choices are uniform.
- *
- * @example
- * simulate({ deployment, operations: 4, scheduler: randomScheduler(1) });
  */
 export function randomScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
-  const events = new RandomEvents(streams);
-  return withStrategy(streams, (alternatives) => events.choose(alternatives));
-}
-
-class RandomEvents {
-  readonly #schedule: Draw;
-  readonly #network: Draw;
-  readonly #slowness: number;
+  const { schedule, network } = streams;
+  const slowness = pick(network, SLOWNESS);
   /** Indexed by arrival id. */
-  readonly #slow: boolean[] = [];
-
-  constructor({ schedule, network }: Streams) {
-    this.#schedule = schedule;
-    this.#network = network;
-    this.#slowness = pick(network, SLOWNESS);
-  }
-
-  choose(events: readonly Alternative[]): number {
+  const slow: boolean[] = [];
+  return withStrategy(streams, (events) => {
     const arrivals: number[] = [];
     const timers: number[] = [];
     const others: number[] = [];
     let index = 0;
     for (const { id, kind } of events) {
       if (kind === "arrival") {
-        if (this.#slowness > 0) this.#slow[id] ??= this.#network(this.#slowness) === 0;
+        if (slowness > 0) slow[id] ??= network(slowness) === 0;
         arrivals.push(index);
       } else (kind === "timer" || kind === "oneShot" ? timers : others).push(index);
       index++;
     }
     const onlyTimers = timers.length === events.length;
-    if (onlyTimers || (timers.length > 0 && this.#schedule(TIMER_RARITY) === 0)) others.push(...timers);
+    if (onlyTimers || (timers.length > 0 && schedule(TIMER_RARITY) === 0)) others.push(...timers);
     const weight = arrivals.length > 0 ? ARRIVAL_WEIGHT : 0;
-    const drawn = this.#schedule(weight + others.length);
-    return drawn < weight ? this.#arrival(events, arrivals) : (others[drawn - weight] ?? 0);
-  }
-
-  #arrival(events: readonly Alternative[], arrivals: readonly number[]): number {
-    const prompt = this.#slowness === 0 ? arrivals : arrivals.filter((index) => !this.#isSlow(events[index]));
-    const all = prompt.length === 0 || (prompt.length < arrivals.length && this.#network(SLOW_DELIVERY_RATE) === 0);
-    return pick(this.#network, all ? arrivals : prompt);
-  }
-
-  #isSlow(event: Alternative | undefined): boolean {
-    return event !== undefined && this.#slow[event.id] === true;
-  }
+    const drawn = schedule(weight + others.length);
+    if (drawn >= weight) return others[drawn - weight] ?? 0;
+    const prompt = slowness === 0 ? arrivals : arrivals.filter((at) => slow[events[at]?.id ?? -1] !== true);
+    const all = prompt.length === 0 || (prompt.length < arrivals.length && network(SLOW_DELIVERY_RATE) === 0);
+    return pick(network, all ? arrivals : prompt);
+  });
 }

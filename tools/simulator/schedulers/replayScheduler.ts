@@ -1,12 +1,6 @@
 import type { Scheduler, Choices, Concern } from "./scheduler.ts";
 
-/**
- * Wraps a scheduler and records its choices in `choices`, for {@link replayScheduler}.
- *
- * @example
- * const { scheduler, choices } = recordChoices(randomScheduler(1));
- * simulate({ deployment, operations: 4, scheduler });
- */
+/** Wraps a scheduler and records its choices in `choices`, for {@link replayScheduler}. */
 export function recordChoices(scheduler: Scheduler): { readonly scheduler: Scheduler; readonly choices: Choices } {
   const choices: Record<Concern, number[]> = { schedule: [], network: [], workload: [], faults: [] };
   return {
@@ -24,9 +18,6 @@ export function recordChoices(scheduler: Scheduler): { readonly scheduler: Sched
 /**
  * Creates a scheduler that replays recorded choices. Any list of numbers is a valid run, which shrinking relies on: an
  * out-of-range choice is reduced modulo `n`, and a missing choice selects the first alternative.
- *
- * @example
- * simulate({ deployment, operations: 4, scheduler: replayScheduler({ schedule: [0, 2, 1] }) });
  */
 export function replayScheduler(choices: Partial<Choices>): Scheduler {
   const next: Record<Concern, number> = { schedule: 0, network: 0, workload: 0, faults: 0 };

@@ -1,7 +1,6 @@
 /** Seeded pseudorandom streams. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import type { JumpableRandomGenerator } from "pure-rand/types/JumpableRandomGenerator";
 import { CONCERNS, type Alternative, type Concern, type Scheduler } from "./scheduler.ts";
 
 /** Draws uniformly from 0 to `n - 1`. It consumes no randomness if `n` is 1. */
@@ -13,15 +12,10 @@ export type Draw = (n: number) => number;
  */
 export type Streams = { readonly [Name in Concern | "strategy"]: Draw };
 
-/**
- * Creates independent random streams from a 32-bit seed.
- *
- * @example
- * const index = streamsOf(1).workload(10);
- */
+/** Creates independent random streams from a 32-bit seed. */
 export function streamsOf(seed: number): Streams {
   const [schedule, network, workload, faults, strategy] = [...CONCERNS, "strategy"].map((_, index) =>
-    drawFrom(streamOf(seed, index)),
+    streamOf(seed, index),
   ) as [Draw, Draw, Draw, Draw, Draw];
   return { schedule, network, workload, faults, strategy };
 }
@@ -31,14 +25,10 @@ export function withStrategy(streams: Streams, chooseEvent: (events: readonly Al
   return { choose: (n, concern, events) => (events === undefined ? streams[concern](n) : chooseEvent(events)) };
 }
 
-function drawFrom(stream: JumpableRandomGenerator): Draw {
-  return (n) => (n === 1 ? 0 : uniformInt(stream, 0, n - 1));
-}
-
-function streamOf(seed: number, index: number): JumpableRandomGenerator {
+function streamOf(seed: number, index: number): Draw {
   const stream = xoroshiro128plus(scatter(seed));
   for (let i = 0; i < index; i++) stream.jump();
-  return stream;
+  return (n) => (n === 1 ? 0 : uniformInt(stream, 0, n - 1));
 }
 
 /**

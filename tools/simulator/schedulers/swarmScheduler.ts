@@ -5,6 +5,7 @@
  * clients issue, and whether old or new events go first. A combination that is rare under one uniform mix is then
  * common in some runs. `FaultProfile` varies faults in the same way, under every scheduler.
  */
+import { entry } from "../../collections.ts";
 import type { Alternative, Scheduler, EventKind } from "./scheduler.ts";
 import { pick, streamsOf, withStrategy, type Draw } from "./streams.ts";
 
@@ -25,12 +26,7 @@ const TRAITS: readonly Trait[] = [
   ({ origin, place }) => (origin === undefined ? undefined : `${String(origin)}>${String(place)}`),
 ];
 
-/**
- * Creates a scheduler whose biases are drawn from `seed`, so that different seeds stress different orders.
- *
- * @example
- * simulate({ deployment, operations: 4, scheduler: swarmScheduler(1) });
- */
+/** Creates a scheduler whose biases are drawn from `seed`, so that different seeds stress different orders. */
 export function swarmScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const events = new SwarmedEvents(streams.strategy, streams.schedule);
@@ -86,11 +82,7 @@ class SwarmedEvents {
     for (const { trait, weights } of this.#traits) {
       const value = trait(event);
       if (value === undefined) continue;
-      let factor = weights.get(value);
-      if (factor === undefined) {
-        factor = pick(this.#configure, UNEVEN);
-        weights.set(value, factor);
-      }
+      const factor = entry(weights, value, () => pick(this.#configure, UNEVEN));
       weight = (weight * factor) / ORDINARY;
     }
     return Math.max(1, Math.min(MAX_WEIGHT, Math.round(weight)));

@@ -47,9 +47,6 @@ export interface Access {
 /**
  * Omits the accesses to fields that their handler only logs or counts in, and marks the reads that may only be logged.
  * The routing table lists both, for one component or for any. A continuation counts as the handler that has created it.
- *
- * @example
- * const accesses = withoutSinks(step.accesses, deployment, { role: "Locker", component: "main" }, "store");
  */
 export function withoutSinks(
   accesses: readonly Access[],
@@ -97,19 +94,20 @@ export function withoutIdleWrites(
  * isInFields(cell, ["stats.hits"]); // true for the cell stats["hits"]
  */
 export function isInFields(cell: Cell, fields: readonly string[]): boolean {
-  return fields.some((field) => isWithin(cell, field.replace(/\.([^.]+)/g, '["$1"]')));
+  const names = fields.map((field) => field.replace(/\.([^.]+)/g, '["$1"]'));
+  return enclosing(cell).some(({ name }) => names.includes(name));
 }
 
-function isWithin(cell: Cell | undefined, name: string): boolean {
-  return cell !== undefined && (cell.name === name || isWithin(cell.parent, name));
+/** Lists a cell and its containers, innermost first. */
+export function enclosing(cell: Cell | undefined): readonly Cell[] {
+  const cells: Cell[] = [];
+  for (let place = cell; place !== undefined; place = place.parent) cells.push(place);
+  return cells;
 }
 
 /**
  * Returns the changes among a step's accesses. It omits writes of the primitive value that the step has just read,
  * because they produce no log record.
- *
- * @example
- * const fields = changesOf(fragment.accesses).map(({ cell }) => cell.field);
  */
 export function changesOf(accesses: readonly Access[]): readonly Access[] {
   return accesses.filter(({ cell, kind, value }, index) => {

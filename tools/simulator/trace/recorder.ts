@@ -6,6 +6,7 @@ import type {
   DeployedNode,
   StateObserver,
 } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import type { Access, AccessKind, Cell } from "./access.ts";
 import { printObserved, printStep } from "./observed.ts";
 import { nameOf, type PendingTimer } from "../host/simulatedClock.ts";
@@ -64,22 +65,14 @@ export class Recorder {
   }
 
   #childOf(cell: Cell, step: CellStep): Cell {
-    let children = this.#children.get(cell);
-    if (children === undefined) this.#children.set(cell, (children = new Map<CellStep, Cell>()));
-    const known = children.get(step);
-    if (known !== undefined) return known;
-    const child = this.#intern(cell.node, cell.field, `${cell.name}[${printStep(step)}]`, "value", cell);
-    children.set(step, child);
-    return child;
+    const children = entry(this.#children, cell, () => new Map());
+    return entry(children, step, () =>
+      this.#intern(cell.node, cell.field, `${cell.name}[${printStep(step)}]`, "value", cell),
+    );
   }
 
   #intern(node: DeployedNode, field: string, name: string, aspect: CellAspect, parent: Cell | undefined): Cell {
-    let cells = this.#cells.get(node);
-    if (cells === undefined) this.#cells.set(node, (cells = new Map<string, Cell>()));
-    const known = cells.get(name);
-    if (known !== undefined) return known;
-    const cell: Cell = { node, field, name, aspect, parent };
-    cells.set(name, cell);
-    return cell;
+    const cells = entry(this.#cells, node, () => new Map());
+    return entry(cells, name, () => ({ node, field, name, aspect, parent }));
   }
 }

@@ -1,14 +1,15 @@
 /** The record of a simulated run. */
-import type {
-  DeadLetter,
-  DeployedInstance,
-  DeployedNode,
-  Deployment,
-  ExternalEvent,
-  JournalEntry,
-  Outgoing,
-  OwnershipError,
-  ReplyAddress,
+import {
+  type DeadLetter,
+  type DeployedInstance,
+  type DeployedNode,
+  type Deployment,
+  type ExternalEvent,
+  type JournalEntry,
+  type Outgoing,
+  type OwnershipError,
+  type ReplyAddress,
+  decodePayload,
 } from "../../../runtime/index.ts";
 import type { Access } from "./access.ts";
 import type { PendingTimer } from "../host/simulatedClock.ts";
@@ -160,65 +161,45 @@ export interface OperationCounts {
 }
 
 /** The numbers of faults that occurred in a run. */
-export interface FaultCounts {
-  /** Processes that crashed. */
-  readonly crashes: number;
-  /** Logical nodes that restarted from their durable state. */
-  readonly restarts: number;
-  /** Processes that were replaced while the rest of their node kept running. */
-  readonly replacements: number;
-  /** Messages and forwards that did not arrive. */
-  readonly losses: number;
-  /** Crashes that left a partial record on disk. */
-  readonly tornWrites: number;
-  /** Syncs that a slow disk delayed. */
-  readonly slowSyncs: number;
-  /** Network partitions that isolated nodes or instances. */
-  readonly networkPartitions: number;
-  /** Periods in which a node or an instance failed to send or receive. */
-  readonly omissions: number;
-}
+export type FaultCounts = Readonly<typeof NO_FAULTS>;
 
-export const NO_FAULTS: FaultCounts = {
+export const NO_FAULTS = {
+  /** Processes that crashed. */
   crashes: 0,
+  /** Logical nodes that restarted from their durable state. */
   restarts: 0,
+  /** Processes that were replaced while the rest of their node kept running. */
   replacements: 0,
+  /** Messages and forwards that did not arrive. */
   losses: 0,
+  /** Crashes that left a partial record on disk. */
   tornWrites: 0,
+  /** Syncs that a slow disk delayed. */
   slowSyncs: 0,
+  /** Network partitions that isolated nodes or instances. */
   networkPartitions: 0,
+  /** Periods in which a node or an instance failed to send or receive. */
   omissions: 0,
 };
 
 /** Counts of the traffic on the channels inside nodes. */
-export interface ChannelCounts {
-  /** Forwards, by the delivery guarantee of their channel. */
-  readonly once: number;
-  readonly repeatable: number;
-  readonly ordered: number;
-  readonly acknowledged: number;
-  /** Forwards that arrived out of order and waited for earlier ones. */
-  readonly stalled: number;
-  /** Forwards that were handled a second time. */
-  readonly repeated: number;
-  /** Messages that waited until forwards were acknowledged. */
-  readonly held: number;
-  /** Messages that waited for state from another component. */
-  readonly parked: number;
-  /** Calls of the functions that a front computes, by whether it had supplied the result. */
-  readonly predicted: number;
-  readonly unpredicted: number;
-}
+export type ChannelCounts = Readonly<typeof NO_CHANNELS>;
 
-export const NO_CHANNELS: ChannelCounts = {
+export const NO_CHANNELS = {
+  /** Forwards, by the delivery guarantee of their channel. */
   once: 0,
   repeatable: 0,
   ordered: 0,
   acknowledged: 0,
+  /** Forwards that arrived out of order and waited for earlier ones. */
   stalled: 0,
+  /** Forwards that were handled a second time. */
   repeated: 0,
+  /** Messages that waited until forwards were acknowledged. */
   held: 0,
+  /** Messages that waited for state from another component. */
   parked: 0,
+  /** Calls of the functions that a front computes, by whether it had supplied the result. */
   predicted: 0,
   unpredicted: 0,
 };
@@ -230,27 +211,20 @@ export interface StoredByInstance {
 }
 
 /** Counts of the work of coordinators and their partitions. */
-export interface CoordinationCounts {
-  /** Rounds begun, one for each activation that reached a coordinator. */
-  readonly begun: number;
-  /** Rounds decided. */
-  readonly decided: number;
-  /** Rounds that began while an earlier round of the same component was undecided. */
-  readonly overlapping: number;
-  /** Commits that were repeated after a restart. */
-  readonly repeated: number;
-  /** Messages that a stopped partition deferred. */
-  readonly stopped: number;
-  /** Messages that were merged from fragments. */
-  readonly merged: number;
-}
+export type CoordinationCounts = Readonly<typeof NO_COORDINATION>;
 
-export const NO_COORDINATION: CoordinationCounts = {
+export const NO_COORDINATION = {
+  /** Rounds begun, one for each activation that reached a coordinator. */
   begun: 0,
+  /** Rounds decided. */
   decided: 0,
+  /** Rounds that began while an earlier round of the same component was undecided. */
   overlapping: 0,
+  /** Commits that were repeated after a restart. */
   repeated: 0,
+  /** Messages that a stopped partition deferred. */
   stopped: 0,
+  /** Messages that were merged from fragments. */
   merged: 0,
 };
 
@@ -298,8 +272,7 @@ export interface SimulatedRun {
 }
 
 /** The effects of one step. */
-export interface Step extends Pick<Fragment, "outcome" | "orders"> {
-  readonly accesses: readonly Access[];
+export interface Step extends Pick<Fragment, "accesses" | "inputs" | "failure" | "outcome" | "orders"> {
   /** The messages released immediately. `SimulatedCluster.sync` and `acknowledge` release the others. */
   readonly sent: readonly Outgoing[];
   /** The number of messages not yet released. */
@@ -307,8 +280,6 @@ export interface Step extends Pick<Fragment, "outcome" | "orders"> {
   readonly deadLetters: readonly DeadLetter[];
   /** The handler's return value. */
   readonly returned: unknown;
-  readonly inputs: readonly RecordedInput[];
-  readonly failure: Failure | undefined;
   /**
    * The log position that must survive for the step to be durable: the end of the latest record of any durable field
    * that it read or wrote. It is undefined if the step accessed no durable state.
@@ -321,3 +292,12 @@ export interface Step extends Pick<Fragment, "outcome" | "orders"> {
 
 /** The values of an instance's durable fields as plain data, by field name. */
 export type DurableFields = ReadonlyMap<string, unknown>;
+
+/** Describes a message as its external sender or receiver observes it. */
+export function eventOf(
+  kind: ExternalEvent["kind"],
+  { from, to, handler, payload, ask }: LogicalMessage,
+): ExternalEvent {
+  const ends = kind === "sent" ? { node: from, other: to } : { node: to, other: from };
+  return { kind, ...ends, message: handler, payload: decodePayload(payload), ...(ask && { request: ask.id }) };
+}

@@ -1,19 +1,20 @@
-/** The verification of several workloads. A build and `riven verify` differ only in the passes that they ask for. */
+/** The verification of several workloads. A build and `riven verify` differ only in the stages that they ask for. */
+import { total } from "../../collections.ts";
 import { type Reach, mergeReach } from "../reach.ts";
-import { type Verification, type Caveat, type Coverage, comparedRuns, distinctCaveats } from "../verdict.ts";
+import { type Verification, type Caveat, comparedRuns, distinctCaveats } from "../verdict.ts";
 import type { VerifyOptions } from "./verifyOptions.ts";
 import { verifySystem } from "./verifySystem.ts";
 import { type WorkloadName, type Workload, skipsInvariants } from "./workloads.ts";
 
 /** A series of runs of one workload. */
-export interface Pass {
+export interface Stage {
   readonly name: WorkloadName;
   readonly options: VerifyOptions;
 }
 
-export type VerifiedPass = Pass & Verification;
+export type VerifiedStage = Stage & Verification;
 
-/** The totals of all passes, as JSON. */
+/** The totals of all stages, as JSON. */
 export interface Findings {
   readonly workloads: readonly WorkloadName[];
   /** The runs that were compared with the original and exercised the rewrite. */
@@ -21,7 +22,7 @@ export interface Findings {
   readonly steps: number;
   /** The runs that did not become quiescent, and so could not be compared. */
   readonly unfinishedRuns: number;
-  /** Present when slow or runaway activations ended a pass before its last run. */
+  /** Present when slow or runaway activations ended a stage before its last run. */
   readonly endedEarly?: true;
   /** Present when the system has invariants, but no driver with which to check them. */
   readonly skipsInvariants?: true;
@@ -33,29 +34,28 @@ export interface Findings {
 /** Generated clients may provoke endless exchanges, so a run is cut off after this many steps. */
 export const MAX_STEPS = 6000;
 
-/** Verifies the passes in order, up to the first one that has a violation. */
-export function verifyPasses(passes: readonly Pass[]): readonly VerifiedPass[] {
-  const verified: VerifiedPass[] = [];
-  for (const pass of passes) {
-    const verification = verifySystem(pass.options);
-    verified.push({ ...pass, ...verification });
+/** Verifies the stages in order, up to the first one that has a violation. */
+export function verifyStages(stages: readonly Stage[]): readonly VerifiedStage[] {
+  const verified: VerifiedStage[] = [];
+  for (const stage of stages) {
+    const verification = verifySystem(stage.options);
+    verified.push({ ...stage, ...verification });
     if (verification.violations.length > 0) break;
   }
   return verified;
 }
 
 /** @param workloads All workloads of the protocol. */
-export function findingsOf(passes: readonly VerifiedPass[], workloads: readonly Workload[]): Findings {
-  const total = (count: (coverage: Coverage) => number): number =>
-    passes.reduce((sum, { coverage }) => sum + count(coverage), 0);
+export function findingsOf(stages: readonly VerifiedStage[], workloads: readonly Workload[]): Findings {
+  const coverages = stages.map(({ coverage }) => coverage);
   return {
-    workloads: [...new Set(passes.map(({ name }) => name))],
-    runs: total(comparedRuns),
-    steps: total(({ steps }) => steps),
-    unfinishedRuns: total(({ unfinishedRuns }) => unfinishedRuns),
-    caveats: distinctCaveats(passes.flatMap(({ caveats }) => caveats)),
-    ...(passes.length > 0 && { reach: passes.map(({ reach }) => reach).reduce(mergeReach) }),
-    ...(passes.some(({ endedEarly }) => endedEarly) && { endedEarly: true }),
+    workloads: [...new Set(stages.map(({ name }) => name))],
+    runs: total(coverages, comparedRuns),
+    steps: total(coverages, ({ steps }) => steps),
+    unfinishedRuns: total(coverages, ({ unfinishedRuns }) => unfinishedRuns),
+    caveats: distinctCaveats(stages.flatMap(({ caveats }) => caveats)),
+    ...(stages.length > 0 && { reach: stages.map(({ reach }) => reach).reduce(mergeReach) }),
+    ...(stages.some(({ endedEarly }) => endedEarly) && { endedEarly: true }),
     ...(skipsInvariants(workloads) && { skipsInvariants: true }),
   };
 }

@@ -6,6 +6,7 @@ import {
   type RoleRoutes,
   type StateShare,
 } from "../../../runtime/index.ts";
+import { mapValues } from "../../collections.ts";
 
 /**
  * Returns the same system with a different mapping of keys to partitions. The hash function and the ids in use decide
@@ -47,8 +48,4 @@ function saltComponent(route: ComponentRoute, salt: number): ComponentRoute {
     timers: mapValues(timers, saltShare),
     ...(owners && { owners }),
   };
-}
-
-function mapValues<T>(record: Readonly<Record<string, T>>, change: (value: T) => T): Readonly<Record<string, T>> {
-  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, change(value)]));
 }

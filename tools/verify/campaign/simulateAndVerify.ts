@@ -1,5 +1,6 @@
 /** Simulates one run of the rewritten system under the watchdog, and compares it with the original. */
 import { allInvariants, type Deployment } from "../../../runtime/index.ts";
+import { errorText } from "../../errorText.ts";
 import {
   codeOf,
   HostCallError,
@@ -10,7 +11,6 @@ import {
   type SimulatedRun,
   type SimulationOptions,
 } from "../../simulator/index.ts";
-import { messageOf } from "./workloads.ts";
 import { isRewritten } from "./coverage.ts";
 import { describeActivation } from "../describe.ts";
 import type { Caveat, Problem } from "../verdict.ts";
@@ -64,7 +64,7 @@ export function verifyRepeatably(plan: () => SimulationOptions, original: Deploy
       run?.hash === first.run?.hash && problem?.summary === first.problem?.summary;
     if (first.problem === undefined || (isSame(attempt()) && isSame(attempt()))) return first;
   } catch (error) {
-    summary = messageOf(error);
+    summary = errorText(error);
   }
   code.reload = undefined;
   return { run: undefined, problem: undefined, caveat: { kind: "loading", handler: "", summary }, ranAway: false };

@@ -10,7 +10,6 @@ import { ReachCounter } from "../reach.ts";
 import {
   type Caveat,
   type Coverage,
-  type SeedVerdict,
   type Verification,
   type Verdict,
   type Violation,
@@ -46,41 +45,38 @@ export function verifySystem(options: VerifyOptions): Verification {
   const reached = new ReachCounter(plan.deployment);
   const violations: Violation[] = [];
   const caveats: Caveat[] = [];
-  const seeds: { seed: number; verdict: SeedVerdict }[] = [];
+  let done = 0;
   let [runaways, steps] = [0, 0];
 
-  const verifySeed = (seed: number): SeedVerdict => {
+  const verifySeed = (seed: number): void => {
     const scheduler = plan.schedulerOf(seed);
     const outcome = verifyRepeatably(() => plan.planRun(seed), plan.original);
     const { run, verdict, problem, caveat } = outcome;
     if (outcome.ranAway) runaways++;
     steps += SETUP_STEPS + (run?.steps ?? 0);
     if (codeOf(options)?.reload !== undefined) steps += LOADING_STEPS * plan.deployment.instances.length;
-    if (problem !== undefined) violations.push({ ...problem, seed, scheduler, runs: seeds.length + 1 });
+    if (problem !== undefined) violations.push({ ...problem, seed, scheduler, runs: done + 1 });
     if (caveat !== undefined) caveats.push({ ...caveat, seed });
     if (caveat?.kind === "loading") {
       plan = planRuns(options); // a node remembers the initial state of its first copy
       return verifySeed(seed);
     }
-    if (run === undefined) return problem === undefined ? "idle" : "violated";
-    if (!run.isQuiescent && run.violation === undefined) {
-      counter.addUnfinished(run, scheduler);
-      return "unfinished";
-    }
+    if (run === undefined) return;
+    if (!run.isQuiescent && run.violation === undefined) return counter.addUnfinished(run, scheduler);
     const idle = verdict === undefined || isIdle(run);
     counter.add(run, scheduler, verdict, idle);
     if (verdict !== undefined) reached.add(run);
-    return problem !== undefined ? "violated" : idle ? "idle" : "refines";
   };
 
   const { stopAfter = 1, budget = Infinity, milliseconds = Infinity, maxRunaways = MAX_RUNAWAYS } = options;
   const deadline = performance.now() + milliseconds;
-  const wantsMore = (): boolean => seeds.length < count && violations.length < stopAfter && steps < budget;
+  const wantsMore = (): boolean => done < count && violations.length < stopAfter && steps < budget;
   withHostTraps(() => {
     while (wantsMore() && runaways < maxRunaways && performance.now() < deadline) {
-      const seed = firstSeed + seeds.length;
-      seeds.push({ seed, verdict: verifySeed(seed) });
-      options.onProgress?.({ done: seeds.length, seeds: count, violations: violations.length });
+      const seed = firstSeed + done;
+      verifySeed(seed);
+      done++;
+      options.onProgress?.({ done, seeds: count, violations: violations.length });
     }
   });
   const { coverage } = counter;
@@ -91,7 +87,6 @@ export function verifySystem(options: VerifyOptions): Verification {
     coverage,
     reach: reached.reach,
     endedEarly: wantsMore(),
-    seeds,
   };
 }
 

@@ -1,6 +1,7 @@
 /** The sets of clients that a rewrite is verified with. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import { allInvariants, deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
+import { errorText } from "../../errorText.ts";
 import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
 import { generateSystem } from "../../workload/generateSystem.ts";
 
@@ -19,11 +20,6 @@ export interface Workload {
  * @param modules The namespaces of the modules that export the roles.
  * @param declared The system of `run.ts`, if there is one.
  * @throws Error if no system can be generated.
- * @example
- * ```ts
- * for (const { name, system } of workloadsOf(spec, [await import("./protocol.ts")], undefined))
- *   console.log(name, verifySystem({ system, rewritten }).verdict);
- * ```
  */
 export function workloadsOf(
   spec: WorkloadSpec,
@@ -66,12 +62,8 @@ export function findStartFailure(system: SystemDefinition, rewritten: RewrittenS
     );
     return undefined;
   } catch (error) {
-    return messageOf(error);
+    return errorText(error);
   }
-}
-
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Records simulated runs and replays them. */
 import type { Deployment } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import {
   recordChoices,
   replayScheduler,
@@ -62,12 +63,12 @@ export class RunReplayer {
 
   /** Returns the largest partition count of any component. */
   maxPartitions(setup: RunSetup): number {
-    const roles = [...this.#codeFor(setup).deployment.roles.values()];
+    const roles = [...this.#planFor(setup).deployment.roles.values()];
     return Math.max(...roles.flatMap(({ components }) => components.map(({ partitions }) => partitions)));
   }
 
   original(setup: RunSetup): Deployment {
-    return this.#codeFor(setup).original;
+    return this.#planFor(setup).original;
   }
 
   /**
@@ -77,25 +78,20 @@ export class RunReplayer {
    * @throws Error if the setup does not match the system.
    */
   verify(setup: RunSetup, choices?: Choices, { maxSteps, watch }: VerifyRunOptions = {}): VerifiedRun {
-    const plan = this.#codeFor(setup);
-    const { operations, faults } = setup;
+    const plan = this.#planFor(setup);
     let made: Choices = { schedule: [], network: [], workload: [], faults: [] };
     const planned = (): SimulationOptions => {
       const simulation = plan.planRun(setup.seed);
       const recorded = recordChoices(choices === undefined ? simulation.scheduler : replayScheduler(choices));
       made = recorded.choices;
-      return { ...simulation, operations, faults, scheduler: recorded.scheduler, maxSteps, watch };
+      return { ...simulation, scheduler: recorded.scheduler, maxSteps, watch };
     };
     const outcome = simulateAndVerify(planned, plan.original);
     return { ...outcome, setup, choices: made };
   }
 
-  #codeFor({ clients, operations, partitions, faults }: RunSetup): PlannedRuns {
+  #planFor({ clients, operations, partitions, faults }: RunSetup): PlannedRuns {
     const key = JSON.stringify([clients, operations, partitions, faults]);
-    const known = this.#plans.get(key);
-    if (known !== undefined) return known;
-    const plan = planRuns({ ...this.#verified, clients, operations, partitions, faults });
-    this.#plans.set(key, plan);
-    return plan;
+    return entry(this.#plans, key, () => planRuns({ ...this.#verified, clients, operations, partitions, faults }));
   }
 }

@@ -29,13 +29,12 @@ import {
   INITIAL_PROMISES,
   printPayload,
 } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 import {
   changesOf,
-  nameOfTimer,
   type Activation,
   type Cell,
   type Fragment,
-  type PendingTimer,
   type SimulatedRun,
   type Step,
 } from "../../simulator/index.ts";
@@ -181,7 +180,7 @@ export class DurableHistory {
     if (writers.size === 0) return undefined;
     for (const { cell } of readsOf(step)) {
       if (!durable.has(cell.field)) continue;
-      const writer = lastWriter(cell, writers);
+      const writer = innermost(cell, writers);
       if (writer === undefined || writer === activation || this.#wasDecidedBy(writer, first)) continue;
       if (bindsInstanceOnly(activation, cell, writer)) continue;
       if (!stableBy(writer, first).some((fragment) => wrote(fragment, cell.field)))
@@ -211,7 +210,7 @@ export class DurableHistory {
     const forwarded = forwardedFragments(activation);
     if (forwarded.length === 0) return undefined;
     for (const { cell } of readsOf(step)) {
-      const writer = lastWriter(cell, this.#writersOf(activation.node));
+      const writer = innermost(cell, this.#writersOf(activation.node));
       for (const earlier of new Set([...this.#dependenciesAt(activation.node, cell), writer ?? activation])) {
         const written = earlier === activation ? undefined : this.#written.get(earlier);
         if (written === undefined || !bindsInstanceOnly(activation, cell, earlier)) continue;
@@ -254,8 +253,7 @@ export class DurableHistory {
     );
     if (step.wroteRecord) dependencies.add(activation);
     if (dependencies.size === 0) return;
-    const cells = this.#dependencies.get(activation.node) ?? new Map<string, ReadonlySet<Activation>>();
-    this.#dependencies.set(activation.node, cells);
+    const cells = entry(this.#dependencies, activation.node, () => new Map());
     for (const { cell, kind } of changesOf(step.accesses)) {
       if (!changed.has(cell.name)) continue;
       if (kind === "write") cells.set(cell.name, dependencies);
@@ -265,12 +263,7 @@ export class DurableHistory {
   }
 
   #dependenciesAt(node: DeployedNode, cell: Cell): ReadonlySet<Activation> {
-    const cells = this.#dependencies.get(node);
-    for (let place: Cell | undefined = cell; cells !== undefined && place !== undefined; place = place.parent) {
-      const dependencies = cells.get(place.name);
-      if (dependencies !== undefined) return dependencies;
-    }
-    return NO_DEPENDENCIES;
+    return innermost(cell, this.#dependencies.get(node)) ?? NO_DEPENDENCIES;
   }
 
   /** Tests whether a coordinator had logged its decision by `step`. It then retransmits it to partitions that crash. */
@@ -289,15 +282,11 @@ export class DurableHistory {
   }
 
   #writersOf(node: DeployedNode): Map<string, Activation> {
-    const writers = this.#writers.get(node) ?? new Map<string, Activation>();
-    this.#writers.set(node, writers);
-    return writers;
+    return entry(this.#writers, node, () => new Map());
   }
 
   #knownOf(node: DeployedNode): KnownValues {
-    const known = this.#known.get(node) ?? new KnownValues();
-    this.#known.set(node, known);
-    return known;
+    return entry(this.#known, node, () => new KnownValues());
   }
 
   #durableFields({ node }: Pick<Activation, "node">): ReadonlySet<string> {
@@ -373,12 +362,9 @@ function wrote({ accesses }: Fragment, field: string): boolean {
   return accesses.some(({ cell, kind }) => kind !== "read" && cell.field === field);
 }
 
-function lastWriter(cell: Cell, writers: ReadonlyMap<string, Activation>): Activation | undefined {
-  for (let place: Cell | undefined = cell; place !== undefined; place = place.parent) {
-    const writer = writers.get(place.name);
-    if (writer !== undefined) return writer;
-  }
-  return undefined;
+/** Finds the entry of a cell, or else that of its innermost container. */
+function innermost<T>(cell: Cell, entries: ReadonlyMap<string, T> | undefined): T | undefined {
+  return entries?.get(cell.name) ?? (cell.parent && innermost(cell.parent, entries));
 }
 
 export function compareJournals(activations: readonly Activation[], appended: Step["appended"]): string | undefined {
@@ -397,16 +383,4 @@ function printEntry({ journal, record }: Step["appended"][number]): string {
 
 function listOf(entries: readonly string[]): string {
   return entries.length === 0 ? "nothing" : entries.join(", ");
-}
-
-/** Finds the one-shot timers that only one of the two systems has set at quiescence. */
-export function compareTimers(
-  rewritten: readonly PendingTimer[],
-  original: readonly PendingTimer[],
-): { readonly missing: readonly string[]; readonly extra: readonly string[] } {
-  const [has, should] = [new Set(rewritten.map(nameOfTimer)), new Set(original.map(nameOfTimer))];
-  return {
-    missing: [...should].filter((timer) => !has.has(timer)),
-    extra: [...has].filter((timer) => !should.has(timer)),
-  };
 }

@@ -19,11 +19,6 @@ export class BoundReached extends Error {
   }
 }
 
-interface Explored {
-  readonly rewrittenStates: number;
-  readonly originalStates: number;
-}
-
 /** Captured before the simulator traps the clock. */
 const now = performance.now.bind(performance);
 
@@ -33,10 +28,11 @@ export class Limits {
   readonly #states: number;
   readonly #setSize: number;
   readonly #deadline: number;
-  readonly #explored: () => Explored;
+  readonly #explored: () => number;
   #checks = 0;
 
-  constructor({ pairs, states, setSize, milliseconds }: ContainmentBounds, explored: () => Explored) {
+  /** @param explored Counts the explored states of the larger system. */
+  constructor({ pairs, states, setSize, milliseconds }: ContainmentBounds, explored: () => number) {
     this.#pairs = pairs ?? 1_000_000;
     this.#states = states ?? 2_000_000;
     this.#setSize = setSize ?? 500_000;
@@ -45,9 +41,7 @@ export class Limits {
   }
 
   check(): void {
-    const { rewrittenStates, originalStates } = this.#explored();
-    if (rewrittenStates > this.#states || originalStates > this.#states)
-      throw new BoundReached(`${String(this.#states)} states`);
+    if (this.#explored() > this.#states) throw new BoundReached(`${String(this.#states)} states`);
     // Reading the clock costs more than a step.
     if (this.#checks++ % 256 === 0 && now() > this.#deadline) throw new BoundReached("the time limit");
   }

@@ -46,8 +46,7 @@ import type {
   ContainmentStep,
 } from "./containmentVerdict.ts";
 import { ExploredGraph, SILENT } from "./exploredGraph.ts";
-import { VisitedPairs, type Pair } from "./visitedPairs.ts";
-import type { PossibleStates } from "./possibleStates.ts";
+import type { PossibleStates, StateSet } from "./possibleStates.ts";
 import { trappedStates } from "./trappedStates.ts";
 
 export interface ContainmentOptions {
@@ -75,13 +74,27 @@ export function checkContainment(options: ContainmentOptions): Containment {
 
 const PROGRESS_STEP = 1000;
 
+interface Pair {
+  readonly state: StateNumber;
+  readonly set: StateSet;
+  /** The number of steps of the rewritten system that lead to the pair. */
+  readonly depth: number;
+  /** The pair before the last of those steps, and the index of that transition. */
+  readonly parent: Pair | undefined;
+  readonly index: number;
+}
+
 class Search {
   readonly #options: ContainmentOptions;
   readonly #rewritten: ExploredGraph;
   readonly #original: PossibleStates;
   readonly #limits: Limits;
   readonly #comparesEnds: boolean;
-  readonly #visited = new VisitedPairs();
+  /** In the order of their discovery. */
+  readonly #pairs: Pair[] = [];
+  /** By state: the antichain of minimal sets with which it was visited. */
+  readonly #smallest = new Map<StateNumber, readonly StateSet[]>();
+  #subsumed = 0;
   /** The number of expanded pairs. */
   #done = 0;
 
@@ -90,40 +103,36 @@ class Search {
     this.#original = options.original;
     this.#comparesEnds = options.comparesEnds ?? true;
     this.#rewritten = new ExploredGraph(options.rewritten, this.#original.events);
-    this.#limits = new Limits(options.bounds ?? {}, () => ({
-      rewrittenStates: this.#rewritten.known,
-      originalStates: this.#original.graph.known,
-    }));
+    this.#limits = new Limits(options.bounds ?? {}, () => Math.max(this.#rewritten.known, this.#original.graph.known));
   }
 
   run(): Containment {
     const within = this.#options.within ?? ((work) => work());
-    for (;;) {
-      const result = within(() => this.#advance());
-      if (result !== undefined) return result;
-      this.#report();
-    }
-  }
-
-  /** Expands a batch of pairs. Returns undefined if the search is unfinished. */
-  #advance(): Containment | undefined {
     try {
-      return this.#expandBatch();
+      for (;;) {
+        const result = within(() => this.#expandBatch());
+        if (result !== undefined) return result;
+        this.#options.onProgress?.({ coverage: this.#coverage(false), waiting: this.#pairs.length - this.#done });
+      }
     } catch (error) {
       if (!(error instanceof BoundReached)) throw error;
       return this.#conclude(undefined, error.bound);
     }
   }
 
+  /** Returns undefined if the search is unfinished. */
   #expandBatch(): Containment | undefined {
     this.#original.limits = this.#limits;
-    if (this.#visited.count === 0) {
-      const first = this.#visited.addFirst(this.#options.rewritten.initial, this.#original.initial);
+    if (this.#pairs.length === 0) {
+      const state = this.#options.rewritten.initial;
+      const first = { state, set: this.#original.initial, depth: 0, parent: undefined, index: 0 };
+      this.#add(first);
       if (this.#isLostWakeUp(first)) return this.#conclude(this.#explain("lost wake-up", first), undefined);
     }
     for (let some = 0; some < PROGRESS_STEP; some++, this.#done++) {
-      if (this.#done === this.#visited.count) return this.#conclude(this.#findLivelock(), undefined);
-      const problem = this.#expand(this.#visited.at(this.#done));
+      const pair = this.#pairs[this.#done];
+      if (pair === undefined) return this.#conclude(this.#findLivelock(), undefined);
+      const problem = this.#expand(pair);
       if (problem !== undefined) return this.#conclude(problem, undefined);
     }
     return undefined;
@@ -137,12 +146,25 @@ class Search {
       const event = graph.event(pair.state, index);
       const set = event === SILENT ? pair.set : this.#original.after(pair.set, event);
       if (set === undefined) return this.#explain("impossible event", pair, index);
-      const next = this.#visited.add(graph.target(pair.state, index), set, pair, index, this.#original);
-      if (next === undefined) continue;
-      this.#limits.checkPairs(this.#visited.count);
+      const next = { state: graph.target(pair.state, index), set, depth: pair.depth + 1, parent: pair, index };
+      if (!this.#add(next)) continue;
+      this.#limits.checkPairs(this.#pairs.length);
       if (this.#isLostWakeUp(next)) return this.#explain("lost wake-up", next);
     }
     return undefined;
+  }
+
+  /** Adds a pair, unless a visited one has the same state and a subset of its set. */
+  #add(pair: Pair): boolean {
+    const { state, set } = pair;
+    const known = this.#smallest.get(state) ?? [];
+    if (known.some((small) => this.#original.isSubset(small, set))) {
+      this.#subsumed++;
+      return false;
+    }
+    this.#smallest.set(state, [...known.filter((large) => !this.#original.isSubset(set, large)), set]);
+    this.#pairs.push(pair);
+    return true;
   }
 
   /** Tests whether the rewritten system is quiescent although the original cannot end here. */
@@ -155,21 +177,15 @@ class Search {
    */
   #findLivelock(): ContainmentCounterexample | undefined {
     if (!this.#comparesEnds) return undefined;
-    const trapped = trappedStates(this.#rewritten, this.#visited.states());
-    if (trapped.size === 0) return undefined;
-    for (let number = 0; number < this.#visited.count; number++) {
-      const pair = this.#visited.at(number);
-      if (trapped.has(pair.state) && !this.#original.mayEnd(pair.set)) return this.#explain("livelock", pair);
-    }
-    return undefined;
+    const trapped = trappedStates(this.#rewritten, this.#smallest.keys());
+    const pair = this.#pairs.find(({ state, set }) => trapped.has(state) && !this.#original.mayEnd(set));
+    return pair && this.#explain("livelock", pair);
   }
 
   /** @param failing The index of the transition out of the pair's state that produces the impossible event. */
   #explain(kind: ContainmentProblem, pair: Pair, failing?: number): ContainmentCounterexample {
-    const steps = this.#visited
-      .pathTo(pair)
-      .map(({ state, index }) => this.#stepOf(state, index))
-      .concat(failing === undefined ? [] : [this.#stepOf(pair.state, failing)]);
+    const steps = failing === undefined ? [] : [this.#stepOf(pair.state, failing)];
+    for (let at = pair; at.parent !== undefined; at = at.parent) steps.unshift(this.#stepOf(at.parent.state, at.index));
     const history = steps.flatMap(({ event }) => (event === undefined ? [] : [event]));
     const instead = this.#original
       .eventsAfter(pair.set)
@@ -193,20 +209,16 @@ class Search {
 
   #coverage(isComplete: boolean): ContainmentCoverage {
     return {
-      pairs: this.#visited.count,
-      subsumed: this.#visited.subsumed,
+      pairs: this.#pairs.length,
+      subsumed: this.#subsumed,
       rewrittenStates: this.#rewritten.known,
       originalStates: this.#original.graph.known,
       sets: this.#original.sets.size,
       largestSet: this.#original.largest,
       events: this.#original.events.values.length,
-      depth: this.#visited.count === 0 ? 0 : this.#visited.at(Math.min(this.#done, this.#visited.count - 1)).depth,
+      depth: (this.#pairs[this.#done] ?? this.#pairs.at(-1))?.depth ?? 0,
       isComplete,
     };
-  }
-
-  #report(): void {
-    this.#options.onProgress?.({ coverage: this.#coverage(false), waiting: this.#visited.count - this.#done });
   }
 }
 

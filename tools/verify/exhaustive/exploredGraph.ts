@@ -22,22 +22,14 @@ export class ExploredGraph {
   readonly #transitions = new WordList();
   /** By state: the cached result of `isQuiescent`. */
   readonly #quiescence = new WordList();
-  #known = 0;
-  #visible = 0;
+  /** The number of explored states. */
+  known = 0;
+  /** The number of explored transitions that have an external event. */
+  visible = 0;
 
   constructor(system: TransitionSystem, names: Interned<string>) {
     this.#system = system;
     this.#names = names;
-  }
-
-  /** The number of explored states. */
-  get known(): number {
-    return this.#known;
-  }
-
-  /** The number of explored transitions that have an external event. */
-  get visible(): number {
-    return this.#visible;
   }
 
   degree(state: StateNumber): number {
@@ -86,9 +78,9 @@ export class ExploredGraph {
     for (const { to, event } of successors) {
       this.#transitions.push(to);
       this.#transitions.push(event === undefined ? SILENT : this.#names.numberOf(event));
-      if (event !== undefined) this.#visible++;
+      if (event !== undefined) this.visible++;
     }
-    this.#known++;
+    this.known++;
     return begin;
   }
 }

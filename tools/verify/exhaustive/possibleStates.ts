@@ -2,6 +2,7 @@
  * Computes, for each history, the set of all states in which the original can be. This is the subset construction of
  * Rabin and Scott, "Finite automata and their decision problems" (1959), evaluated lazily.
  */
+import { entry } from "../../collections.ts";
 import type { StateNumber, TransitionSystem } from "../../simulator/modelcheck/transitionSystem.ts";
 import type { Limits } from "./bounds.ts";
 import { Interned } from "../../simulator/modelcheck/interned.ts";
@@ -33,7 +34,7 @@ export class PossibleStates {
   /** By state: the number of the last closure that included it. */
   readonly #marks = new WordList();
   #closures = 0;
-  #largest = 0;
+  largest = 0;
   #initial: StateSet | undefined;
 
   constructor(original: TransitionSystem) {
@@ -45,20 +46,11 @@ export class PossibleStates {
     return (this.#initial ??= this.#close([this.#start]));
   }
 
-  get largest(): number {
-    return this.#largest;
-  }
-
   /** Returns the set after an event, or undefined if no state in `set` can produce the event. */
   after(set: StateSet, event: number): StateSet | undefined {
     const { targets, closed } = this.#follow(set);
-    const known = closed.get(event);
-    if (known !== undefined) return known;
     const reached = targets.get(event);
-    if (reached === undefined) return undefined;
-    const following = this.#close(reached);
-    closed.set(event, following);
-    return following;
+    return reached && entry(closed, event, () => this.#close(reached));
   }
 
   eventsAfter(set: StateSet): readonly number[] {
@@ -67,13 +59,10 @@ export class PossibleStates {
 
   /** Tests whether some state in the set is quiescent or livelocked, so that no further event need occur. */
   mayEnd(set: StateSet): boolean {
-    const known = this.#ending.get(set);
-    if (known !== undefined) return known;
-    const members = this.sets.read(set);
-    const answer =
-      members.some((state) => this.graph.isQuiescent(state)) || trappedStates(this.graph, members).size > 0;
-    this.#ending.set(set, answer);
-    return answer;
+    return entry(this.#ending, set, () => {
+      const members = this.sets.read(set);
+      return members.some((state) => this.graph.isQuiescent(state)) || trappedStates(this.graph, members).size > 0;
+    });
   }
 
   #follow(set: StateSet): SuccessorSets {
@@ -84,11 +73,7 @@ export class PossibleStates {
       const degree = this.graph.degree(state);
       for (let index = 0; index < degree; index++) {
         const event = this.graph.event(state, index);
-        if (event === SILENT) continue;
-        const states = targets.get(event);
-        const target = this.graph.target(state, index);
-        if (states === undefined) targets.set(event, [target]);
-        else states.push(target);
+        if (event !== SILENT) entry(targets, event, () => []).push(this.graph.target(state, index));
       }
     }
     const following = { targets, closed: new Map<number, StateSet>() };
@@ -114,7 +99,7 @@ export class PossibleStates {
       }
       this.limits?.check();
     }
-    this.#largest = Math.max(this.#largest, members.length);
+    this.largest = Math.max(this.largest, members.length);
     return this.sets.numberOf(Uint32Array.from(members).sort(), members.length);
   }
 

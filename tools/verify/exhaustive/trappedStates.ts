@@ -1,3 +1,4 @@
+import { entry } from "../../collections.ts";
 import type { StateNumber } from "../../simulator/modelcheck/transitionSystem.ts";
 import { SILENT, type ExploredGraph } from "./exploredGraph.ts";
 
@@ -15,14 +16,8 @@ export function trappedStates(graph: ExploredGraph, states: Iterable<StateNumber
     const degree = graph.degree(state);
     let isFree = graph.isQuiescent(state) || graph.isCutOff(state);
     for (let index = 0; index < degree; index++) {
-      if (graph.event(state, index) !== SILENT) {
-        isFree = true;
-        continue;
-      }
-      const target = graph.target(state, index);
-      const sources = before.get(target);
-      if (sources === undefined) before.set(target, [state]);
-      else sources.push(state);
+      if (graph.event(state, index) === SILENT) entry(before, graph.target(state, index), () => []).push(state);
+      else isFree = true;
     }
     if (isFree) free.push(state);
   }

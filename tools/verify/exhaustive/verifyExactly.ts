@@ -10,12 +10,11 @@ import {
   type SystemDefinition,
 } from "../../../runtime/index.ts";
 import {
-  createStateSpace,
+  StateSpace,
   randomScheduler,
   simulate,
   withoutHostCalls,
   withTimeLimit,
-  type StateSpace,
   type StateSpaceOptions,
   type SimulatedRun,
 } from "../../simulator/index.ts";
@@ -23,8 +22,8 @@ import { isIdle } from "../campaign/coverage.ts";
 import { handlersOf, rejectedIn, type Rejected } from "../reach.ts";
 import { saltRouting } from "../campaign/saltRouting.ts";
 import type { ContainmentBounds } from "./bounds.ts";
-import { checkContainment } from "./checkContainment.ts";
-import type { Containment, ContainmentCoverage, ContainmentVerdict } from "./containmentVerdict.ts";
+import { checkContainment, type ContainmentProgress } from "./checkContainment.ts";
+import type { Containment, ContainmentVerdict } from "./containmentVerdict.ts";
 import { PossibleStates } from "./possibleStates.ts";
 
 export interface ExactOptions {
@@ -58,11 +57,7 @@ export interface ExactConfiguration {
   readonly salt: number;
 }
 
-export interface ExactProgress {
-  readonly configuration: ExactConfiguration;
-  readonly coverage: ContainmentCoverage;
-  readonly waiting: number;
-}
+export type ExactProgress = ContainmentProgress & { readonly configuration: ExactConfiguration };
 
 export interface ExactCheck {
   readonly configuration: ExactConfiguration;
@@ -95,11 +90,6 @@ const now = performance.now.bind(performance);
  * @throws HostCallError if the system's code reads the clock or draws a random value.
  * @throws Error if the rewritten system does not match the original's roles, or if an activation outlasts the time
  * limit.
- * @example
- * ```ts
- * const { verdict, checks } = verifyExactly({ system, rewritten, clients: 2, operations: 1 });
- * if (verdict === "counterexample") console.log(checks.at(-1)?.containment.counterexample?.history);
- * ```
  */
 export function verifyExactly(options: ExactOptions): ExactVerification {
   const milliseconds = options.bounds?.milliseconds ?? DEFAULT_MILLISECONDS;
@@ -215,7 +205,7 @@ function deploySystems(
 }
 
 function explore(deployment: Deployment, stateSpace: StateSpaceOptions): StateSpace {
-  return withoutHostCalls(() => createStateSpace(deployment, stateSpace));
+  return withoutHostCalls(() => new StateSpace(deployment, stateSpace));
 }
 
 /** Returns the largest number of instances of one node that run the same timer. */

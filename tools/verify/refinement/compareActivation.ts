@@ -1,6 +1,7 @@
 /** Compares an activation of the rewritten system with its replay in the original. */
 import { coordinationKind, type DeployedInstance, type Deployment } from "../../../runtime/index.ts";
-import { changesOf, type Access, type Activation, type Cell, type Step } from "../../simulator/index.ts";
+import { total } from "../../collections.ts";
+import { enclosing, changesOf, type Access, type Activation, type Cell, type Step } from "../../simulator/index.ts";
 import { withoutOrder, type UnspecifiedOrders } from "./unspecifiedOrders.ts";
 import {
   broadcastOf,
@@ -11,7 +12,7 @@ import {
   isPartition,
   replicationOf,
 } from "../replication.ts";
-import type { SealedMessages, Sent } from "./sealedMessages.ts";
+import { type SealedMessages, type Sent, asSent } from "./sealedMessages.ts";
 import { mayHaveLostSends } from "./visibleRun.ts";
 
 export type Difference =
@@ -71,12 +72,7 @@ function continuesLoop(deployment: Deployment, { node }: Activation, { accesses 
 
 function compareMessages(activation: Activation, original: Step, sealed: SealedMessages): Difference | undefined {
   const rewritten = activation.fragments.flatMap(({ sent }) => sent);
-  const expected: Sent[] = original.sent.map(({ destination, handler, payload, ask }) => ({
-    ask,
-    to: destination,
-    handler,
-    payload,
-  }));
+  const expected = original.sent.map(asSent);
   if (areIdentical(rewritten, expected)) return undefined;
   const print = (message: Sent): string =>
     `${message.to.role}/${message.to.id}.${message.handler}(${sealed.print(activation, message)})` +
@@ -238,11 +234,7 @@ function readsByVersion(accesses: readonly Access[]): readonly Observed[] {
 
 /** Counts the activation's writes to a cell and to its containers. */
 function changesAround(cell: Cell, changes: ReadonlyMap<string, number>): number {
-  let total = 0;
-  for (let container: Cell | undefined = cell; container !== undefined; container = container.parent) {
-    total += changes.get(container.name) ?? 0;
-  }
-  return total;
+  return total(enclosing(cell), ({ name }) => changes.get(name) ?? 0);
 }
 
 type Observed = ReadonlyMap<string, string>;
@@ -307,8 +299,5 @@ function lastReads(accesses: readonly Access[]): ReadonlyMap<string, LastRead> {
 
 /** Tests whether the activation has written this cell or one of its containers. */
 function isWithin(cell: Cell, changed: ReadonlySet<string>): boolean {
-  for (let container: Cell | undefined = cell; container !== undefined; container = container.parent) {
-    if (changed.has(container.name)) return true;
-  }
-  return false;
+  return enclosing(cell).some(({ name }) => changed.has(name));
 }

@@ -1,5 +1,6 @@
 /** The network of a replay: the messages that were sent and not yet consumed, identified by content. */
-import { decodePayload, type LogicalAddress, printPayload } from "../../../runtime/index.ts";
+import { decodePayload, type LogicalAddress, printPayload, printLogical } from "../../../runtime/index.ts";
+import { entry } from "../../collections.ts";
 
 export interface Message {
   readonly from: LogicalAddress;
@@ -21,10 +22,7 @@ export class InFlight {
   readonly #lastInOrder = new Map<string, number>();
 
   send({ payload }: Message, content: string): void {
-    const sent = { at: ++this.#sent, payload };
-    const known = this.#messages.get(content);
-    if (known === undefined) this.#messages.set(content, [sent]);
-    else known.push(sent);
+    entry(this.#messages, content, () => []).push({ at: ++this.#sent, payload });
   }
 
   /** Returns the payload of the oldest message with this content. */
@@ -38,7 +36,7 @@ export class InFlight {
    */
   take(message: Message, content: string, inOrder: boolean): boolean {
     const sent = this.#messages.get(content) ?? [];
-    const channel = `${nameOf(message.from)} > ${nameOf(message.to)}`;
+    const channel = `${printLogical(message.from)} > ${printLogical(message.to)}`;
     const index = inOrder ? sent.findIndex(({ at }) => at > (this.#lastInOrder.get(channel) ?? 0)) : 0;
     const [taken] = index < 0 ? [] : sent.splice(index, 1);
     if (taken === undefined) return false;
@@ -49,9 +47,5 @@ export class InFlight {
 
 /** `Leader/leader > Client/client-1.decided({ id: "b1" })` */
 export function printMessage(message: Message, payload = printPayload(decodePayload(message.payload))): string {
-  return `${nameOf(message.from)} > ${nameOf(message.to)}.${message.handler}(${payload})`;
-}
-
-function nameOf({ role, id }: LogicalAddress): string {
-  return `${role}/${id}`;
+  return `${printLogical(message.from)} > ${printLogical(message.to)}.${message.handler}(${payload})`;
 }

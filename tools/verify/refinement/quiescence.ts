@@ -1,13 +1,19 @@
 /** The quiescence condition of refinement. */
 import { resumptionOf, type Deployment } from "../../../runtime/index.ts";
-import type { Activation, PendingTimer, SimulatedRun, Step } from "../../simulator/index.ts";
+import {
+  type Activation,
+  type PendingTimer,
+  type SimulatedRun,
+  type Step,
+  nameOfTimer,
+} from "../../simulator/index.ts";
 import { describeActivation } from "../describe.ts";
 import { compareDurableAtQuiescence } from "../durability/durableAtQuiescence.ts";
-import { compareTimers } from "../durability/durableHistory.ts";
 import { printMessage } from "./inFlight.ts";
 import { counterpartOf } from "../partialCrashes.ts";
 import { hasCuts, isSameCallback, type QuiescentOriginal } from "./replayOriginal.ts";
 import type { Problem } from "../verdict.ts";
+import { asSent } from "./sealedMessages.ts";
 
 /** Compares the start handlers that ran, the pending one-shot timers and the durable state of both systems. */
 export function compareAtQuiescence(
@@ -51,7 +57,10 @@ function compareTimersAtQuiescence(
       hasLostTail && resumptionOf(timer.handler) !== undefined && !wasDrawn(run, timer.key)
         ? []
         : [pending.find((one) => isSameCallback(one, timer)) ?? timer];
-    const { missing, extra } = compareTimers(pending, timersOf(node).flatMap(asInRun));
+    const actual = new Set(pending.map(nameOfTimer));
+    const expected = new Set(timersOf(node).flatMap(asInRun).map(nameOfTimer));
+    const missing = [...expected].filter((timer) => !actual.has(timer));
+    const extra = [...actual].filter((timer) => !expected.has(timer));
     if (missing.length > 0) {
       const summary = `At quiescence, the timer ${missing.join(", ")} of ${node.id} is set in the original, and not in the rewritten system.`;
       return { kind: "lost wake-up", summary, trace: [] };
@@ -75,7 +84,7 @@ function wasDrawn({ activations }: SimulatedRun, name: string | undefined): bool
  * Otherwise its wait ended too early, or its wake-up was lost.
  */
 export function findLostWakeUp(run: SimulatedRun, activation: Activation, step: Step): Problem | undefined {
-  const sent = step.sent.map((message) => printMessage({ ...message, to: message.destination }));
+  const sent = step.sent.map((message) => printMessage(asSent(message)));
   const changed = step.accesses.filter(({ kind }) => kind !== "read").map(({ cell }) => `changes ${cell.name}`);
   const effects = [...sent.map((message) => `sends ${message}`), ...changed];
   const [first] = effects;

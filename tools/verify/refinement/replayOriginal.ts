@@ -39,15 +39,14 @@
  * Afterwards the process has the same state as the original. partialCrashes.ts covers `restart: "alone"`.
  */
 import {
-  decodePayload,
   type DeployedInstance,
   type DeployedNode,
   type Deployment,
-  type ExternalEvent,
   type LogicalAddress,
   resumptionOf,
 } from "../../../runtime/index.ts";
 import {
+  permute,
   changesOf,
   codeOf,
   SimulatedCluster,
@@ -60,11 +59,9 @@ import {
   type Command,
   type PendingTimer,
   type RecordedInput,
-  type SimulatedRun,
   type Step,
 } from "../../simulator/index.ts";
 import type { StoredByOriginal } from "../durability/durableAtQuiescence.ts";
-import type { SealedMessages } from "./sealedMessages.ts";
 import { StartHandlers } from "./startHandlers.ts";
 import { isPerEntry } from "../replication.ts";
 
@@ -88,7 +85,7 @@ export interface NodeWatch {
 export interface ReplayObserver {
   /** The system whose run is replayed. */
   readonly rewritten: Deployment;
-  readonly watch?: NodeWatch | undefined;
+  readonly watch: NodeWatch;
   /** Returns the payload to deliver in the original, which may differ for a sealed message. */
   payloadOf(message: LogicalMessage): Uint8Array;
   /** Receives the original's step for an activation. Returns false to stop the replay. */
@@ -136,8 +133,8 @@ export function replayOriginal(
     });
     const initially = new Map(internal.map((instance) => [instance, cluster.durableFields(instance)]));
     const starts = new StartHandlers();
-    for (const instance of internal) starts.begin(instance, cluster.startHandlers(instance));
-    observer.watch?.begin((instance) => cluster.inspect(instance));
+    for (const instance of internal) starts.begin(instance, cluster.hostOf(instance).startHandlers);
+    observer.watch.begin((instance) => cluster.hostOf(instance).inspect());
     const steps = new Map<Activation, Step>();
     const ended = actions.every((action) => perform(action, cluster, starts, original, observer, steps));
     if (!ended) return { actions, steps, ended };
@@ -169,7 +166,7 @@ function perform(
       const instance = instanceOf(original, activation.node);
       const { cause, handler } = activation;
       if (cause.kind === "start" || cause.kind === "recover") starts.record(instance, handler);
-      cluster.permute(instance, ordersOf(activation));
+      permute(cluster.hostOf(instance), ordersOf(activation));
       const inputs = ("inputs" in action ? action.inputs : undefined) ?? inputsOf(observer.rewritten, activation);
       const command = withOwnTimer(orderOf(activation, observer), cluster.pendingTimers(instance));
       const given = hasCuts(observer.rewritten, instance.role) ? inputs : inputs.map(({ named: _, ...rest }) => rest);
@@ -180,12 +177,12 @@ function perform(
       steps.set(activation, step);
       const continues =
         action.kind === "parked" ? observer.onParked(activation, step) : observer.onActivation(activation, step);
-      if (continues) watch?.after(action, changesOf(whole.accesses).length > 0 ? instance : undefined);
+      if (continues) watch.after(action, changesOf(whole.accesses).length > 0 ? instance : undefined);
       return continues;
     }
     case "external": {
       const continues = observer.onExternal?.(action.step) ?? true;
-      if (continues) watch?.after(action, undefined);
+      if (continues) watch.after(action, undefined);
       return continues;
     }
     case "restart": {
@@ -195,8 +192,8 @@ function perform(
       cluster.crash(instance, surviving, action.restart.ended + 1);
       // A node that stores nothing starts afresh, but only the first of its copies lists the start handlers.
       const first = instanceOf(original, { role: instance.role, id: instance.id });
-      starts.begin(instance, cluster.startHandlers(cluster.storageOf(instance).length > 0 ? instance : first));
-      watch?.after(action, instance);
+      starts.begin(instance, cluster.hostOf(cluster.storageOf(instance).length > 0 ? instance : first).startHandlers);
+      watch.after(action, instance);
       return true;
     }
   }
@@ -264,51 +261,4 @@ function instanceOf({ instances }: Deployment, node: LogicalAddress): DeployedIn
     instances.find((one) => one.node === node) ?? instances.find((one) => one.role === role && one.id === id);
   if (instance === undefined) throw new Error(`The original has no ${role} named ${id}.`);
   return instance;
-}
-
-/**
- * The external history of a replay. Each input is sent when it is consumed, and each output that arrived in the
- * rewritten run is received when it is sent.
- */
-export class ReplayedHistory {
-  readonly events: ExternalEvent[] = [];
-  readonly #arrived: ReadonlySet<number>;
-
-  constructor(
-    private readonly original: Deployment,
-    { external }: SimulatedRun,
-    private readonly sealed: SealedMessages,
-  ) {
-    this.#arrived = new Set(external.flatMap(({ event, message }) => (event.kind === "received" ? [message.id] : [])));
-  }
-
-  add({ cause, node, fragments }: Activation): void {
-    if (cause.kind === "message" && this.#isExternal(cause.message.from)) {
-      const { from, handler, payload, ask } = cause.message;
-      const event = {
-        kind: "sent",
-        node: from,
-        other: node,
-        message: handler,
-        ...(ask && { request: ask.id }),
-      } as const;
-      this.events.push({ ...event, payload: decodePayload(payload) });
-    }
-    for (const message of fragments.flatMap(({ sent }) => sent)) {
-      const { id, to, handler, ask } = message;
-      if (!this.#isExternal(to) || !this.#arrived.has(id)) continue;
-      const event = {
-        kind: "received",
-        node: to,
-        other: node,
-        message: handler,
-        ...(ask && { request: ask.id }),
-      } as const;
-      this.events.push({ ...event, payload: decodePayload(this.sealed.payloadOf(message)) });
-    }
-  }
-
-  #isExternal({ role }: LogicalAddress): boolean {
-    return this.original.roles.get(role)?.external === true;
-  }
 }

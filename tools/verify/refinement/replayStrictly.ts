@@ -1,12 +1,21 @@
 /** The strict replay, in which every activation must read and send the same as in the rewritten system. */
 import type { Deployment, ExternalEvent, SnapshotInvariant } from "../../../runtime/index.ts";
-import type { Activation, Fragment, SimulatedRun } from "../../simulator/index.ts";
+import {
+  eventOf,
+  type Activation,
+  type Fragment,
+  type SimulatedRun,
+  type LogicalMessage,
+} from "../../simulator/index.ts";
 import { compareActivation, type Difference } from "./compareActivation.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
 import { DurableHistory } from "../durability/durableHistory.ts";
+import { explainShortestCycle } from "./explainCycle.ts";
 import { InvariantWatch } from "./invariantWatch.ts";
+import type { ActivationGraph } from "./order/activationGraph.ts";
+import { actionsInOrder } from "./order/impliedOrder.ts";
 import { UnspecifiedOrders } from "./unspecifiedOrders.ts";
-import { ReplayedHistory, replayOriginal, type ReplayAction, type ReplayObserver } from "./replayOriginal.ts";
+import { replayOriginal, type ReplayAction, type ReplayObserver } from "./replayOriginal.ts";
 import { compareAtQuiescence, findLostWakeUp } from "./quiescence.ts";
 import { SealedMessages } from "./sealedMessages.ts";
 import type { Problem } from "../verdict.ts";
@@ -23,16 +32,17 @@ export interface StrictReplay {
 
 export function replayStrictly(
   run: SimulatedRun,
+  graph: ActivationGraph,
   original: Deployment,
-  actions: readonly ReplayAction[],
   invariants: readonly SnapshotInvariant[],
   attempts: Evidence[],
 ): StrictReplay {
-  const { evidence, ...result } = replayWithBestInputs(run, actions, (one) =>
-    replayOnce(run, original, one, invariants),
-  );
-  attempts.push(evidence);
-  return result;
+  const problem = explainShortestCycle(run, graph, attempts);
+  if (problem !== undefined) return { problem, events: [], violated: undefined };
+  const actions = actionsInOrder(run, graph, "first fragment");
+  const best = replayWithBestInputs(run, actions, (candidate) => replayOnce(run, original, candidate, invariants));
+  attempts.push(best.evidence);
+  return best;
 }
 
 function replayOnce(
@@ -43,9 +53,10 @@ function replayOnce(
 ): StrictReplay & { readonly evidence: ReplayEvidence } {
   const sealed = new SealedMessages(run.deployment);
   const unspecified = new UnspecifiedOrders(sealed);
-  const history = new ReplayedHistory(original, run, sealed);
+  const events: ExternalEvent[] = [];
+  const observed = new Set(run.external.map(({ message }) => message));
   const durable = new DurableHistory(original, run, true);
-  const watch = new InvariantWatch(run, original, invariants, history.events);
+  const watch = new InvariantWatch(run, original, invariants, events);
   const handled: Activation[] = [];
   let problem: Problem | undefined;
   let difference: Difference | undefined;
@@ -56,7 +67,7 @@ function replayOnce(
     onActivation(activation, step) {
       unspecified.add(activation, step);
       difference = compareActivation(run.deployment, activation, step, sealed, unspecified);
-      history.add(activation);
+      events.push(...externalEventsOf(activation, observed, sealed));
       if (difference !== undefined) problem = explainDifference(run, activation, difference, handled);
       else problem = explainDurability(run, activation, durable.add(activation, step), handled);
       handled.push(activation);
@@ -78,7 +89,25 @@ function replayOnce(
   };
   const replayed = replayOriginal(original, actions, replay);
   const evidence = { kind: "replay", ...replayed, problem, difference } as const;
-  return { problem, events: history.events, violated: watch.violated, evidence };
+  return { problem, events, violated: watch.violated, evidence };
+}
+
+/**
+ * Returns an activation's part of the replay's history. An input is sent when it is consumed, and an output is received
+ * when it is sent.
+ *
+ * @param observed The messages that external nodes have sent or received in the rewritten run.
+ */
+function externalEventsOf(
+  { cause, fragments }: Activation,
+  observed: ReadonlySet<LogicalMessage>,
+  sealed: SealedMessages,
+): readonly ExternalEvent[] {
+  const outputs = fragments.flatMap(({ sent }) => sent).filter((message) => observed.has(message));
+  return [
+    ...(cause.kind === "message" && observed.has(cause.message) ? [eventOf("sent", cause.message)] : []),
+    ...outputs.map((message) => eventOf("received", { ...message, payload: sealed.payloadOf(message) })),
+  ];
 }
 
 function explainDurability(

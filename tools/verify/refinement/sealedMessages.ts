@@ -15,6 +15,7 @@ import {
   printInOrder,
   printPayload,
   type SealedColumn,
+  type Outgoing,
 } from "../../../runtime/index.ts";
 import type { Activation, LogicalMessage } from "../../simulator/index.ts";
 import { sealedColumns } from "../replication.ts";
@@ -24,6 +25,11 @@ export interface Sent {
   readonly handler: string;
   readonly payload: Uint8Array;
   readonly ask?: { readonly id: string } | undefined;
+}
+
+/** Gives a message of the original the form of one that the rewritten system has sent. */
+export function asSent(message: Outgoing): Outgoing & Sent {
+  return { ...message, to: message.destination };
 }
 
 export class SealedMessages {

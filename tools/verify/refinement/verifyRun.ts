@@ -8,16 +8,14 @@ import {
   triggersOf,
 } from "../../../runtime/index.ts";
 import type { SimulatedRun } from "../../simulator/index.ts";
-import type { ActivationGraph } from "./order/activationGraph.ts";
 import { blameProtocol, findViolatedInvariant } from "./historyInvariants.ts";
 import { findDuplicateDelivery } from "./duplicateDelivery.ts";
 import { describeActivation, describeInstance, describeMessage } from "../describe.ts";
-import { explainShortestCycle } from "./explainCycle.ts";
 import { findWitness } from "./findWitness.ts";
-import { actionsInOrder, impliedOrder } from "./order/impliedOrder.ts";
+import { impliedOrder } from "./order/impliedOrder.ts";
 import { findViolatedAssumption } from "./assumptions.ts";
 import { findSharedActivation, withShards } from "../partialCrashes.ts";
-import { replayStrictly, type StrictReplay } from "./replayStrictly.ts";
+import { replayStrictly } from "./replayStrictly.ts";
 import type { Problem } from "../verdict.ts";
 import { findLeakedLostWrite, visibleRun } from "./visibleRun.ts";
 import type { Evidence } from "./evidence.ts";
@@ -80,7 +78,7 @@ function checkRefinement(
   if (early !== undefined) return { problem: early, conflictingActivations: 0, neededWitness: false };
   const visible = visibleRun(run);
   const { graph, conflictingActivations } = impliedOrder(visible);
-  const strict = verifyStrictly(visible, graph, original, snapshotInvariants, attempts);
+  const strict = replayStrictly(visible, graph, original, snapshotInvariants, attempts);
   if (strict.problem === undefined) {
     const historyInvariants = invariants.filter((one) => "holds" in one);
     const problem = blameProtocol(findViolatedInvariant(historyInvariants, strict.events) ?? strict.violated);
@@ -91,18 +89,6 @@ function checkRefinement(
     return { problem: blameProtocol(search.violated), conflictingActivations, neededWitness: true };
   const problem = search.kind === "none" ? chooseProblem(strict.problem, search) : strict.problem;
   return { problem, conflictingActivations, neededWitness: false };
-}
-
-function verifyStrictly(
-  run: SimulatedRun,
-  graph: ActivationGraph,
-  original: Deployment,
-  invariants: readonly SnapshotInvariant[],
-  attempts: Evidence[],
-): StrictReplay {
-  const problem = explainShortestCycle(run, graph, attempts);
-  if (problem !== undefined) return { problem, events: [], violated: undefined };
-  return replayStrictly(run, original, actionsInOrder(run, graph, "first fragment"), invariants, attempts);
 }
 
 /**

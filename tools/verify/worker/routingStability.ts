@@ -1,5 +1,6 @@
 /** Checks that each routing key function is the same function in every process. */
 import { type HandlerRoute, type KeyFunction, printPayload, type RoutingTable } from "../../../runtime/index.ts";
+import { mapValues } from "../../collections.ts";
 
 /** A message to which two loads of the routing table assign different keys. */
 export interface UnstableRoute {
@@ -93,11 +94,9 @@ export function withKeyComparison(
     };
     return { ...route, key: comparing };
   };
-  const roles = Object.entries(table.roles).map(([role, routes]) => {
-    const handlers = Object.entries(routes.handlers).map(
-      ([name, route]) => [name, compare(role, name, route)] as const,
-    );
-    return [role, { ...routes, handlers: Object.fromEntries(handlers) }] as const;
-  });
-  return { ...table, roles: Object.fromEntries(roles) };
+  const roles = mapValues(table.roles, (routes, role) => ({
+    ...routes,
+    handlers: mapValues(routes.handlers, (route, name) => compare(role, name, route)),
+  }));
+  return { ...table, roles };
 }

@@ -1,6 +1,7 @@
 /** Verifies a protocol's output against the protocol, within a budget of steps. The caller loads the modules. */
 import type { RewrittenSystem, RoutingTable } from "../../../runtime/index.ts";
-import { findStartFailure, messageOf } from "../campaign/workloads.ts";
+import { errorText } from "../../errorText.ts";
+import { findStartFailure } from "../campaign/workloads.ts";
 import type { VerificationJob, VerificationReport } from "./job.ts";
 import type { Program } from "./loadProgram.ts";
 import { withKeyComparison, type UnstableRoute } from "./routingStability.ts";
@@ -33,7 +34,7 @@ export async function verifyProgram(
   for (const run of new Set([job.runModule, undefined])) {
     original ??= await loadOriginal(run).catch((error: unknown) => {
       const subject = run === undefined ? "The protocol could not be started" : "run.ts could not be used";
-      skipped.push(`${subject}: ${messageOf(error)}`);
+      skipped.push(`${subject}: ${errorText(error)}`);
       return undefined;
     });
   }
@@ -47,7 +48,7 @@ export async function verifyProgram(
     const others = await reloadRouting();
     rewritten = { ...first, routing: withKeyComparison(first.routing, others, (route) => unstable.push(route)) };
   } catch (error) {
-    return { ...nothing, brokenOutput: messageOf(error) };
+    return { ...nothing, brokenOutput: errorText(error) };
   }
   const verified = verifyWithinBudget(workloads, rewritten, job, onShrunk);
   const [unstableRoute] = unstable;

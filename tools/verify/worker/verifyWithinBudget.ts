@@ -1,7 +1,17 @@
 /** The verification that every build performs: all workloads, with and without faults, for a fixed number of steps. */
-import { type ExternalEvent, printPayload, type RewrittenSystem } from "../../../runtime/index.ts";
-import { type Pass, findingsOf, MAX_STEPS, verifyPasses } from "../campaign/campaign.ts";
-import { explainCounterexample, shrinkIfRepeatable, asUnrepeatable } from "../counterexample/counterexample.ts";
+import {
+  type ExternalEvent,
+  printPayload,
+  type RewrittenSystem,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
+import { type Stage, findingsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
+import {
+  explainCounterexample,
+  shrinkIfRepeatable,
+  asUnrepeatable,
+  type Counterexample,
+} from "../counterexample/counterexample.ts";
 import type { Violation } from "../verdict.ts";
 import { findStartFailure, type Workload } from "../campaign/workloads.ts";
 import type { FoundCounterexample, VerificationJob, VerificationReport } from "./job.ts";
@@ -26,8 +36,9 @@ export function verifyWithinBudget(
   workloads: readonly Workload[],
   rewritten: RewrittenSystem,
   { budget, shrink, fatal = [] }: Pick<VerificationJob, "budget" | "shrink" | "fatal">,
+  onShrunk?: OnShrunk,
 ): Omit<VerificationReport, "inputs"> {
-  const passes: Pass[] = [];
+  const stages: Stage[] = [];
   const skipped: string[] = [];
   const affordable = workloads.filter(({ name }) => name !== "long" || budget >= LONG_BUDGET);
   const total = affordable.reduce((sum, { name }) => sum + SHARES[name].healthy + SHARES[name].faulty, 0);
@@ -53,19 +64,25 @@ export function verifyWithinBudget(
         milliseconds: MILLISECONDS * share,
         ...(fatal.length > 0 && { maxRunaways: 1 }),
       };
-      if (share > 0) passes.push({ name, options });
+      if (share > 0) stages.push({ name, options });
     }
   }
-  const verified = verifyPasses(passes);
-  const [counterexample] = verified.flatMap((pass) =>
-    pass.violations.map((violation) => explain(pass, violation, shrink)),
-  );
-  return { ...findingsOf(verified, workloads), skipped, ...(counterexample && { counterexample }) };
+  const verified = verifyStages(stages);
+  const report = { ...findingsOf(verified, workloads), skipped };
+  const last = verified.at(-1);
+  const violation = last?.violations[0];
+  if (last === undefined || violation === undefined) return report;
+  const shrunk = shrinkIfRepeatable({ ...last.options, budget: shrink }, violation)?.counterexample;
+  if (shrunk !== undefined) onShrunk?.({ ...shrunk, system: last.options.system, rewritten });
+  return { ...report, counterexample: explain(last, violation, shrunk) };
 }
 
-function explain({ name, options }: Pass, violation: Violation, budget: number): FoundCounterexample {
+function explain(
+  { name, options }: Stage,
+  violation: Violation,
+  counterexample: Counterexample | undefined,
+): FoundCounterexample {
   const found = { workload: name, seed: violation.seed, faults: options.faults === true };
-  const { counterexample } = shrinkIfRepeatable({ ...options, budget }, violation) ?? {};
   if (counterexample === undefined) return { ...found, problem: asUnrepeatable(violation), handlers: [], history: [] };
   const explained = explainCounterexample(options, counterexample);
   const involved = [...(explained?.involved.values() ?? [])].map(({ node, handler }) => `${node.role}.${handler}`);

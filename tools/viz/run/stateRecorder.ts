@@ -1,7 +1,7 @@
 /** Records the state changes of every instance, step by step. */
 import { type DeployedInstance, printPayload } from "../../../runtime/index.ts";
 import type { Watch } from "../../simulator/index.ts";
-import { instanceLabel } from "../../verify/counterexample/diagram/lifelines.ts";
+import { instanceLabel } from "../../verify/describe.ts";
 import { isCoordinator } from "../../verify/replication.ts";
 import { stateOf } from "../../verify/stateOf.ts";
 import type { StateChange } from "./recording.ts";

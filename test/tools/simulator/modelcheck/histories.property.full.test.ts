@@ -1,11 +1,10 @@
 /** Every history of a simulated run must be a path in the model checker's state space. */
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import {
-  createStateSpace,
+  StateSpace,
   randomScheduler,
   simulate,
   withoutHostCalls,
-  type StateSpace,
   type StateNumber,
   type StateSpaceOptions,
 } from "../../../../tools/simulator/index.ts";
@@ -48,7 +47,7 @@ describe.each(CASES)("%s", (_, { system, rewritten, operations = 1, clients = 2,
     ["original", deploy(system, { clients })],
     ["rewritten", deploy(system, { rewritten, clients })],
   ])("contains every simulated history of the %s system", (_variant, deployment) => {
-    const space = createStateSpace(deployment, { ...OPTIONS, operations });
+    const space = new StateSpace(deployment, { ...OPTIONS, operations });
     for (let seed = 1; seed <= seeds; seed++) expectInStateSpace(space, deployment, operations, seed);
   });
 });

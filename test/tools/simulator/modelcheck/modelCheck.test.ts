@@ -1,7 +1,7 @@
 import { Durable, Every, Fifo, On, OnStart, peer, peers, Role, self, type Ref } from "riven";
 import {
   modelCheck,
-  createStateSpace,
+  StateSpace,
   HostCallError,
   withoutHostCalls,
   type ModelCheckOptions,
@@ -266,7 +266,7 @@ describe("the network", () => {
     const twice = modelCheck(bank, { ...options, faults: { duplicates: 1 } });
     expect([once.verdict, twice.verdict]).toEqual(["exhausted", "exhausted"]);
     expect(twice.distinct).toBeGreaterThan(once.distinct);
-    expect(twice.tableSizes.histories).toBe(once.tableSizes.histories);
+    expect(twice.histories).toBe(once.histories);
   });
 
   it("loses messages within the budget", () => {
@@ -355,7 +355,7 @@ describe("nondeterministic classes", () => {
 });
 
 describe("a state space", () => {
-  const space = withoutHostCalls(() => createStateSpace(deploy(counting, { clients: 1 }), { firings: 1 }));
+  const space = withoutHostCalls(() => new StateSpace(deploy(counting, { clients: 1 }), { firings: 1 }));
 
   it("returns the same successors on every call", () => {
     const [first, second] = withoutHostCalls(() => [space.successors(space.initial), space.successors(space.initial)]);
@@ -377,7 +377,5 @@ describe("a state space", () => {
       }
       expect([...quiescence, space.isQuiescent(state)]).toEqual([false, false, false, true]);
     });
-    expect(space.size).toBeGreaterThan(3);
-    expect(space.bytes).toBeGreaterThan(0);
   });
 });

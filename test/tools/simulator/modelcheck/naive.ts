@@ -75,13 +75,14 @@ class Run {
     this.#cluster = new SimulatedCluster(deployment, deployment.instances);
     for (const instance of deployment.instances) {
       if (this.#isClient(instance)) this.#clients.set(instance, { issued: 0, open: new Set() });
-      for (const handler of this.#cluster.startHandlers(instance)) this.#perform(instance, { kind: "fire", handler });
+      for (const handler of this.#cluster.hostOf(instance).startHandlers)
+        this.#perform(instance, { kind: "fire", handler });
     }
   }
 
   get key(): string {
     const nodes = this.#deployment.instances.map((instance) => {
-      const inspect = this.#cluster.inspect(instance);
+      const inspect = this.#cluster.hostOf(instance).inspect();
       const fields = Object.keys(inspect).filter((name) => !["self", "others", "clients"].includes(name));
       return this.#isClient(instance) ? 0 : fields.map((name) => [name, canonicalText(Reflect.get(inspect, name))]);
     });
@@ -99,7 +100,7 @@ class Run {
         alternatives.push(() => this.#request(instance));
     }
     for (const instance of this.#deployment.instances) {
-      for (const handler of this.#cluster.repeatedTimers(instance)) {
+      for (const { handler } of this.#cluster.hostOf(instance).timers) {
         const name = `${instance.id} ${handler}`;
         const fired = this.#fired.get(name) ?? 0;
         if (fired >= this.#options.firings) continue;

@@ -6,8 +6,11 @@ import {
   type Activation,
   type ExternalStep,
   type LogicalMessage,
+  type Fragment,
+  type Step,
 } from "../../../simulator/index.ts";
 import type { Sent } from "../../refinement/sealedMessages.ts";
+import type { Detail } from "./diagram.ts";
 
 /** Formats a message without truncation, for example `voted({ id: "b1" })`. */
 export function formatMessage({ handler, payload }: Pick<LogicalMessage, "handler" | "payload">): string {
@@ -55,4 +58,21 @@ export function formatAccess({ cell, kind, value }: Access): string {
     case "commute":
       return `changes ${cell.name}`;
   }
+}
+
+export function formatSend(message: Sent): string {
+  return `sends ${formatMessage(message)} to ${message.to.id}`;
+}
+
+/** Lists what a fragment, or a step of the original, has done. */
+export function formatEffects({ accesses, failure }: Fragment | Step, sent: readonly Sent[]): readonly string[] {
+  return [
+    ...accesses.map(formatAccess),
+    ...sent.map(formatSend),
+    ...(failure === undefined ? [] : [`throws ${String(failure.error)}`]),
+  ];
+}
+
+export function asDifference(text: string): Detail {
+  return { text, mark: "difference" };
 }

@@ -1,5 +1,6 @@
 /** The lifelines of the instances that appear in a panel: external nodes first, then in deployment order. */
 import type { DeployedInstance, Deployment, LogicalAddress } from "../../../../runtime/index.ts";
+import { instanceLabel } from "../../describe.ts";
 import type { Lifeline } from "./diagram.ts";
 
 export class Lifelines {
@@ -33,17 +34,6 @@ export class Lifelines {
     );
     return found && this.#indexes.get(found);
   }
-}
-
-/** Returns the shortest label that distinguishes an instance within its node, or undefined if it is the only one. */
-export function instanceLabel(
-  { roles }: Deployment,
-  { role, component, partition }: DeployedInstance,
-): string | undefined {
-  const components = roles.get(role)?.components ?? [];
-  const partitions = components.find(({ name }) => name === component)?.partitions ?? 1;
-  const suffix = partitions > 1 ? `.${String(partition)}` : "";
-  return components.length > 1 || suffix !== "" ? `${component}${suffix}` : undefined;
 }
 
 export function firstInstanceOf({ instances }: Deployment, { role, id }: LogicalAddress): DeployedInstance {

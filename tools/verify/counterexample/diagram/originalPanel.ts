@@ -4,10 +4,11 @@ import type { Activation, Step } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
 import type { ReplayAction } from "../../refinement/replayOriginal.ts";
 import type { ReplayEvidence } from "../../refinement/evidence.ts";
-import type { Detail, Panel } from "./diagram.ts";
+import { asSent } from "../../refinement/sealedMessages.ts";
+import type { Panel } from "./diagram.ts";
 import { layOutRows, type PanelEvent } from "./rowLayout.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
-import { isNamedIn, formatAccess, formatCause, formatMessage } from "./labels.ts";
+import { isNamedIn, formatCause, formatSend, asDifference, formatEffects } from "./labels.ts";
 import { crashEvent, externalEvent, type Annotations } from "./rewrittenPanel.ts";
 
 export interface OriginalPanelOptions extends Annotations {
@@ -54,48 +55,34 @@ function activationEvent(activation: Activation, options: OriginalPanelOptions):
   const { cause, node, handler, fragments } = activation;
   const step = replay.steps.get(activation);
   const differing = difference?.activation === activation && step ? differencesIn(step, difference.difference) : [];
+  const extra = step?.sent.filter((message) => unmatched.original.has(message)) ?? [];
   return {
     where: firstInstanceOf(original, node),
     ...{ number: numbers.get(activation), lost: false, name: handler, text: formatCause(activation) },
     mark: marks.get(activation),
     message: cause.kind === "message" ? cause.message : undefined,
     sent: fragments.flatMap(({ sent }) => sent),
-    details: [
-      ...differing,
-      ...(step?.sent ?? []).filter((message) => unmatched.original.has(message)).map(unmatchedSend),
+    details: [...differing, ...extra.map(asSent).map(formatSend)].map(asDifference),
+    full: [
+      `${node.id}: ${formatCause(activation)}`,
+      ...(step === undefined ? [] : formatEffects(step, step.sent.map(asSent))),
     ],
-    full: [`${node.id}: ${formatCause(activation)}`, ...(step === undefined ? [] : formatEffects(step))],
   };
 }
 
-function unmatchedSend(message: Step["sent"][number]): Detail {
-  return { text: `sends ${formatMessage(message)} to ${message.destination.id}`, mark: "difference" };
-}
-
-function formatEffects({ accesses, sent, failure }: Step): readonly string[] {
-  return [
-    ...accesses.map(formatAccess),
-    ...sent.map((message) => `sends ${formatMessage(message)} to ${message.destination.id}`),
-    ...(failure === undefined ? [] : [`throws ${String(failure.error)}`]),
-  ];
-}
-
 /** Describes the original's side of a difference. */
-function differencesIn({ sent, failure }: Step, difference: Difference): readonly Detail[] {
-  const mark = "difference";
+function differencesIn({ sent, failure }: Step, difference: Difference): readonly string[] {
   switch (difference.kind) {
     case "crash":
-      return [{ text: failure === undefined ? "does not throw" : `throws ${String(failure.error)}`, mark }];
+      return [failure === undefined ? "does not throw" : `throws ${String(failure.error)}`];
     case "missing":
     case "messages": {
       const missing = difference.kind === "missing" ? difference.messages : difference.missing;
-      const texts = sent
-        .filter(({ destination: to, handler, payload }) => isNamedIn(missing, { to, handler, payload }))
-        .map((message) => `sends ${formatMessage(message)} to ${message.destination.id}`);
-      if (texts.length < missing.length) return missing.map((text) => ({ text: `sends ${text}`, mark }));
-      return texts.length > 0 ? texts.map((text) => ({ text, mark })) : [{ text: "sends no such message", mark }];
+      const named = sent.map(asSent).filter((message) => isNamedIn(missing, message));
+      if (named.length < missing.length) return missing.map((text) => `sends ${text}`);
+      return named.length > 0 ? named.map(formatSend) : ["sends no such message"];
     }
     case "read":
-      return [{ text: `reads ${difference.cell}: ${difference.original}`, mark }];
+      return [`reads ${difference.cell}: ${difference.original}`];
   }
 }

@@ -2,11 +2,20 @@
 import type { DeployedInstance, Deployment } from "../../../../runtime/index.ts";
 import type { Activation, ExternalStep, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { Difference } from "../../refinement/compareActivation.ts";
-import type { Detail, Mark, Panel } from "./diagram.ts";
+import type { Mark, Panel } from "./diagram.ts";
 import { layOutRows, type PanelEvent } from "./rowLayout.ts";
 import { firstInstanceOf, Lifelines } from "./lifelines.ts";
 import type { Unmatched } from "./unmatched.ts";
-import { isNamedIn, formatLaterFragment, formatAccess, formatCause, formatMessage, formatStep } from "./labels.ts";
+import {
+  isNamedIn,
+  formatLaterFragment,
+  formatCause,
+  formatMessage,
+  formatStep,
+  asDifference,
+  formatSend,
+  formatEffects,
+} from "./labels.ts";
 
 export interface RewrittenPanelOptions extends Annotations {
   readonly run: SimulatedRun;
@@ -51,7 +60,7 @@ export function rewrittenPanel(options: RewrittenPanelOptions): Panel {
   const events = sorted.map(({ panelEvent }) => panelEvent);
   const lifelines = new Lifelines(run.deployment, new Set(events.map(({ where }) => where)));
   const stopped = run.stopped.map((instance) => `${instance.id} ${instance.component} waits for its coordinator.`);
-  const remarks = [...run.problems, ...stopped].map((text): Detail => ({ text, mark: "difference" }));
+  const remarks = [...run.problems, ...stopped].map(asDifference);
   return {
     heading: "the rewritten system",
     lifelines: lifelines.lifelines,
@@ -86,16 +95,15 @@ function eventsOf(
       cause: isFirst ? undefined : (earlier.findLast(({ where }) => where !== instance) ?? earlier[0]),
       sent,
       details: [
-        ...differing,
-        ...sent.filter((message) => unmatched.rewritten.has(message)).map(unmatchedSend),
+        ...[...differing, ...sent.filter((message) => unmatched.rewritten.has(message)).map(formatSend)].map(
+          asDifference,
+        ),
         ...(isUndone ? [{ text: "undone by a crash", mark: "fault" } as const] : []),
       ],
       full: [
         `${node.id} ${instance.component}.${String(instance.partition)}: ${formatCause(activation)}`,
         ...(own ? [] : [`ran ${fragment.handler}`]),
-        ...fragment.accesses.map(formatAccess),
-        ...sent.map((message) => `sends ${formatMessage(message)} to ${message.to.id}`),
-        ...(fragment.failure === undefined ? [] : [`throws ${String(fragment.failure.error)}`]),
+        ...formatEffects(fragment, sent),
       ],
     };
     earlier.push(panelEvent);
@@ -104,27 +112,20 @@ function eventsOf(
 }
 
 /** Describes the rewritten system's side of a difference, as far as it concerns this fragment. */
-function differencesIn({ accesses, sent, failure }: Fragment, difference: Difference): readonly Detail[] {
-  const mark = "difference";
+function differencesIn({ accesses, sent, failure }: Fragment, difference: Difference): readonly string[] {
   switch (difference.kind) {
     case "crash":
-      return failure === undefined ? [] : [{ text: `throws ${String(failure.error)}`, mark }];
+      return failure === undefined ? [] : [`throws ${String(failure.error)}`];
     case "missing":
       return [];
     case "messages":
-      return sent
-        .filter((message) => isNamedIn(difference.extra, message))
-        .map((message) => ({ text: `sends ${formatMessage(message)} to ${message.to.id}`, mark }));
+      return sent.filter((message) => isNamedIn(difference.extra, message)).map(formatSend);
     case "read": {
       const { cell, rewritten } = difference;
       const hasRead = accesses.some((access) => access.cell.name === cell && access.value === rewritten);
-      return hasRead ? [{ text: `${difference.isFinal ? "leaves" : "reads"} ${cell}: ${rewritten}`, mark }] : [];
+      return hasRead ? [`${difference.isFinal ? "leaves" : "reads"} ${cell}: ${rewritten}`] : [];
     }
   }
-}
-
-function unmatchedSend(message: LogicalMessage): Detail {
-  return { text: `sends ${formatMessage(message)} to ${message.to.id}`, mark: "difference" };
 }
 
 function arrivedMessages({ activations, parked, external }: SimulatedRun): ReadonlySet<LogicalMessage> {

@@ -1,6 +1,7 @@
 /** Finds the messages that only one of the two systems has sent at quiescence. */
-import { decodePayload, printPayload } from "../../../../runtime/index.ts";
 import type { Activation, LogicalMessage, SimulatedRun, Step } from "../../../simulator/index.ts";
+import { printMessage } from "../../refinement/inFlight.ts";
+import { asSent } from "../../refinement/sealedMessages.ts";
 import { mayHaveLostSends } from "../../refinement/visibleRun.ts";
 
 type Outgoing = Step["sent"][number];
@@ -18,9 +19,8 @@ export function findUnmatched(run: SimulatedRun, steps: ReadonlyMap<Activation, 
   const expected = [...steps.values()].flatMap((step) => step.sent);
   // A message that a fault suppressed counts as lost by the original's network.
   const excused = new Set([...steps].flatMap(([activation, step]) => (mayHaveLostSends(activation) ? step.sent : [])));
-  const contentOfSent = ({ from, to, handler, payload }: LogicalMessage): string => print(from, to, handler, payload);
-  const contentOfExpected = ({ from, destination, handler, payload }: Outgoing): string =>
-    print(from, destination, handler, payload);
+  const contentOfSent = (message: LogicalMessage): string => printMessage(message);
+  const contentOfExpected = (message: Outgoing): string => printMessage(asSent(message));
   return {
     rewritten: new Set(without(sent, contentOfSent, expected.map(contentOfExpected))),
     original: new Set(
@@ -39,13 +39,4 @@ function without<T>(items: readonly T[], contentOf: (item: T) => string, others:
     taken.set(content, left - 1);
     return left <= 0;
   });
-}
-
-interface Address {
-  readonly role: string;
-  readonly id: string;
-}
-
-function print(from: Address, to: Address, handler: string, payload: Uint8Array): string {
-  return `${from.role}/${from.id} ${to.role}/${to.id} ${handler} ${printPayload(decodePayload(payload))}`;
 }

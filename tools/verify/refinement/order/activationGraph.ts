@@ -56,8 +56,7 @@ export class ActivationGraph {
   /** The activations in the order in which they began, then the external steps, then the restarts. */
   readonly vertices: readonly Vertex[];
   /** For each vertex, its successors and the reason for each edge. */
-  readonly successors: readonly ReadonlyMap<number, Reason>[];
-  readonly #successors: Map<number, Reason>[];
+  readonly successors: readonly Map<number, Reason>[];
   readonly #numbers = new Map<Activation, number>();
   readonly #firstExternal: number;
   readonly #firstRestart: number;
@@ -71,8 +70,7 @@ export class ActivationGraph {
     activations.forEach((activation, number) => this.#numbers.set(activation, number));
     this.#firstExternal = activations.length;
     this.#firstRestart = activations.length + external.length;
-    this.#successors = this.vertices.map(() => new Map<number, Reason>());
-    this.successors = this.#successors;
+    this.successors = this.vertices.map(() => new Map<number, Reason>());
   }
 
   numberOf(activation: Activation): number {
@@ -95,7 +93,7 @@ export class ActivationGraph {
   }
 
   add(from: number, to: number, reason: Reason): void {
-    const known = this.#successors[from];
+    const known = this.successors[from];
     if (known !== undefined && !known.has(to)) known.set(to, reason);
   }
 }

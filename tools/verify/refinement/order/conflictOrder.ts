@@ -8,6 +8,7 @@
  * as read from the beginning.
  */
 import { INITIAL_PROMISES, type DeployedInstance } from "../../../../runtime/index.ts";
+import { entry } from "../../../collections.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
 import { ignoredAt } from "../visibleRun.ts";
@@ -102,13 +103,8 @@ function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<Touc
     const spansRestarts = logsForwards(deployment, activation.node.role);
     for (const { accesses, ...fragment } of activation.fragments) {
       const incarnation = spansRestarts ? 0 : (isReplicated ? activation : fragment).incarnation;
-      const byCell = incarnations.get(incarnation) ?? new Map<Cell, ActivationAccess[]>();
-      incarnations.set(incarnation, byCell);
-      for (const access of accesses) {
-        const touches = byCell.get(access.cell);
-        if (touches === undefined) byCell.set(access.cell, [{ activation, access }]);
-        else touches.push({ activation, access });
-      }
+      const byCell = entry(incarnations, incarnation, () => new Map());
+      for (const access of accesses) entry(byCell, access.cell, () => []).push({ activation, access });
     }
   }
   return incarnations.values();

@@ -5,7 +5,7 @@
  */
 import type { Activation, Cell, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { IsOrderInsensitive } from "./conflictOrder.ts";
-import { soleSender, type SendersOf } from "./messageOrder.ts";
+import type { SendersOf } from "./messageOrder.ts";
 
 interface ActivationFragment {
   readonly activation: Activation;
@@ -20,7 +20,7 @@ export function contributorsOf(influences: Influences): SendersOf {
   for (const [fragment, senders] of influences) {
     for (const message of fragment.sent) byMessage.set(message, senders);
   }
-  return (message) => byMessage.get(message) ?? soleSender(message);
+  return (message) => byMessage.get(message) ?? (message.sender === undefined ? [] : [message.sender]);
 }
 
 export function inferInfluences({ activations }: SimulatedRun, isOrderInsensitive: IsOrderInsensitive): Influences {

@@ -8,11 +8,10 @@ export type Counts = (from: number, to: number) => boolean;
 /** Returns the vertices of a shortest cycle in order, or undefined if the graph is acyclic. */
 export function findShortestCycle(successors: Successors, counts: Counts): readonly number[] | undefined {
   let shortest: { readonly path: readonly number[]; readonly length: number } | undefined;
-  for (const members of cyclicComponents(successors)) {
-    for (const start of members) {
-      const found = shortestCycleThrough(start, successors, members, counts);
-      if (found !== undefined && (shortest === undefined || found.length < shortest.length)) shortest = found;
-    }
+  const members = verticesBetweenCycles(successors);
+  for (const start of members) {
+    const found = shortestCycleThrough(start, successors, members, counts);
+    if (found !== undefined && (shortest === undefined || found.length < shortest.length)) shortest = found;
   }
   return shortest?.path;
 }
@@ -47,51 +46,14 @@ function first(ready: Iterable<number>, timeOf: (vertex: number) => number): num
   return earliest;
 }
 
-/** Returns the strongly connected components that contain a cycle, by an iterative form of Tarjan's algorithm. */
-function cyclicComponents(successors: Successors): ReadonlySet<number>[] {
-  const index = new Map<number, number>();
-  const low = new Map<number, number>();
-  const stack: number[] = [];
-  const onStack = new Set<number>();
-  const components: Set<number>[] = [];
-  const lower = (vertex: number, to: number): void => void low.set(vertex, Math.min(low.get(vertex) ?? to, to));
-
-  const enter = (vertex: number): { vertex: number; rest: Iterator<number> } => {
-    index.set(vertex, index.size);
-    low.set(vertex, index.size - 1);
-    stack.push(vertex);
-    onStack.add(vertex);
-    return { vertex, rest: (successors[vertex] ?? new Map<number, unknown>()).keys() };
-  };
-  const leave = (vertex: number): void => {
-    if (low.get(vertex) !== index.get(vertex)) return;
-    const members = new Set<number>();
-    for (let member = stack.pop(); member !== undefined; member = stack.pop()) {
-      onStack.delete(member);
-      members.add(member);
-      if (member === vertex) break;
-    }
-    if (members.size > 1 || successors[vertex]?.has(vertex) === true) components.push(members);
-  };
-
-  for (let root = 0; root < successors.length; root++) {
-    if (index.has(root)) continue;
-    const path = [enter(root)];
-    for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
-      const step = top.rest.next();
-      if (step.done === true) {
-        leave(top.vertex);
-        path.pop();
-        const parent = path.at(-1);
-        if (parent !== undefined) lower(parent.vertex, low.get(top.vertex) ?? Infinity);
-      } else if (!index.has(step.value)) {
-        path.push(enter(step.value));
-      } else if (onStack.has(step.value)) {
-        lower(top.vertex, index.get(step.value) ?? Infinity);
-      }
-    }
-  }
-  return components;
+/** Returns the vertices that follow a cycle and precede one. A topological order omits them in both directions. */
+function verticesBetweenCycles(successors: Successors): ReadonlySet<number> {
+  const before = topologicalOrder(successors);
+  if (before.length === successors.length) return new Set();
+  const predecessors = successors.map(() => new Map<number, unknown>());
+  for (const [from, next] of successors.entries()) for (const to of next.keys()) predecessors[to]?.set(from, undefined);
+  const sorted = new Set([...before, ...topologicalOrder(predecessors)]);
+  return new Set([...successors.keys()].filter((vertex) => !sorted.has(vertex)).reverse());
 }
 
 /** Finds a shortest cycle through `start` by 0-1 breadth-first search. */

@@ -7,16 +7,8 @@ import { logsForwards } from "../../replication.ts";
 /** Returns the activations that count as senders of a message. */
 export type SendersOf = (message: LogicalMessage) => Iterable<Activation>;
 
-export function soleSender({ sender }: LogicalMessage): readonly Activation[] {
-  return sender === undefined ? [] : [sender];
-}
-
 /** Orders each activation before the consumers of its messages. */
-export function addCausalOrder(
-  graph: ActivationGraph,
-  { activations }: SimulatedRun,
-  sendersOf: SendersOf = soleSender,
-): void {
+export function addCausalOrder(graph: ActivationGraph, { activations }: SimulatedRun, sendersOf: SendersOf): void {
   for (const { activation, message } of consumptions(activations)) {
     for (const sender of sendersOf(message)) graph.order(sender, activation, { kind: "cause", message });
   }
@@ -30,7 +22,7 @@ export function addCausalOrder(
 export function addExternalOrder(
   graph: ActivationGraph,
   { activations, external }: SimulatedRun,
-  sendersOf: SendersOf = soleSender,
+  sendersOf: SendersOf,
 ): void {
   const consumers = new Map(consumptions(activations).map(({ activation, message }) => [message, activation]));
   external.forEach(({ event, message }, index) => {

@@ -17,6 +17,7 @@ export {
   requireProcess,
   type Placement,
   placeProcesses,
+  addressOfNode,
 } from "./network/cluster/clusterFile.ts";
 export { siblingDigest } from "./network/cluster/siblings.ts";
 export { type Contract, contractOf } from "./network/cluster/contract.ts";
@@ -48,8 +49,8 @@ export {
 } from "./durable/durability/inspectData.ts";
 export { dependsOnSiblings, CLUSTER_REPAIR } from "./durable/durability/sharedLogs.ts";
 export type { JournalEntry } from "./kernel/state/journals.ts";
-export { ComponentHost, type DeadLetter, type HostCounters } from "./kernel/host/componentHost.ts";
-export { createCounters, type Guard } from "./kernel/host/hostOptions.ts";
+export { ComponentHost } from "./kernel/host/componentHost.ts";
+export { createCounters, type Guard, type DeadLetter, type HostCounters } from "./kernel/host/hostOptions.ts";
 export { NodeRuntime } from "./kernel/host/nodeRuntime.ts";
 export { OutcomeUnknown } from "./kernel/system/replies.ts";
 export { CONTINUATIONS, INITIAL_PROMISES } from "./async/continuations.ts";
@@ -141,6 +142,7 @@ export {
   isContainer,
   listEntries,
   ownersWithin,
+  removeEntry,
 } from "./kernel/system/ownership.ts";
 export { allInvariants, historyInvariants, snapshotInvariants, type Snapshot } from "./kernel/system/invariants.ts";
 export {
@@ -163,9 +165,9 @@ export { type Access, type AccessOptions, openAccess } from "./network/transport
 export { MemoryTransport } from "./kernel/wire/memoryTransport.ts";
 export { Credentials, identityOf, OPERATOR, TLS_FILES, uriOf } from "./network/transport/security.ts";
 export { type Connection, listen } from "./network/transport/connection.ts";
-export { readGreeting, RefusedError } from "./network/transport/handshake.ts";
+export { readGreeting, RefusedError, type Endpoint } from "./network/transport/handshake.ts";
 export type { Peer } from "./network/transport/linkCodec.ts";
-export { type Endpoint, TcpTransport, type TcpTransportOptions } from "./network/transport/tcpTransport.ts";
+export { TcpTransport, type TcpTransportOptions } from "./network/transport/tcpTransport.ts";
 export type { Backlog, ChannelEvents, Delivery, Log } from "./kernel/wire/transport.ts";
 export {
   type DeployedInstance,
@@ -191,7 +193,7 @@ export {
   replyHandler,
   timerHandler,
 } from "./kernel/wire/reservedHandlers.ts";
-export type { Acknowledgement, Stamp } from "./kernel/wire/stamp.ts";
+export type { Acknowledgement } from "./kernel/wire/stamp.ts";
 export { messageOf } from "./kernel/routing/variants.ts";
 
 export { isDate } from "./kernel/wire/codec/dates.ts";

@@ -5,7 +5,7 @@
 import { OPAQUE } from "../../decorators/ambient.ts";
 import { isBound } from "../../decorators/binding.ts";
 import { isView } from "../kernel/state/membraneViews.ts";
-import { isObject } from "./holders.ts";
+import { isObject } from "../kernel/wire/codec/plainData.ts";
 
 /** A captured value, and the properties that the callback loads from it. */
 type Capture = readonly [value: unknown, ...path: string[]];

@@ -4,7 +4,7 @@ import type { StateTracker } from "../kernel/state/membraneTracker.ts";
 import type { CellStep } from "../kernel/state/stateObserver.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { define, type RawRecord } from "../kernel/state/trackedRecord.ts";
-import { isMap, isSet } from "../kernel/wire/codec/plainData.ts";
+import { isMap, isSet, isCollection } from "../kernel/wire/codec/plainData.ts";
 import { isDate, TIME } from "../kernel/wire/codec/dates.ts";
 
 export type Content = ReadonlyMap<unknown, unknown>;
@@ -52,13 +52,8 @@ export class Replaced implements Change {
         if (typeof key === "number") to.elements(container, key, key + 1);
       return;
     }
-    const record = container as Record<string, unknown>;
     for (const key of this.#removed) to.removal(container, key);
-    for (const key of this.#written) {
-      if (isMap(container)) to.entry(container, key);
-      else if (isSet(container)) to.member(container, key);
-      else to.property(record, key as string);
-    }
+    for (const key of this.#written) to.entry(container, key);
   }
 
   /** Reports the writes as the container's view would have. */
@@ -77,10 +72,6 @@ export class Replaced implements Change {
       tracker.noteWriteOf(container, "order", key, false);
     }
   }
-}
-
-export function isCollection(container: object): container is Map<unknown, unknown> | Set<unknown> {
-  return isMap(container) || isSet(container);
 }
 
 export function contentOf(container: object): Content {

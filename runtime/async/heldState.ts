@@ -18,12 +18,13 @@ import { needsAnchor } from "../kernel/state/anchoredInstance.ts";
 import { childrenOf, mayCapture } from "../kernel/state/walkReferences.ts";
 import { isFrozenCollection } from "../kernel/wire/codec/frozenCollections.ts";
 import { holdsNothing, mayHideLocals, type Captures } from "./captures.ts";
-import { contentOf, forEachEntry, isCollection, put, Replaced, type Content } from "./heldContent.ts";
-import { FEW_SHARED, isAlive, isContainer, isObject, leaderOf, merge, type Holder } from "./holders.ts";
+import { contentOf, forEachEntry, put, Replaced, type Content } from "./heldContent.ts";
+import { FEW_SHARED, isAlive, isContainer, leaderOf, merge, type Holder } from "./holders.ts";
 import { IdleContainers } from "./idleContainers.ts";
 import { addHolders, list, MIN_LIMIT, retire, type Pin } from "./pins.ts";
 import { SharedValues } from "./sharedValues.ts";
 import { Turns } from "./turns.ts";
+import { isCollection, isObject } from "../kernel/wire/codec/plainData.ts";
 
 /** The containers of a holder with more than these count as idle. */
 export const FEW_HELD = 32;

@@ -1,7 +1,7 @@
 /** The activations whose locals outlive them, and what they can hold. */
 import { isBound } from "../../decorators/binding.ts";
 import { rawOf } from "../kernel/state/membraneViews.ts";
-import { isInstance, kindOf } from "../kernel/wire/codec/plainData.ts";
+import { isInstance, kindOf, isObject } from "../kernel/wire/codec/plainData.ts";
 import { isDate } from "../kernel/wire/codec/dates.ts";
 
 /** A weak reference to a container. An application's `lib` may lack `WeakRef`. */
@@ -90,8 +90,4 @@ export function isContainer(value: unknown): value is object {
   return (
     !isBound(value) && (kindOf(value) !== "other" || isInstance(value) || ArrayBuffer.isView(value) || isDate(value))
   );
-}
-
-export function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
 }

@@ -9,8 +9,9 @@
  */
 import { replaceKeys } from "../kernel/state/membraneSettle.ts";
 import { childrenOf, isMutable } from "../kernel/state/walkReferences.ts";
-import { contentOf, isCollection, put } from "./heldContent.ts";
+import { contentOf, put } from "./heldContent.ts";
 import { isAlive, isContainer, leaderOf, merge, Weak, type Holder, type Reference } from "./holders.ts";
+import { isCollection } from "../kernel/wire/codec/plainData.ts";
 
 /** The part of `HeldState` that shared values need. */
 export interface Lender {

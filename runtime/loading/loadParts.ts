@@ -39,13 +39,13 @@ function mayContinue({ components, configurations }: DeployedRole): boolean {
   walkReferences([...configurations.values()], (value) => {
     receivesCode ||= mayCapture(value) || kindOf(value) === "other";
   });
-  return receivesCode || components.some(({ continues }) => continues !== false);
+  return receivesCode || components.some(({ route }) => route.continues !== undefined);
 }
 
 function hasLog({ components }: DeployedRole): boolean {
   return components.some(
-    ({ durable, remembersStart, logsForwardsTo }) =>
-      durable.length > 0 || remembersStart || logsForwardsTo !== undefined,
+    ({ durable, route, logsForwardsTo }) =>
+      durable.length > 0 || route.remembersStart === true || logsForwardsTo !== undefined,
   );
 }
 

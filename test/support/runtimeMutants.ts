@@ -11,7 +11,6 @@ import {
   type Outgoing,
   type Segment,
   SEGMENT_HEAD,
-  type Stamp,
 } from "../../runtime/index.ts";
 import { PartitionParticipant } from "../../runtime/coordination/barriers/partitionParticipant.ts";
 import { OutputGate } from "../../runtime/durable/durability/outputGate.ts";
@@ -21,6 +20,7 @@ import type { SimulatedStorage } from "../../tools/simulator/host/simulatedStora
 import { layOutTorn, type RecoveredLog } from "../../tools/simulator/host/tornLog.ts";
 import type { BootingProcess, InterceptorContext, InterceptorFactory } from "../../tools/simulator/index.ts";
 import type { Packet } from "../../tools/simulator/network.ts";
+import type { Stamp } from "../../runtime/kernel/wire/stamp.ts";
 
 type Mutant = InterceptorFactory;
 type Selector = (instance: DeployedInstance) => boolean;

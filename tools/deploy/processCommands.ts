@@ -56,7 +56,7 @@ export async function serveRelay(options: RelayOptions, interrupted: Promise<unk
     }),
   );
   const relay = new Relay(clients.deployment);
-  const backPressure = new BackPressure((): boolean => opened.transport.awaitsCredit);
+  const backPressure = new BackPressure((): boolean => opened.transport.flow.awaitsCredit);
   const hooks = {
     parts: ALL_PARTS,
     onRefused: relay.onRefused,

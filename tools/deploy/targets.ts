@@ -6,10 +6,10 @@ import {
   digest,
   identityOf,
   type LogicalAddress,
-  nodeOfProcess,
   OPERATOR,
   parseAddress,
   siblingDigest,
+  addressOfNode,
 } from "../../runtime/index.ts";
 import { clusterScript } from "./clusterScript.ts";
 import { printPlacement } from "./dataCommands.ts";
@@ -61,11 +61,6 @@ ENTRYPOINT ["node", "/app/bundle.mjs"]
 const MOUNTED_FILE = `/etc/riven/cluster/${CLUSTER_FILE}`;
 const ACCESS = ["--cluster", MOUNTED_FILE, "--tls", "/etc/riven/tls"];
 
-function nodeOf(process: ClusterProcess): LogicalAddress {
-  const [role = "", ...id] = nodeOfProcess(process).split("/");
-  return { role, id: id.join("/") };
-}
-
 function printCluster(file: ClusterFile): string {
   return `${JSON.stringify(file, null, 2)}\n`;
 }
@@ -79,7 +74,7 @@ function kubernetes(file: ClusterFile, options: TargetOptions): Files {
       `The name ${cluster}-${long.name} exceeds the 52 characters of a StatefulSet. Shorten it in the cluster file.`,
     );
   const nodes = new Map<string, LogicalAddress>();
-  for (const node of processes.map(nodeOf)) {
+  for (const node of processes.map(addressOfNode)) {
     const label = nodeLabel(node.role, node.id);
     if (label === OPERATOR || identityOf(nodes.get(label) ?? node) !== identityOf(node))
       throw new Error(
@@ -95,7 +90,7 @@ function kubernetes(file: ClusterFile, options: TargetOptions): Files {
   const groups = [...nodes].map(([label, node]) => ({
     label,
     identity: identityOf(node),
-    own: processes.filter((process) => identityOf(nodeOf(process)) === identityOf(node)),
+    own: processes.filter((process) => identityOf(addressOfNode(process)) === identityOf(node)),
   }));
   const nodeFiles = groups.map(({ label, own }) => {
     // The name is part of the pod template, so a change restarts all siblings. A pod that restarts before its node's
@@ -226,7 +221,7 @@ function podSpec(cluster: string, { image }: TargetOptions, pod: Pod): object {
 function statefulSet(file: ClusterFile, process: ClusterProcess, configMap: string, options: TargetOptions): object {
   const { name: cluster } = file;
   const { name, address, monitor } = process;
-  const { role, id } = nodeOf(process);
+  const { role, id } = addressOfNode(process);
   const node = nodeLabel(role, id);
   const selector = { "riven/cluster": cluster, "riven/process": name };
   const otherNodes = {
@@ -314,7 +309,7 @@ function compose(file: ClusterFile, { image }: TargetOptions): Files {
     const { name, monitor } = process;
     const check = `fetch('http://127.0.0.1:${String(monitor)}/readyz').then(({ ok }) => process.exit(ok ? 0 : 1))`;
     const described = {
-      ...service(identityOf(nodeOf(process)), [`${name}:/data`]),
+      ...service(identityOf(addressOfNode(process)), [`${name}:/data`]),
       command: ["start", name, "--data", "/data", "--retry", ...ACCESS],
       stop_grace_period: "30s",
       restart: "unless-stopped",
@@ -343,7 +338,7 @@ function systemd(file: ClusterFile): Files {
   const { name: cluster } = file;
   const units = file.processes.map((process) => {
     const { name, address } = process;
-    const certificate = identityOf(nodeOf(process)).replaceAll("%", "%%");
+    const certificate = identityOf(addressOfNode(process)).replaceAll("%", "%%");
     const unit = `${HEADER}[Unit]
 Description=Riven process ${name} of ${cluster}
 Wants=network-online.target

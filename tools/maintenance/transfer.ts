@@ -68,14 +68,19 @@ function openSource(directory: string, { id }: ClusterFile): Source {
   return { directory, layout, record };
 }
 
-/** @throws Error when one of the directories shows that another is an old copy. */
+/** Returns the reason why one of the other directories shows that this one is an old copy, if any does. */
+function explainOldCopy({ record }: Source, sources: readonly Source[]): string | undefined {
+  return sources
+    .filter((other) => other.record !== record)
+    .map((other) => findAgeProblem(record, testimonyOf(other.record, record.process), other.record.process))
+    .find((problem) => problem !== undefined);
+}
+
 function requireSameAge(sources: readonly Source[], help: string): void {
-  for (const { directory, record } of sources) {
-    for (const { record: other } of sources.filter((one) => one.record !== record)) {
-      const problem = findAgeProblem(record, testimonyOf(other, record.process), other.process);
-      if (problem !== undefined)
-        throw new Error(`${directory} is an old copy: ${problem}. Nothing was changed. ${help}`);
-    }
+  for (const source of sources) {
+    const problem = explainOldCopy(source, sources);
+    if (problem !== undefined)
+      throw new Error(`${source.directory} is an old copy: ${problem}. Nothing was changed. ${help}`);
   }
 }
 
@@ -276,7 +281,9 @@ export async function gather(file: ClusterFile, from: string, to: string, accept
       const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
       const directoryOf = (path: string): string =>
         sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
-      const old = sources.filter((source) => isSuperseded(source, sources)).flatMap((source) => source.layout.logs);
+      const old = sources
+        .filter((source) => explainOldCopy(source, sources) !== undefined)
+        .flatMap((source) => source.layout.logs);
       const repairs = planRepairs({ layout, directoryOf, lost, old });
       for (const { reason } of repairs) accept(reason);
       diskFiles.makeDirectory(to);
@@ -392,14 +399,6 @@ export function listStoringInstances({ components }: Layout): readonly InstanceA
       ? partitions
       : [...partitions, ...partitions.slice(0, 1).map((first) => ({ ...first, component }))];
   });
-}
-
-/** Tests whether a directory is an old copy. */
-function isSuperseded({ record }: Source, sources: readonly Source[]): boolean {
-  return sources.some(
-    ({ record: other }) =>
-      other !== record && findAgeProblem(record, testimonyOf(other, record.process), other.process) !== undefined,
-  );
 }
 
 /**

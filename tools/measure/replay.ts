@@ -130,7 +130,7 @@ class Subject {
     await connect(listener.port);
     listener.close();
     this.#runtime.start();
-    this.#transport.serve();
+    this.#transport.flow.serve();
     await this.#playUntil(this.#script.windows[FIRST_MEASURED - 1]?.end ?? 0);
   }
 

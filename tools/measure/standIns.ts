@@ -42,7 +42,7 @@ export class StandIns {
         wake: () => this.#wake(),
       });
       for (const { number } of instances) this.#transportOf[number] = transport;
-      transport.serve();
+      transport.flow.serve();
       transport.place([{ name: SUBJECT, instances: [this.#subject], address: { host: HOST, port } }]);
       return transport;
     });

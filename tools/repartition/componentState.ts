@@ -8,6 +8,7 @@ import {
   type ComponentRoute,
   type InstanceAddress,
   type LogExchange,
+  removeEntry,
 } from "../../runtime/index.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
 import { coordinatorStateOf, gatherLent, withShares } from "./lentState.ts";
@@ -62,8 +63,7 @@ export function resolveDuplicates(
           `${name} has the entry ${keys.map(String).join(", ")} on two partitions. riven repartition --accept-data-loss ` +
             "keeps the copy on the partition that the current key function selects.",
         );
-      } else if (container instanceof Map || container instanceof Set) container.delete(keys.at(-1));
-      else Reflect.deleteProperty(container, String(keys.at(-1)));
+      } else removeEntry(container, keys.at(-1));
     }
   }
 }

@@ -3,6 +3,7 @@ import type { KeyObject } from "node:crypto";
 import { isKeyObject, isProxy } from "node:util/types";
 import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
 import { digestOf } from "../../kernel/constants/digests.ts";
+import { anyOverlap } from "../../kernel/wire/codec/typedArrays.ts";
 
 const MAX_DEPTH = 32;
 
@@ -71,7 +72,7 @@ export function describeResult(result: unknown, callAgain: () => unknown): strin
   if (text === undefined || objects.size === 0) return text;
   if (describeValues([callAgain()], objects) !== text) return undefined;
   const parts = [...objects];
-  if (!parts.every(isWritable) || overlap(parts.filter((part) => part instanceof Uint8Array))) return undefined;
+  if (!parts.every(isWritable) || anyOverlap(parts.filter((part) => part instanceof Uint8Array))) return undefined;
   try {
     return describeValues([copyPayload(result)]) === text ? text : undefined;
   } catch {
@@ -84,13 +85,4 @@ function isWritable(object: object): boolean {
   const isOpen = ({ writable, enumerable, configurable }: PropertyDescriptor): boolean =>
     writable === true && configurable === enumerable;
   return Object.isExtensible(object) && Object.values(Object.getOwnPropertyDescriptors(object)).every(isOpen);
-}
-
-function overlap(views: readonly Uint8Array[]): boolean {
-  const ends = new Map<ArrayBufferLike, number>();
-  for (const { buffer, byteOffset, length } of views.toSorted((a, b) => a.byteOffset - b.byteOffset)) {
-    if (byteOffset < (ends.get(buffer) ?? 0)) return true;
-    ends.set(buffer, byteOffset + length);
-  }
-  return false;
 }

@@ -11,7 +11,6 @@ import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";
 import type { Escalation, LoanVote } from "../loans/messages.ts";
 import { Coordinator, type Decided } from "./coordinator.ts";
-import { Decisions } from "./decisions.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { WrittenEntries } from "./writtenEntries.ts";
 
@@ -32,6 +31,7 @@ export class CoordinatorParticipant implements Participant {
   readonly own: readonly RuntimeState[];
   readonly passesOn = true;
   readonly isStopped = false;
+  repeats: readonly number[] = [];
   readonly #context: CoordinationContext;
   readonly voters: readonly DeployedInstance[];
   /** The name of the coordinated component. */
@@ -39,8 +39,10 @@ export class CoordinatorParticipant implements Participant {
   readonly #written = new WrittenEntries<WrittenInput>("#decisions", "#round");
   readonly #borrower: Borrower | undefined;
   #coordinator: Coordinator<Input>;
-  #decisions: Decisions<Input>;
-  #repeats: readonly number[] = [];
+  /** The last round that each partition has stored. A decision stays in the log until all have. */
+  readonly #stable: number[];
+  /** No earlier round is in the log. */
+  #oldest = 1;
   /** Set once the coordinator has stopped accepting inputs. */
   #onSettled: (() => void) | undefined;
 
@@ -59,7 +61,7 @@ export class CoordinatorParticipant implements Participant {
     }
     this.voters = role.instances.get(instance.id)?.[component] ?? [];
     this.#coordinator = new Coordinator(this.voters.length);
-    this.#decisions = new Decisions(this.voters.length);
+    this.#stable = this.voters.map(() => 0);
     const inputs = [...role.handlers.values()].filter(({ replicated }) => replicated?.component === component);
     const release = coordinationHandler("release", name);
     this.methods = new Map<string, Method>([
@@ -82,38 +84,37 @@ export class CoordinatorParticipant implements Participant {
     return this.decided + this.#coordinator.inFlight;
   }
 
-  get repeats(): readonly number[] {
-    return this.#repeats;
-  }
-
   attach(host: BorrowingHost): void {
     this.#borrower?.attach(host);
   }
 
   recover(): void {
-    const partitions = this.voters.length;
-    const earlier = new Map<number, Input>();
-    for (const [round, [handler, role, id, payload, clock]] of this.#written.entries) {
-      const from = this.#context.find({ role, id });
-      // `inspectData` has checked that every partition has applied a decision whose sender or handler is gone.
-      if (from === undefined || !this.methods.has(handler)) this.#written.drop(round);
-      else earlier.set(round, { handler, from, payload, clock });
-    }
-    this.#decisions = new Decisions(partitions, earlier);
-    this.#repeats = this.#decisions.rounds;
-    this.#coordinator = new Coordinator(partitions, this.#written.last);
+    // `inspectData` has checked that every partition has applied a decision whose sender or handler is gone.
+    for (const [round] of this.#written.entries) if (this.#inputOf(round) === undefined) this.#written.drop(round);
+    this.repeats = this.#written.entries.map(([round]) => round).sort((a, b) => a - b);
+    this.#oldest = this.repeats[0] ?? this.#written.last + 1;
+    this.#coordinator = new Coordinator(this.voters.length, this.#written.last);
+  }
+
+  #inputOf(round: number): Input | undefined {
+    const written = this.#written.get(round);
+    if (written === undefined) return undefined;
+    const [handler, role, id, payload, clock] = written;
+    const from = this.#context.find({ role, id });
+    return from !== undefined && this.methods.has(handler) ? { handler, from, payload, clock } : undefined;
   }
 
   repeat(round: number): void {
-    const input =
-      this.#decisions.inputOf(round) ?? fail(this.#context.instance, `round ${String(round)} is no longer stored`);
+    const input = this.#inputOf(round) ?? fail(this.#context.instance, `round ${String(round)} is no longer stored`);
     this.#context.run(input.handler, () => this.#commit({ round, input }));
   }
 
   acknowledged({ handler, round, destination }: Outgoing): void {
     const isCommit = (coordinationKind(handler) ?? "commit") === "commit";
     if (round === undefined || this.own.length === 0 || !isCommit) return;
-    for (const dropped of this.#decisions.acknowledge(destination.partition, round)) this.#written.drop(dropped);
+    this.#stable[destination.partition] = Math.max(round, this.#stable[destination.partition] ?? 0);
+    const everywhere = Math.min(...this.#stable);
+    while (this.#oldest <= everywhere) this.#written.drop(this.#oldest++);
     this.#checkSettled();
   }
 
@@ -125,9 +126,10 @@ export class CoordinatorParticipant implements Participant {
   describe(): Description {
     return [
       this.#coordinator.describe(describeInput),
-      this.#decisions.describe(describeInput),
+      this.#written.entries.map(([round]) => describeInput(this.#inputOf(round) as Input)),
+      this.#stable,
       this.#written.describe(),
-      this.#repeats,
+      this.repeats,
       this.#borrower?.describe(),
       this.#onSettled !== undefined,
     ];
@@ -141,7 +143,7 @@ export class CoordinatorParticipant implements Participant {
   #checkSettled(): void {
     const done = this.#onSettled;
     if (done === undefined) return;
-    if (this.own.length > 0 && this.#coordinator.inFlight + this.#decisions.rounds.length > 0) return;
+    if (this.own.length > 0 && this.#coordinator.inFlight + this.#written.entries.length > 0) return;
     this.#onSettled = () => undefined;
     // Removals normally share the record of the next decision. None will follow, so an empty activation writes them.
     if (this.#written.flush()) this.#context.run(coordinationHandler("release", this.#component), () => undefined);
@@ -207,7 +209,6 @@ export class CoordinatorParticipant implements Participant {
     const clock = readsClock ? this.#context.readClock() : undefined;
     const input = { ...decided.input, clock };
     if (this.own.length > 0) {
-      this.#decisions.add(round, input);
       this.#written.add(
         round,
         clock === undefined ? [handler, from.role, from.id, payload] : [handler, from.role, from.id, payload, clock],

@@ -91,7 +91,7 @@ class ProcessFences implements Fences {
     if (destination === undefined || coordination === undefined) return;
     const { begun = 0 } = coordination;
     const message = { destination, handler: FENCE_PASSED, from: node, payload: Buffer.from(id), internal: false };
-    this.#returning.push({ isDue: () => coordination.decided >= begun, message });
+    this.#returning.push({ isDue: () => (coordination.decided ?? 0) >= begun, message });
   }
 
   flush(): void {

@@ -38,11 +38,6 @@ export class Fragments<M extends FragmentHeader> {
     return [...this.#incomplete.values()].flatMap(({ received }) => [...received.values()]);
   }
 
-  /** The number of incomplete messages. */
-  get size(): number {
-    return this.#incomplete.size;
-  }
-
   add(message: M, fragment: Fragment): Collected<M> {
     const name = nameOf(message, fragment);
     const end = this.#done.get(name);
@@ -84,10 +79,8 @@ export class Fragments<M extends FragmentHeader> {
     this.#incomplete.delete(name);
     this.#done.set(name, end);
     if (this.#done.size <= this.#limit) return;
-    for (const oldest of this.#done.keys()) {
-      this.#done.delete(oldest);
-      return;
-    }
+    const [oldest = name] = this.#done.keys();
+    this.#done.delete(oldest);
   }
 }
 

@@ -24,10 +24,6 @@ export class Inbox implements Participant {
   });
   readonly methods: ReadonlyMap<string, Method>;
   readonly own: readonly RuntimeState[];
-  readonly startHandlers: readonly string[] = [];
-  readonly passesOn = false;
-  readonly repeats: readonly number[] = [];
-  readonly decided = 0;
   /** The names of the senders, by instance number. */
   readonly #names: ReadonlyMap<number, string>;
   /** The senders whose release has not arrived. Their forwards are repeats. */
@@ -54,7 +50,7 @@ export class Inbox implements Participant {
       {
         slot: this.#applied,
         report: (to) => {
-          if (this.#changed !== undefined) to.property(this.#numbers, this.#changed);
+          if (this.#changed !== undefined) to.entry(this.#numbers, this.#changed);
         },
         written: () => {
           this.#changed = undefined;

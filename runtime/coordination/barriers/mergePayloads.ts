@@ -19,7 +19,7 @@ export function mergePayloads(fragments: readonly Uint8Array[], columns: readonl
     return all === undefined ? payload : withValueAt(payload, column.path, all);
   }, payloads[0]);
   const skeleton = payloads.map((payload) => skeletonOf(payload, columns));
-  if (skeleton.some((other) => !isSame(other, skeleton[0]))) {
+  if (skeleton.some((other) => Buffer.compare(other, skeleton[0] ?? other) !== 0)) {
     throw new Error("The fragments of a message differ outside their sealed columns.");
   }
   return encodePayload(merged);
@@ -61,15 +61,9 @@ function withValueAt(payload: unknown, [name, ...rest]: readonly string[], value
   if (name === undefined) return value;
   if (!isRecord(payload)) throw new Error(`A fragment of a message has no column ${name}.`);
   const inner = Object.hasOwn(payload, name) ? payload[name] : undefined;
-  const changed = withValueAt(inner, rest, value);
-  const entries = Object.entries(payload).map(([key, old]): [string, unknown] => [key, key === name ? changed : old]);
-  return Object.fromEntries(Object.hasOwn(payload, name) ? entries : [...entries, [name, changed]]);
+  return { ...payload, [name]: withValueAt(inner, rest, value) };
 }
 
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && kindOf(value) === "record";
-}
-
-function isSame(a: Uint8Array, b: Uint8Array | undefined): boolean {
-  return b !== undefined && Buffer.compare(a, b) === 0;
 }

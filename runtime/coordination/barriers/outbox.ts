@@ -23,7 +23,6 @@ export class Outbox implements Participant {
   readonly methods: ReadonlyMap<string, Method>;
   readonly startHandlers: readonly string[];
   readonly own: readonly RuntimeState[];
-  readonly passesOn = false;
   readonly isStopped = false;
   readonly #context: CoordinationContext;
   readonly #receiver: DeployedInstance;

@@ -16,10 +16,11 @@ import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import { containerOf } from "../../kernel/state/forgetting/entryIndex.ts";
 
-interface Running {
+/** An activation that every partition runs. */
+export interface Running {
   readonly round: number;
   readonly handler: DeployedHandler;
-  /** The number of sealed messages that the activation has sent. */
+  /** The number of sealed messages that it has sent. */
   sealedMessages: number;
 }
 
@@ -31,10 +32,6 @@ export class PartitionParticipant implements Participant {
   readonly gate: PartitionGate<Incoming>;
   readonly methods: ReadonlyMap<string, Method>;
   readonly own: readonly RuntimeState[];
-  readonly startHandlers: readonly string[] = [];
-  readonly passesOn = false;
-  readonly repeats: readonly number[] = [];
-  readonly decided = 0;
   readonly #context: CoordinationContext;
   readonly #partitions: number;
   readonly #coordinator: DeployedInstance;
@@ -149,17 +146,7 @@ export class PartitionParticipant implements Participant {
   }
 
   #sending(send: ReplicatedSend | undefined): Sending {
-    const running = this.#running;
-    if (running === undefined || this.#partitions === 1) return SEND_WHOLE;
-    const { handler, round } = running;
-    if (handler.replicated?.perEntry === true) return SEND_WHOLE;
-    const { partition } = this.#context.instance;
-    if (send === undefined) return { leaves: partition === 0 };
-    if (send === "each") return SEND_WHOLE;
-    const ordinal = ++running.sealedMessages;
-    const of = this.#partitions;
-    const epoch = this.#context.incarnation();
-    return { leaves: true, fragment: { epoch, round, ordinal, partition, partitions: of, by: handler.name } };
+    return shareOfSend(this.#context, this.#partitions, this.#running, send);
   }
 
   describe(): Description {
@@ -230,6 +217,22 @@ export class PartitionParticipant implements Participant {
       this.#writtenRound = this.#last;
     },
   };
+}
+
+/** Decides which part of a message one partition sends. */
+export function shareOfSend(
+  context: CoordinationContext,
+  partitions: number,
+  running: Running | undefined,
+  send: ReplicatedSend | undefined,
+): Sending {
+  if (running === undefined || partitions === 1) return SEND_WHOLE;
+  const { handler, round } = running;
+  if (handler.replicated?.perEntry === true || send === "each") return SEND_WHOLE;
+  const { partition } = context.instance;
+  if (send === undefined) return { leaves: partition === 0 };
+  const position = { epoch: context.incarnation(), round, ordinal: ++running.sealedMessages };
+  return { leaves: true, fragment: { ...position, partition, partitions, by: handler.name } };
 }
 
 function empty(instance: object, field: string): void {

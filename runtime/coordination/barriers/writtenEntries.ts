@@ -22,7 +22,7 @@ export class WrittenEntries<Entry> {
       {
         slot: this.#entries,
         report: (to: ChangeListener) => {
-          if (this.#hasNew) for (const name of this.#touched) to.property(this.#record, name);
+          if (this.#hasNew) for (const name of this.#touched) to.entry(this.#record, name);
         },
         written: () => {
           this.#touched.length = 0;
@@ -46,6 +46,10 @@ export class WrittenEntries<Entry> {
 
   get entries(): readonly (readonly [number, Entry])[] {
     return Object.entries(this.#record).map(([number, entry]) => [Number(number), entry as Entry]);
+  }
+
+  get(number: number): Entry | undefined {
+    return this.#record[String(number)] as Entry | undefined;
   }
 
   add(number: number, entry: Entry): void {

@@ -6,6 +6,7 @@ import { describeMessage, type Description } from "../../kernel/wire/description
 import type { Incoming } from "../../kernel/wire/message.ts";
 import { SequenceSet } from "./sequenceSet.ts";
 import type { Acknowledgement, Stamp } from "../../kernel/wire/stamp.ts";
+import type { ChannelsOptions } from "../../kernel/parts/coordinationPart.ts";
 
 /**
  * Maximum out-of-order forwards buffered per stream. Further forwards are dropped unacknowledged, so the sender
@@ -13,35 +14,32 @@ import type { Acknowledgement, Stamp } from "../../kernel/wire/stamp.ts";
  */
 export const STASH_LIMIT = 16_384;
 
-export type Stamped<M extends Incoming> = M & { readonly stamp: Stamp };
+export type Stamped = Incoming & { readonly stamp: Stamp };
 
-interface ReceivingStream<M extends Incoming> {
+interface ReceivingStream {
   readonly stamp: Stamp;
   /** The forwards that were released for delivery. */
   readonly accepted: SequenceSet;
   /** The forwards whose effects are on stable storage. */
   readonly applied: SequenceSet;
-  readonly stash: Map<number, M>;
+  readonly stash: Map<number, Incoming>;
   /** True if an acknowledgement is due. */
   due: boolean;
 }
 
-export interface ChannelReceiverOptions<M extends Incoming> {
+interface ChannelReceiverOptions extends Pick<ChannelsOptions, "keep"> {
   /** Called when a forward is dropped because the stash is full. */
   readonly onOverflow: (stamp: Stamp) => void;
-  /** Copies a message that will be retained. By default the message itself is retained. */
-  readonly keep?: ((message: M) => M) | undefined;
 }
 
-/** `M` is the caller's message type. The receiver returns the messages that it was given. */
-export class ChannelReceiver<M extends Incoming = Incoming> {
+export class ChannelReceiver {
   readonly #receiver: number;
-  readonly #options: ChannelReceiverOptions<M>;
-  readonly #streams: ReceivingStream<M>[] = [];
+  readonly #options: ChannelReceiverOptions;
+  readonly #streams: ReceivingStream[] = [];
   #due = false;
 
   /** @param receiver The instance number. */
-  constructor(receiver: number, options: ChannelReceiverOptions<M>) {
+  constructor(receiver: number, options: ChannelReceiverOptions) {
     this.#receiver = receiver;
     this.#options = options;
   }
@@ -52,7 +50,7 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
   }
 
   /** Accepts a forward and returns the forwards to apply now, in order. The caller reports each to {@link applied}. */
-  accept(message: Stamped<M>): readonly M[] {
+  accept(message: Stamped): readonly Incoming[] {
     const { stamp } = message;
     const stream = this.#streamOf(stamp);
     if (stamp.channel === "repeatable") return this.#acceptRepeatable(stream, message);
@@ -67,7 +65,7 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
     }
     accepted.add(stamp.sequence);
     if (stash.size === 0) return [message];
-    const batch: M[] = [message];
+    const batch: Incoming[] = [message];
     for (let next = stash.get(accepted.upTo + 1); next !== undefined; next = stash.get(accepted.upTo + 1)) {
       stash.delete(accepted.upTo + 1);
       accepted.add(accepted.upTo + 1);
@@ -120,28 +118,28 @@ export class ChannelReceiver<M extends Incoming = Incoming> {
   }
 
   /** Releases an idempotent forward immediately, even after a gap or as a duplicate. */
-  #acceptRepeatable(stream: ReceivingStream<M>, message: Stamped<M>): readonly M[] {
+  #acceptRepeatable(stream: ReceivingStream, message: Stamped): readonly Incoming[] {
     if (stream.applied.has(message.stamp.sequence)) this.#makeDue(stream);
     return [message];
   }
 
-  #stash(stash: Map<number, M>, message: Stamped<M>): void {
+  #stash(stash: Map<number, Incoming>, message: Stamped): void {
     const { sequence } = message.stamp;
     if (stash.has(sequence)) return;
     if (stash.size >= STASH_LIMIT) this.#options.onOverflow(message.stamp);
     else stash.set(sequence, this.#options.keep?.(message) ?? message);
   }
 
-  #makeDue(stream: ReceivingStream<M>): void {
+  #makeDue(stream: ReceivingStream): void {
     stream.due = true;
     this.#due = true;
   }
 
-  #streamOf(stamp: Stamp): ReceivingStream<M> {
+  #streamOf(stamp: Stamp): ReceivingStream {
     for (const stream of this.#streams) {
       if (stream.stamp.sender === stamp.sender && stream.stamp.channel === stamp.channel) return stream;
     }
-    const created: ReceivingStream<M> = {
+    const created: ReceivingStream = {
       stamp,
       accepted: new SequenceSet(),
       applied: new SequenceSet(),

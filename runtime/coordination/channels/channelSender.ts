@@ -29,6 +29,8 @@ interface Held {
 export class ChannelSender {
   /** The weight of the held messages and of the unacknowledged forwards. */
   bytes = 0;
+  /** The number of messages held until forwards are applied. */
+  held = 0;
   readonly #sender: number;
   readonly #emit: Emit;
   readonly #onAcknowledged: (forward: Outgoing) => void;
@@ -36,8 +38,6 @@ export class ChannelSender {
   /** The forwards of the running activation. */
   #pending: { readonly stream: SendingStream; readonly forward: Unacknowledged }[] = [];
   #held: Held[] = [];
-  #heldMessages = 0;
-  #unacknowledged = 0;
   /** The oldest activation with an unapplied forward on an acknowledged channel. Output from it onwards is held. */
   #oldest = Number.POSITIVE_INFINITY;
 
@@ -52,13 +52,8 @@ export class ChannelSender {
     this.#onAcknowledged = onAcknowledged;
   }
 
-  /** The number of messages held until forwards are applied. */
-  get held(): number {
-    return this.#heldMessages;
-  }
-
   get unacknowledged(): number {
-    return this.#unacknowledged;
+    return this.#streams.reduce((sum, { size }) => sum + size, 0);
   }
 
   /**
@@ -74,7 +69,6 @@ export class ChannelSender {
     const stamped = { ...message, stamp: { channel, sender: this.#sender, sequence: stream.next } };
     const forward: Unacknowledged = { message: stamped, bound, activation: 0, isSent: false };
     stream.add(forward);
-    this.#unacknowledged++;
     this.#pending.push({ stream, forward });
     return stamped;
   }
@@ -82,7 +76,6 @@ export class ChannelSender {
   /** Discards the forwards of an activation that is rolled back. */
   rollback(): void {
     for (const { stream } of this.#pending) stream.removeLast();
-    this.#unacknowledged -= this.#pending.length;
     this.#pending = [];
   }
 
@@ -111,7 +104,7 @@ export class ChannelSender {
     if (forwards.length === messages.length) return;
     const waiting = messages.filter((message) => !isAcknowledgedForward(message));
     this.#held.push({ messages: waiting, activation });
-    this.#heldMessages += waiting.length;
+    this.held += waiting.length;
     for (const message of waiting) this.bytes += weigh(message);
   }
 
@@ -134,7 +127,6 @@ export class ChannelSender {
    */
   acknowledge({ receiver, channel, sequence }: Acknowledgement): void {
     const done = this.#streamTo(receiver, channel).acknowledge(sequence);
-    this.#unacknowledged -= done.length;
     for (const { message } of done) {
       this.bytes -= weigh(message);
       this.#onAcknowledged(message);
@@ -147,7 +139,7 @@ export class ChannelSender {
     const released = held.filter(({ activation }) => activation < this.#oldest);
     if (released.length > 0) this.#held = held.filter(({ activation }) => activation >= this.#oldest);
     for (const { messages, activation, call } of released) {
-      this.#heldMessages -= messages.length;
+      this.held -= messages.length;
       for (const message of messages) this.bytes -= weigh(message);
       if (messages.length > 0) this.#transmit(messages, activation);
       call?.();

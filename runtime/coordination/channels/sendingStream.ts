@@ -19,7 +19,6 @@ export class SendingStream {
   readonly receiver: number;
   /** Ordered by sequence number, without gaps. */
   readonly #unacknowledged: Unacknowledged[] = [];
-  #last = 0;
   #acknowledged = 0;
   /** The sequence number of the oldest forward in flight at the last call of {@link takeOverdue}, or 0. */
   #oldestBefore = 0;
@@ -32,9 +31,14 @@ export class SendingStream {
     this.receiver = receiver;
   }
 
+  /** The number of unacknowledged forwards. */
+  get size(): number {
+    return this.#unacknowledged.length;
+  }
+
   /** The sequence number of the next forward. */
   get next(): number {
-    return this.#last + 1;
+    return this.#acknowledged + this.size + 1;
   }
 
   /** The activation of the oldest unacknowledged forward, if any. */
@@ -49,13 +53,11 @@ export class SendingStream {
   }
 
   add(forward: Unacknowledged): void {
-    this.#last++;
     this.#unacknowledged.push(forward);
   }
 
   /** Removes the last forward, whose activation is rolled back. */
   removeLast(): void {
-    this.#last--;
     this.#unacknowledged.pop();
   }
 
@@ -71,9 +73,9 @@ export class SendingStream {
    */
   acknowledge(sequence: number): readonly Unacknowledged[] {
     if (sequence <= this.#acknowledged) return []; // a stale acknowledgement
-    if (sequence > this.#last) {
+    if (sequence >= this.next) {
       throw new Error(
-        `Instance ${String(this.receiver)} acknowledged forward ${String(sequence)}, but only ${String(this.#last)} were sent.`,
+        `Instance ${String(this.receiver)} acknowledged forward ${String(sequence)}, but only ${String(this.next - 1)} were sent.`,
       );
     }
     const done = this.#unacknowledged.splice(0, sequence - this.#acknowledged);
@@ -100,7 +102,6 @@ export class SendingStream {
     return [
       this.channel,
       this.receiver,
-      this.#last,
       this.#acknowledged,
       this.#unacknowledged.map((forward) => [
         describeMessage(forward.message),

@@ -4,11 +4,12 @@ import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import type { Place } from "../../kernel/state/membrane.ts";
 import { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import { isMutable, walkReferences } from "../../kernel/state/walkReferences.ts";
-import { isCollection, isObject, keysOf } from "./containers.ts";
+import { keysOf } from "./containers.ts";
 import type { KeyOrder } from "./keyOrder.ts";
 import { depthOf, type Extent, type Lent } from "./messages.ts";
 import { Copy, Withheld, type Graph, type Names } from "./objectGraph.ts";
 import { divide, unite } from "./partitionedField.ts";
+import { isCollection, isObject } from "../../kernel/wire/codec/plainData.ts";
 
 /** The facts about a component that all of its loans share. */
 export interface Lending {
@@ -70,7 +71,7 @@ export class BorrowedState {
    * @throws TypeError when the partitions could not hold the new state.
    */
   packChanges(): readonly (readonly Graph[])[] {
-    this.#tracker.membraneOf(this).commit();
+    this.#tracker.commit();
     const divided = new Set<object>();
     for (const borrowed of this.#fields.values()) {
       this.#divide(borrowed, (container) => {

@@ -20,11 +20,12 @@ import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Description } from "../../kernel/wire/description.ts";
 import { BorrowedState, type Lending, type Need } from "./borrowedState.ts";
-import { isObject, keysOf } from "./containers.ts";
+import { keysOf } from "./containers.ts";
 import { KeyOrder } from "./keyOrder.ts";
 import { depthOf, namesOf, requireWithinLimit } from "./messages.ts";
 import type { Extent, Lent, LoanCommit, LoanRequest, LoanVote } from "./messages.ts";
 import type { Graph } from "./objectGraph.ts";
+import { isObject } from "../../kernel/wire/codec/plainData.ts";
 
 /** Asking for one more entry takes about as long as copying this many. */
 const ENTRIES_PER_TRIP = 64;

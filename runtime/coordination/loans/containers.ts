@@ -1,18 +1,12 @@
 /** Reads, compares and edits Maps, Sets, arrays and records in one way. All of it works on their views too. */
 import { isView } from "../../kernel/state/membraneViews.ts";
-import { isMap, isSet } from "../../kernel/wire/codec/plainData.ts";
+import { isMap, isSet, isCollection } from "../../kernel/wire/codec/plainData.ts";
+import { removeEntry } from "../../kernel/system/ownership.ts";
+import { indexOf } from "../../kernel/state/trackedRecord.ts";
 
 export type Pair = readonly [key: unknown, value: unknown];
 /** Sets an entry or, without a value, deletes it. */
 export type Edit = Pair | readonly [key: unknown];
-
-export function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
-}
-
-export function isCollection(value: unknown): value is Map<unknown, unknown> | Set<unknown> {
-  return isMap(value) || isSet(value);
-}
 
 export function keysOf(container: object): readonly unknown[] {
   if (isCollection(container)) return [...container.keys()];
@@ -40,13 +34,8 @@ export function put(container: object, key: unknown, value: unknown): void {
   else Object.defineProperty(container, key, { value, writable: true, enumerable: true, configurable: true });
 }
 
-export function remove(container: object, key: unknown): void {
-  if (isCollection(container)) container.delete(key);
-  else Reflect.deleteProperty(container, String(key));
-}
-
 export function applyEdit(container: object, edit: Edit): void {
-  if (edit.length === 1) remove(container, edit[0]);
+  if (edit.length === 1) removeEntry(container, edit[0]);
   else put(container, ...edit);
 }
 
@@ -77,9 +66,5 @@ export function editsBetween(before: readonly Pair[], container: object): readon
 }
 
 function hasFixedPosition(container: object, key: unknown): boolean {
-  return Array.isArray(container) || (!isCollection(container) && isIndex(key));
-}
-
-export function isIndex(name: unknown): boolean {
-  return String(Number(name) >>> 0) === name && Number(name) < 2 ** 32 - 1;
+  return Array.isArray(container) || (!isCollection(container) && indexOf(key as string) >= 0);
 }

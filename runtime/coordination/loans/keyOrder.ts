@@ -37,7 +37,7 @@ export class KeyOrder implements RuntimeState {
   report(to: ChangeListener): void {
     for (const edit of this.#unwritten) {
       if (edit.length === 1) to.removal(this.keys, edit[0]);
-      else to.member(this.keys, edit[0]);
+      else to.entry(this.keys, edit[0]);
     }
   }
 

@@ -6,11 +6,12 @@ import { rawOf } from "../../kernel/state/membraneViews.ts";
 import type { DeployedComponent } from "../../kernel/system/deployment.ts";
 import { describeError } from "../../kernel/system/errors.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
-import { emptyLike, hasKey, isCollection, isObject, keysOf, put, valueAt } from "./containers.ts";
+import { emptyLike, hasKey, keysOf, put, valueAt } from "./containers.ts";
 import { depthOf, namesOf, requireWithinLimit } from "./messages.ts";
 import type { Extent, Lent, LoanCommit, LoanVote } from "./messages.ts";
 import { applyChanges, pack, Withheld, type Names } from "./objectGraph.ts";
 import { requireDivisible } from "./partitionedField.ts";
+import { isCollection, isObject } from "../../kernel/wire/codec/plainData.ts";
 
 export class Lender {
   readonly #route: ComponentRoute;

@@ -9,19 +9,10 @@ import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import { isDate } from "../../kernel/wire/codec/dates.ts";
 import { copyPayload } from "../../kernel/wire/codec/messageShapes.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
-import { classNameOf, classOf, kindOf } from "../../kernel/wire/codec/plainData.ts";
+import { classNameOf, classOf, kindOf, isObject } from "../../kernel/wire/codec/plainData.ts";
 import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
-import {
-  applyEdit,
-  editsBetween,
-  isIndex,
-  isObject,
-  pairsOf,
-  put,
-  valueAt,
-  type Edit,
-  type Pair,
-} from "./containers.ts";
+import { applyEdit, editsBetween, pairsOf, put, valueAt, type Edit, type Pair } from "./containers.ts";
+import { indexOf } from "../../kernel/state/trackedRecord.ts";
 
 /** The objects of a value, beginning with the value itself. In `items`, `[i]` stands for the object at index i. */
 export type Graph = readonly Vertex[];
@@ -131,7 +122,7 @@ function kindOfContainer(raw: object, { classes }: Names): string {
 
 /** After `list[-1] = x` in a loan, a partition with tracked state could not apply the decision. */
 function requireWritable(container: object, key: unknown): void {
-  if (Array.isArray(container) && key !== "length" && !isIndex(key))
+  if (Array.isArray(container) && key !== "length" && indexOf(key as string) < 0)
     refuse(`an array with the property ${String(key)}`);
 }
 

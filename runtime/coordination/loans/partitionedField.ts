@@ -1,9 +1,9 @@
 /** Unites the partitions' parts of a field, and divides the result among them again. */
 import { partitionOf } from "../../kernel/routing/partitionOf.ts";
 import { rawOf } from "../../kernel/state/membraneViews.ts";
-import type { Owner } from "../../kernel/system/ownership.ts";
-import { classOf } from "../../kernel/wire/codec/plainData.ts";
-import { emptyLike, hasKey, isCollection, isObject, keysOf, pairsOf, put, remove, valueAt } from "./containers.ts";
+import { type Owner, removeEntry } from "../../kernel/system/ownership.ts";
+import { classOf, isCollection, isObject } from "../../kernel/wire/codec/plainData.ts";
+import { emptyLike, hasKey, keysOf, pairsOf, put, valueAt } from "./containers.ts";
 
 export function requireDivisible(field: string, value: unknown): object {
   if (isCollection(value) || (isObject(value) && classOf(value) === undefined)) return value;
@@ -46,7 +46,7 @@ interface Step {
 export function divide(division: Division, value: unknown, parts: readonly object[], path: readonly Step[] = []): void {
   const united = requireDivisible(division.field, value);
   division.onDivided(rawOf(united) ?? united);
-  for (const part of parts) for (const key of keysOf(part)) if (!hasKey(united, key)) remove(part, key);
+  for (const part of parts) for (const key of keysOf(part)) if (!hasKey(united, key)) removeEntry(part, key);
   for (const [key, entry] of pairsOf(united)) {
     const isNumeral = !isCollection(united) && String(Number(key)) === key;
     const steps = [...path, { key, orNumber: isNumeral ? Number(key) : key }];

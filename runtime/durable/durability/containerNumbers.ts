@@ -1,12 +1,5 @@
 import { FIELDS } from "./durableRecord.ts";
-
-/** A constructor that returns its argument, so that a subclass adds its private fields to that object. */
-// oxlint-disable-next-line typescript/no-extraneous-class
-class Existing {
-  constructor(container: object) {
-    return container;
-  }
-}
+import { Existing } from "../../kernel/state/membraneViews.ts";
 
 /** Private fields are invisible to spreads, reflection and the encoder. */
 class Stamp extends Existing {

@@ -12,7 +12,7 @@ import { LargeRecords } from "./largeRecords.ts";
 import type { JournalEntry } from "../../kernel/state/journals.ts";
 import { OverlappingBytes } from "./overlappingBytes.ts";
 import { isStorableRecord, RecordWriter, type Draft, type LoggedState } from "./recordWriter.ts";
-import type { Change, ChangeListener, FieldSlot, StateActivity } from "../../kernel/state/changes.ts";
+import { type Change, type FieldSlot, type StateActivity, listenToTargets } from "../../kernel/state/changes.ts";
 import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { ANY_CLASS, KnownClasses } from "./storedClasses.ts";
@@ -44,7 +44,11 @@ export class DurableState implements DurableFields {
   #activity: StateTracker | undefined;
   readonly #limits: SizeLimits;
   #logged: LoggedState = { slots: this.#slots, classes: ANY_CLASS, largeRecords: new LargeRecords() };
-  readonly #finder = new DurableChangeFinder(this.#slots, (container) => this.has(container));
+  #hasFoundDurable = false;
+  readonly #finder = listenToTargets(
+    (container) => (this.#hasFoundDurable ||= this.has(container)),
+    (slot) => (this.#hasFoundDurable ||= this.#slots.has(slot.name)),
+  );
 
   /**
    * @param names The durable fields of the class.
@@ -146,10 +150,9 @@ export class DurableState implements DurableFields {
 
   /** Tests cheaply whether any of the changes is durable. Most activations of most components have none. */
   #hasDurable(changes: readonly Change[]): boolean {
-    const finder = this.#finder;
-    finder.isFound = false;
-    for (const change of changes) change.report(finder);
-    return finder.isFound;
+    this.#hasFoundDurable = false;
+    for (const change of changes) change.report(this.#finder);
+    return this.#hasFoundDurable;
   }
 
   /** True from the first piece of a snapshot until its last. */
@@ -250,27 +253,6 @@ export class DurableState implements DurableFields {
 }
 
 const NOTHING: StateActivity = { changes: [], overlaid: [], bytes: new Map() };
-
-class DurableChangeFinder implements ChangeListener {
-  isFound = false;
-
-  constructor(
-    private readonly slots: ReadonlyMap<string, FieldSlot>,
-    private readonly isNumbered: (container: object) => boolean,
-  ) {}
-
-  field(slot: FieldSlot): void {
-    this.isFound ||= this.slots.has(slot.name);
-  }
-
-  readonly entry = (container: object): void => {
-    this.isFound ||= this.isNumbered(container);
-  };
-  readonly member = this.entry;
-  readonly property = this.entry;
-  readonly removal = this.entry;
-  readonly elements = this.entry;
-}
 
 function tooLarge(bytes: number, limit: number): RangeError {
   return new RangeError(

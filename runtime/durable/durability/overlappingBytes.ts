@@ -8,7 +8,7 @@ import type { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import { rawOf, viewOf } from "../../kernel/state/membraneViews.ts";
 import { TrackedMap } from "../../kernel/state/trackedMap.ts";
 import { childrenOf } from "../../kernel/state/walkReferences.ts";
-import { bytesOf } from "../../kernel/wire/codec/typedArrays.ts";
+import { bytesOf, anyOverlap, overlap } from "../../kernel/wire/codec/typedArrays.ts";
 
 export class OverlappingBytes {
   /** True while no two arrays of the state can overlap. The first write finds that out, so other roles pay nothing. */
@@ -94,19 +94,4 @@ function contentBefore(array: Uint8Array, copies: ReadonlyMap<Uint8Array, Uint8A
     content.set(before.subarray(Math.max(0, -offset), array.length - offset), Math.max(0, offset));
   }
   return content;
-}
-
-function anyOverlap(arrays: Iterable<Uint8Array>): boolean {
-  const latest = new Map<ArrayBufferLike, Uint8Array>();
-  for (const one of [...arrays].filter(({ length }) => length > 0).sort((a, b) => a.byteOffset - b.byteOffset)) {
-    const before = latest.get(one.buffer);
-    if (before !== undefined && overlap(before, one)) return true;
-    latest.set(one.buffer, one);
-  }
-  return false;
-}
-
-function overlap(a: Uint8Array, b: Uint8Array): boolean {
-  const end = Math.min(a.byteOffset + a.length, b.byteOffset + b.length);
-  return Math.max(a.byteOffset, b.byteOffset) < end && a.buffer === b.buffer;
 }

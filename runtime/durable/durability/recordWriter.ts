@@ -168,7 +168,13 @@ export class RecordWriter implements ChangeListener {
       this.#set(FIELDS, slot.name, slot.value);
   }
 
-  entry(map: Map<unknown, unknown>, key: unknown): void {
+  entry(container: object, key: unknown): void {
+    if (isMap(container)) this.#changeOfMap(container, key);
+    else if (isSet(container)) this.#changeOfSet(container, key);
+    else this.#changeOfRecord(container as Record<string, unknown>, key as string);
+  }
+
+  #changeOfMap(map: Map<unknown, unknown>, key: unknown): void {
     const number = this.#changed(map);
     if (number === undefined || !map.has(key) || !this.#isFirst(map, key)) return;
     const view = viewOf(map);
@@ -176,13 +182,13 @@ export class RecordWriter implements ChangeListener {
     this.#set(number, key, map.get(key));
   }
 
-  member(set: Set<unknown>, member: unknown): void {
+  #changeOfSet(set: Set<unknown>, member: unknown): void {
     const number = this.#changed(set);
     if (number !== undefined && !this.#defer(set, member)) this.#keyed(number, OPERATION.add, member);
   }
 
   /** Preserves the order of changes, so that a property that was deleted and defined again comes last. */
-  property(record: Record<string, unknown>, name: string): void {
+  #changeOfRecord(record: Record<string, unknown>, name: string): void {
     const number = this.#changed(record);
     if (number === undefined || !this.#isFirst(record, name)) return;
     if (isDate(record)) return this.#set(number, name, record.getTime());
@@ -219,11 +225,7 @@ export class RecordWriter implements ChangeListener {
     const reordered = this.#reordered ?? [];
     this.#reordered = this.#seen = undefined;
     for (const [container, { written }] of reordered) {
-      for (const key of written) {
-        if (isMap(container)) this.entry(container, key);
-        else if (isSet(container)) this.member(container, key);
-        else this.property(container as Record<string, unknown>, key as string);
-      }
+      for (const key of written) this.entry(container, key);
     }
   }
 

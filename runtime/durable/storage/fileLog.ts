@@ -27,12 +27,6 @@ export interface FileLogOptions extends LogEvents {
   readonly stored?: StoredLog | undefined;
 }
 
-export interface LogCounters {
-  records: number;
-  syncs: number;
-  bytes: number;
-}
-
 interface Entry {
   readonly payload: Uint8Array;
   readonly kind: RecordKind;
@@ -63,7 +57,7 @@ const sync = promisify(fdatasync);
  * is durable. Recovery relies on both.
  */
 export class FileLog implements Storage {
-  readonly counters: LogCounters = { records: 0, syncs: 0, bytes: 0 };
+  readonly counters = { records: 0, syncs: 0 };
   readonly #directory: string;
   readonly #options: FileLogOptions;
   readonly #identity: Omit<Manifest, "segments">;
@@ -259,7 +253,6 @@ export class FileLog implements Storage {
     }
     this.#durable += batch.length;
     this.counters.records += batch.length;
-    this.counters.bytes += bytes.length;
     this.counters.syncs++;
     if (dropsEarlier) this.#removing = this.#removeSuperseded().catch((error: unknown) => this.#fail(error));
   }

@@ -24,15 +24,13 @@ export interface ProxyDriverOptions {
   readonly deployment: Deployment;
   /** Receives each message to an external node. */
   readonly onMessage: (to: LogicalAddress, handler: string, payload: unknown, from: LogicalAddress) => void;
-  /** Present for a relay. An application sends its messages without the driver. */
-  readonly relay?: RelayedMessages;
+  /** Returns the message that a relay's current `request` sends. An application sends its own without the driver. */
+  readonly nextRelayed?: () => RelayedMessage | undefined;
 }
 
-interface RelayedMessages {
-  /** Returns the message that the current `request` call sends. */
-  readonly next: () => ClientMessage;
-  /** Called when the payload is not plain data or the handler does not accept it. */
-  readonly onProblem: (problem: string) => void;
+export interface RelayedMessage extends ClientMessage {
+  /** Set when the payload is not plain data or the handler does not accept it. */
+  problem?: string;
 }
 
 type Members = { readonly at: (id: string) => object };
@@ -49,13 +47,13 @@ export function deployProxies(options: ProxyDriverOptions): Deployment {
   const proxied = externals.map((external): [string, DeployedRole] => {
     const componentClass = createDriver(external, options);
     const components = external.components.map((component) => ({ ...component, componentClass }));
-    const isRelayed = options.relay !== undefined;
+    const isRelayed = options.nextRelayed !== undefined;
     return [external.name, { ...external, issuesOperations: isRelayed, components }];
   });
   return { ...deployment, roles: new Map([...deployment.roles, ...proxied]) };
 }
 
-function createDriver(external: DeployedRole, { deployment, onMessage, relay }: ProxyDriverOptions): NodeClass {
+function createDriver(external: DeployedRole, { deployment, onMessage, nextRelayed }: ProxyDriverOptions): NodeClass {
   const receivers = [...deployment.roles.values()].filter((role) => !role.external);
   const bind = (roleClass: RoleClass): Members => currentBinding("connect").peers(roleClass) as Members;
 
@@ -64,8 +62,9 @@ function createDriver(external: DeployedRole, { deployment, onMessage, relay }: 
     readonly #members = new Map(receivers.map(({ name, roleClass }) => [name, bind(roleClass)]));
 
     [requestMethodOf(external.roleClass)](): void {
-      if (relay === undefined) return;
-      const { to, handler, payload, onOutcome } = relay.next();
+      const message = nextRelayed?.();
+      if (message === undefined) return;
+      const { to, handler, payload, onOutcome } = message;
       const receiver = this.#members.get(to.role)?.at(to.id);
       if (receiver === undefined) return;
       try {
@@ -75,7 +74,7 @@ function createDriver(external: DeployedRole, { deployment, onMessage, relay }: 
         );
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        relay.onProblem(error instanceof InputError ? reason : `the message cannot be sent: ${reason}`);
+        message.problem = error instanceof InputError ? reason : `the message cannot be sent: ${reason}`;
       }
     }
   }

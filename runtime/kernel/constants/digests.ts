@@ -3,7 +3,7 @@ import { createHash, KeyObject } from "node:crypto";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { isDate } from "../wire/codec/dates.ts";
 import { kindOf } from "../wire/codec/plainData.ts";
-import { isObject } from "./moduleConstant.ts";
+import { hasIdentity } from "./moduleConstant.ts";
 
 /** A digest of an argument, a constant, a field or a part. It may reveal a weak secret, so only siblings get it. */
 export interface StartingValue {
@@ -30,7 +30,7 @@ export function digestsOf(
   nameOf: (path: readonly string[]) => string,
   isExempt: IsExempt,
 ): readonly StartingValue[] {
-  const hasProperties = isObject(value) && kindOf(value) === "record" && !isExempt(value, []);
+  const hasProperties = hasIdentity(value) && kindOf(value) === "record" && !isExempt(value, []);
   const properties = hasProperties ? partsOf(value).slice(0, MOST_NAMED_PROPERTIES) : [];
   return [
     ...properties.map(([key, part]) => ({ name: nameOf([key]), digest: digestOf(part, [key], isExempt) })),
@@ -45,10 +45,10 @@ export function digestOf(root: unknown, start: readonly string[] = [], isExempt:
   for (const { value, path } of pending) {
     const isNestedCode = typeof value === "function" && path.length > 0;
     if (isNestedCode || isExempt(value, path)) continue;
-    const isNew = isObject(value) && !numbers.has(value);
+    const isNew = hasIdentity(value) && !numbers.has(value);
     if (isNew) numbers.set(value, numbers.size);
     const parts = isNew ? partsOf(value) : [];
-    const content = isObject(value) ? [numbers.get(value), kindOf(value), parts.map(([key]) => key)] : String(value);
+    const content = hasIdentity(value) ? [numbers.get(value), kindOf(value), parts.map(([key]) => key)] : String(value);
     hash.update(JSON.stringify([path.at(-1), typeof value, content]));
     for (const [key, part] of parts) pending.push({ value: part, path: [...path, key] });
   }

@@ -6,7 +6,7 @@
 import { types } from "node:util";
 import { FROZEN_MEMBER, MUTATORS, type Content, type LoadedModules } from "../../../decorators/constants.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
-import { findConstant, isObject, mayChange, requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
+import { findConstant, hasIdentity, mayChange, requireSeparateModules, type ModuleConstant } from "./moduleConstant.ts";
 
 /** One object of a constant. */
 interface Part {
@@ -44,7 +44,7 @@ export function isFrozenConstant(object: object): boolean {
 function unfrozenParts(constant: ModuleConstant, root: unknown, modules: LoadedModules): readonly Part[] {
   const parts = new Map<object, Part>();
   const add = (value: unknown, path: readonly string[]): void => {
-    const loaded = isObject(value) ? modules.loaded.get(value) : undefined;
+    const loaded = hasIdentity(value) ? modules.loaded.get(value) : undefined;
     if (loaded === undefined || mayChange(constant, path)) return;
     // The original system may have run in this process, and have moved an instance's content; see anchoredInstance.ts.
     const object = (Reflect.get(value as object, VIEWED) ?? value) as object;

@@ -29,7 +29,7 @@ export function findConstant(constant: ModuleConstant): { readonly value: unknow
   const anchor = beside ?? constant.value;
   if (modules === undefined) throw withoutLoader(constant);
   // The compiler also lists a constant that only may be an object.
-  if (!isObject(anchor) && beside === undefined) return { value: anchor, modules };
+  if (!hasIdentity(anchor) && beside === undefined) return { value: anchor, modules };
   const scopes = modules.scopes.get(anchor as object);
   if (scopes === undefined) throw withoutLoader(constant);
   const scope = scopes.find((candidate) => candidate.has(variable));
@@ -80,6 +80,6 @@ export function mayChange({ except = [], onlyMethods }: ModuleConstant, path: re
   return except.some((steps) => steps.length === path.length && steps.every(matches));
 }
 
-export function isObject(value: unknown): value is object {
+export function hasIdentity(value: unknown): value is object {
   return typeof value === "function" || (typeof value === "object" && value !== null);
 }

@@ -102,27 +102,26 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   if (tracker.observer !== undefined) tracker.findHelpers();
   installLateFields(instance, tracker);
   const overlaps = durable?.state.watch(tracker, durable.dependencies);
-  const membrane = tracker.membraneOf(instance);
+  tracker.instance = instance;
   const held = isTracked ? options.continuations?.hold(tracker, durable?.state) : undefined;
   const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
   const onConditionError = (error: unknown): void => options.onConditionError?.(error);
   return {
-    ...membrane,
-    ...(index && {
-      begin: () => {
-        membrane.begin();
-        index.prepare();
-      },
-    }),
+    view: instance,
+    begin: () => {
+      tracker.begin();
+      index?.prepare();
+    },
+    commit: () => tracker.commit(),
     rollback: () => {
       held?.close();
       overlaps?.rollback();
       index?.rollback();
-      membrane.rollback();
+      tracker.rollback();
     },
     conclude: () => {
       if (tracker.held !== undefined) held?.close();
-      membrane.conclude();
+      tracker.conclude();
       if (index !== undefined) {
         forgetEntries(forgets, instance, tracker, index, onConditionError);
         held?.close();

@@ -3,10 +3,8 @@ import type { AwaitedEvent, PortCalls } from "../parts/asyncPart.ts";
 import type { Fences } from "../parts/coordinationPart.ts";
 import type { OpenLog } from "../parts/durablePart.ts";
 import { requirePart, type Parts } from "../parts/parts.ts";
-import { describeError } from "../system/errors.ts";
 import { machineInputs, type Clocks, type InputSource } from "../scope/inputs.ts";
-import { LANGUAGE_ERRORS } from "./thrownErrors.ts";
-import { describeHandler, FENCE } from "../wire/reservedHandlers.ts";
+import { FENCE } from "../wire/reservedHandlers.ts";
 import { setTimeout as elapse } from "node:timers/promises";
 import { detach, ProcessChannels } from "./processChannels.ts";
 import type { Deployment } from "../system/deployment.ts";
@@ -20,15 +18,17 @@ import {
   type Log,
   type Reset,
   type Transport,
+  rateLimited,
 } from "../wire/transport.ts";
-import { ComponentHost, type ActivationFailure, type DeadLetter, type HostCounters } from "./componentHost.ts";
+import { ComponentHost } from "./componentHost.ts";
 import { findArrivalProblem } from "./validateArrival.ts";
-import { createCounters } from "./hostOptions.ts";
+import { createCounters, type HostCounters } from "./hostOptions.ts";
 import { FragmentSpans } from "./fragmentSpans.ts";
 import { Mailbox } from "./mailbox.ts";
 import { DRAIN_MILLISECONDS, isAbandoned, OpenRequests } from "./openRequests.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import { ProcessClock, setLongInterval } from "./processClock.ts";
+import { isRefusal, describeFailure, describeDeadLetter } from "./thrownErrors.ts";
 
 export interface NodeRuntimeOptions {
   readonly deployment: Deployment;
@@ -69,7 +69,7 @@ export class NodeRuntime implements Backlog {
   readonly #options: NodeRuntimeOptions;
   readonly #timers: NodeJS.Timeout[] = [];
   readonly #clocks = new Map<ComponentHost, ProcessClock>();
-  readonly #logs: OpenLog[] = [];
+  readonly logs: OpenLog[] = [];
   /** Hosts whose start handlers have not run. */
   readonly #unstarted = new Set<ComponentHost>();
   readonly #externalRoles: ReadonlySet<string>;
@@ -92,9 +92,8 @@ export class NodeRuntime implements Backlog {
   #overdue: Set<() => void> | undefined;
   #incarnation = 0;
   #recovers: boolean | undefined;
-  /** The number of lines of each kind in the current minute. */
-  readonly #problems = new Map<string, number>();
-  #problemsSince = 0;
+  /** A log for each kind of problem. */
+  readonly #problems = new Map<string, Log>();
 
   /**
    * Constructs the instances and restores their durable state.
@@ -139,7 +138,7 @@ export class NodeRuntime implements Backlog {
 
   /** Waits for the first record of each log, by which the next incarnation will know that it is not the first. */
   async opened(): Promise<void> {
-    await Promise.all(this.#logs.map((log) => log.idle()));
+    await Promise.all(this.logs.map((log) => log.idle()));
   }
 
   /**
@@ -174,10 +173,6 @@ export class NodeRuntime implements Backlog {
     for (const tick of overdue ?? []) tick();
     this.#channels.start();
     this.#mailbox.open();
-  }
-
-  get logs(): readonly OpenLog[] {
-    return this.#logs;
   }
 
   /** Fires a periodic timer, unless its instance cannot run now. */
@@ -215,7 +210,7 @@ export class NodeRuntime implements Backlog {
     this.#channels.stop();
     this.fences?.stop();
     this.#mailbox.close();
-    await Promise.all([this.transport.close(), this.#ports?.close(), ...this.#logs.map((log) => log.close())]);
+    await Promise.all([this.transport.close(), this.#ports?.close(), ...this.logs.map((log) => log.close())]);
   }
 
   /** Sends the messages of a local instance, in their order. */
@@ -261,11 +256,6 @@ export class NodeRuntime implements Backlog {
   /** Schedules a turn, which ends by flushing the transport. */
   wake(): void {
     this.#mailbox.wake();
-  }
-
-  /** The total number of write-ahead log syncs. */
-  get syncs(): number {
-    return this.#logs.reduce((sum, { counters }) => sum + counters.syncs, 0);
   }
 
   /** The counters summed over all instances. */
@@ -380,7 +370,7 @@ export class NodeRuntime implements Backlog {
       throw new Error(`${printInstance(instance)} has durable state, but no data directory is configured.`);
     const onFailure = onStorageFailure ?? throwLater;
     const log = durable.openLog(data, instance, { onFailure, onSync });
-    this.#logs.push(log);
+    this.logs.push(log);
     return log;
   }
 
@@ -479,18 +469,12 @@ export class NodeRuntime implements Backlog {
    * Logs only the first problems of each kind and minute, to avoid flooding the log. The counters record all of them.
    */
   #logProblem(line: string, kind = "failures, dead letters and dropped messages"): void {
-    if (Date.now() - this.#problemsSince > 60_000) {
-      this.#problems.clear();
-      this.#problemsSince = Date.now();
-    }
-    const count = (this.#problems.get(kind) ?? 0) + 1;
-    this.#problems.set(kind, count);
-    if (count <= MAX_LOGGED_PROBLEMS) this.#options.log(line);
-    if (count === MAX_LOGGED_PROBLEMS) this.#options.log(`Further ${kind} are counted, not logged.`);
+    const log = this.#problems.get(kind) ?? rateLimited(this.#options.log, `Further ${kind} are counted, not logged.`);
+    this.#problems.set(kind, log);
+    log(line);
   }
 }
 
-const MAX_LOGGED_PROBLEMS = 20;
 /** More messages than this begin their rounds, so that back-pressure reaches their senders. */
 const MAX_DEFERRED = 4096;
 /** The longest that shutdown waits for barrier rounds. */
@@ -503,30 +487,4 @@ function throwLater(error: Error): void {
   setImmediate(() => {
     throw error;
   });
-}
-
-/**
- * Tests for an error by which a handler says no to a request. The language's own errors are bugs, whose stacks matter.
- */
-function isRefusal({ error, isAnswered }: ActivationFailure): boolean {
-  return isAnswered === true && !LANGUAGE_ERRORS.some((kind) => error instanceof kind);
-}
-
-export function describeFailure(failure: ActivationFailure): string {
-  const { instance, handler, error, isRolledBack, isAnswered } = failure;
-  const subject = `${printInstance(instance)}: ${describeHandler(handler)}`;
-  const { name, message } = describeError(error);
-  // An object that only implements `Error` converts to `[object Object]`.
-  const text =
-    error instanceof Error || message === "" || Object(error) !== error ? String(error) : `${name}: ${message}`;
-  if (isRefusal(failure)) return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
-  const detail = error instanceof Error ? (typeof error.stack === "string" ? error.stack : error.message) : text;
-  const outcome = isRolledBack
-    ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
-    : "failed, and its earlier effects stand";
-  return `${subject} ${outcome}. ${detail}`;
-}
-
-export function describeDeadLetter({ instance, to, handler, reason }: DeadLetter): string {
-  return `${printInstance(instance)}: dropped message ${handler} to ${printLogical(to)}, because ${reason}.`;
 }

@@ -12,7 +12,7 @@ import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
 import { containerOf } from "../state/forgetting/entryIndex.ts";
-import type { ChangeListener, StateActivity } from "../state/changes.ts";
+import { type StateActivity, listenToTargets } from "../state/changes.ts";
 import type { Field, Place, StateGuard } from "../state/membrane.ts";
 import { isBound } from "../state/membraneTracker.ts";
 import { rawOf } from "../state/membraneViews.ts";
@@ -63,7 +63,9 @@ export class OwnershipCheck implements StateGuard {
   /** The containers inside constants and replicas. */
   readonly #readOnly = new WeakMap<object, Place>();
   #hasReadOnly = false;
-  readonly #writes = new WrittenContainers((container) => this.#readOnly.get(container)?.write());
+  readonly #checkWrite = (container: object): void => this.#readOnly.get(container)?.write();
+  /** An assignment to a field is checked when it happens. */
+  readonly #writes = listenToTargets(this.#checkWrite, () => undefined);
   /** Containers that this activation stored above the routing key. Until it ends, it fills them unobserved. */
   readonly #inserted: (readonly [KeyedPlace, object])[] = [];
   #routingKey: KeyValue | typeof NO_KEY = NO_KEY;
@@ -221,11 +223,10 @@ export class OwnershipCheck implements StateGuard {
   conclude({ changes, overlaid, bytes }: StateActivity): void {
     if (this.#inserted.length !== 0) for (const [place, container] of this.#inserted) place.checkContent(container);
     if (!this.#hasReadOnly) return;
-    const writes = this.#writes;
-    for (const change of changes) change.report(writes);
-    for (const { raw } of overlaid) writes.visit(raw);
+    for (const change of changes) change.report(this.#writes);
+    for (const { raw } of overlaid) this.#checkWrite(raw);
     if (bytes.size === 0) return;
-    for (const [raw, before] of bytes) if (raw.some((byte, index) => byte !== before[index])) writes.visit(raw);
+    for (const [raw, before] of bytes) if (raw.some((byte, index) => byte !== before[index])) this.#checkWrite(raw);
   }
 
   /** Tests whether the running activation may access the entries that a routing key owns. */
@@ -581,24 +582,6 @@ class KeyedPlace implements Place {
 class OrderedPlace extends KeyedPlace {
   insert(key: unknown): void {
     this.check.refuse(this.field, [key], `inserted ${printEntry(this.field, [key])}, which only a loan may do`);
-  }
-}
-
-/** Reports the container of each change. */
-class WrittenContainers implements ChangeListener {
-  readonly entry: (container: object) => void;
-  readonly member: (container: object) => void;
-  readonly property: (container: object) => void;
-  readonly removal: (container: object) => void;
-  readonly elements: (container: object) => void;
-
-  constructor(readonly visit: (container: object) => void) {
-    this.entry = this.member = this.property = this.removal = this.elements = visit;
-  }
-
-  /** An assignment to a field is checked when it happens. */
-  field(): void {
-    return undefined;
   }
 }
 

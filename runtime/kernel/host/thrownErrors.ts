@@ -3,8 +3,12 @@ import { isNativeError } from "node:util/types";
 import { descriptorOf } from "../../../decorators/metadata.ts";
 import { ERROR_CODES } from "../../../decorators/schema.ts";
 import { rawOf } from "../state/membraneViews.ts";
+import type { ActivationFailure, DeadLetter } from "./hostOptions.ts";
+import { printInstance, printLogical } from "../wire/address.ts";
+import { describeHandler } from "../wire/reservedHandlers.ts";
+import { describeError } from "../system/errors.ts";
 
-export const LANGUAGE_ERRORS: readonly ErrorConstructor[] = [TypeError, RangeError, ReferenceError, SyntaxError];
+const LANGUAGE_ERRORS: readonly ErrorConstructor[] = [TypeError, RangeError, ReferenceError, SyntaxError];
 
 /**
  * Returns a thrown value if printing it neither runs the author's code nor reads the state, and otherwise an error with
@@ -39,4 +43,30 @@ export function printableError(error: unknown): unknown {
 /** Tests for the error of an exhausted stack, to which V8 gives no code. It runs no getter of the author's. */
 export function isStackOverflow(error: unknown): boolean {
   return isNativeError(error) && descriptorOf(error, "message")?.value === "Maximum call stack size exceeded";
+}
+
+/**
+ * Tests for an error by which a handler says no to a request. The language's own errors are bugs, whose stacks matter.
+ */
+export function isRefusal({ error, isAnswered }: ActivationFailure): boolean {
+  return isAnswered === true && !LANGUAGE_ERRORS.some((kind) => error instanceof kind);
+}
+
+export function describeFailure(failure: ActivationFailure): string {
+  const { instance, handler, error, isRolledBack, isAnswered } = failure;
+  const subject = `${printInstance(instance)}: ${describeHandler(handler)}`;
+  const { name, message } = describeError(error);
+  // An object that only implements `Error` converts to `[object Object]`.
+  const text =
+    error instanceof Error || message === "" || Object(error) !== error ? String(error) : `${name}: ${message}`;
+  if (isRefusal(failure)) return `${subject} rejected a request${isRolledBack ? ", and was rolled back" : ""}. ${text}`;
+  const detail = error instanceof Error ? (typeof error.stack === "string" ? error.stack : error.message) : text;
+  const outcome = isRolledBack
+    ? `failed, was rolled back and sent ${isAnswered === true ? "only its error" : "nothing"}`
+    : "failed, and its earlier effects stand";
+  return `${subject} ${outcome}. ${detail}`;
+}
+
+export function describeDeadLetter({ instance, to, handler, reason }: DeadLetter): string {
+  return `${printInstance(instance)}: dropped message ${handler} to ${printLogical(to)}, because ${reason}.`;
 }

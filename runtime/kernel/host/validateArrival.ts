@@ -4,9 +4,9 @@ import type { DeployedInstance } from "../wire/address.ts";
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import { roleSchemaOf } from "../schema/inputRules.ts";
 import type { Incoming } from "../wire/message.ts";
-import { discriminantOf } from "../routing/variants.ts";
 import { offerDecoded } from "../wire/codec/payloadDecoder.ts";
 import { FENCE, resumptionOf } from "../wire/reservedHandlers.ts";
+import { followPath } from "../routing/fieldPaths.ts";
 
 /**
  * Repeats the sender's checks on a message from an external role in another process. The routing is checked too: a key
@@ -32,10 +32,10 @@ export function findArrivalProblem(
   if (read === undefined || read.problem !== undefined) return read?.problem;
   offerDecoded(payload, read.payload);
   const { variant } = handler;
-  if (variant !== undefined && discriminantOf(read.payload, variant) !== variant.value)
+  if (variant !== undefined && followPath(read.payload, variant.path) !== variant.value)
     return "it is of another variant";
   const partitions = role?.instances.get(instance.id)?.[handler.component] ?? [];
-  if (handler.rotates && partitions.includes(instance)) return undefined;
+  if (handler.rotates === true && partitions.includes(instance)) return undefined;
   const { key } = handler;
   const isKeyed = partitions.length > 1 && key !== undefined;
   const partition = isKeyed ? partitionOfMessage(key, read.payload, from, partitions.length) : 0;

@@ -96,27 +96,27 @@ export interface HostCoordination {
   /** True while the partition is frozen, and handles only its coordinator's messages. */
   readonly isStopped: boolean;
   /** The rounds of earlier incarnations that a coordinator must retransmit, in order. */
-  readonly repeats: readonly number[];
+  readonly repeats?: readonly number[];
   /** Retransmits one of {@link repeats} in a separate activation. */
   repeat?(round: number): void;
   /**
    * The number of rounds that all incarnations of a coordinator have decided. An activation that increments it has
    * decided the round of that number, and has logged the decision if the component is durable.
    */
-  readonly decided: number;
+  readonly decided?: number;
   /** The number of rounds that a coordinator has begun, including the decided ones. */
   readonly begun?: number;
 }
 
 export interface Participant extends HostCoordination {
   /** The handlers that the runtime implements. */
-  readonly methods: ReadonlyMap<string, Method>;
+  readonly methods?: ReadonlyMap<string, Method>;
   /** Start handlers that run before those of the protocol. */
-  readonly startHandlers: readonly string[];
+  readonly startHandlers?: readonly string[];
   /** The runtime's entries in the log. Empty for a component without durable state. */
-  readonly own: readonly RuntimeState[];
+  readonly own?: readonly RuntimeState[];
   /** True when protocol messages are relayed without being decoded. */
-  readonly passesOn: boolean;
+  readonly passesOn?: boolean;
 
   /** Is called on a coordinator before it recovers, if a handler borrows. */
   attach?(host: BorrowingHost): void;

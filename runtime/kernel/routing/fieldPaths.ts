@@ -8,14 +8,7 @@ export function memberOf(field: string): string {
 
 /** Returns the value of a field, given that of its member. */
 export function partOf(member: unknown, field: string): unknown {
-  return field
-    .split(".")
-    .slice(1)
-    .reduce(
-      (value, name) =>
-        typeof value === "object" && value !== null ? (Reflect.get(value, name) as unknown) : undefined,
-      member,
-    );
+  return followPath(member, field.split(".").slice(1));
 }
 
 /** Returns the object that has a field as a property, which is the instance or one of its helpers, and that property. */
@@ -23,4 +16,11 @@ export function locateField(instance: object, field: string): readonly [holder: 
   const names = field.split(".");
   const name = names.pop() ?? field;
   return [names.reduce((holder, outer) => Object(Reflect.get(holder, outer)) as object, instance), name];
+}
+
+/** Returns the value at a path of properties, or undefined if there is none. */
+export function followPath(root: unknown, path: readonly string[]): unknown {
+  let value = root;
+  for (const name of path) value = typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+  return value;
 }

@@ -1,4 +1,5 @@
 /** The changes of an activation, which the write-ahead log, `@Forget` and the ownership check read. */
+import { isCollection } from "../wire/codec/plainData.ts";
 
 /** The storage behind a field's accessor. */
 export class FieldSlot {
@@ -23,9 +24,8 @@ export interface Change {
 
 export interface ChangeListener {
   field(slot: FieldSlot): void;
-  entry(map: Map<unknown, unknown>, key: unknown): void;
-  member(set: Set<unknown>, member: unknown): void;
-  property(record: Record<string, unknown>, name: string): void;
+  /** Reports an entry of a Map, a member of a Set, or a property of a record. */
+  entry(container: object, key: unknown): void;
   /** Reports a deleted property, entry or member. If it exists, it was re-added at the end. */
   removal(container: object, key: unknown): void;
   /**
@@ -35,6 +35,31 @@ export interface ChangeListener {
    * moved.
    */
   elements(array: unknown[], from: number, to: number, removed?: number): void;
+}
+
+/** Creates a listener that learns only which container or field each change concerns. */
+export function listenToTargets(
+  onContainer: (container: object) => void,
+  onField: (slot: FieldSlot) => void,
+): ChangeListener {
+  return { field: onField, entry: onContainer, removal: onContainer, elements: onContainer };
+}
+
+/** A new entry, member or property. */
+export class Inserted implements Change {
+  constructor(
+    private readonly container: object,
+    private readonly key: unknown,
+  ) {}
+
+  undo(): void {
+    if (isCollection(this.container)) this.container.delete(this.key);
+    else Reflect.deleteProperty(this.container, this.key as string);
+  }
+
+  report(to: ChangeListener): void {
+    to.entry(this.container, this.key);
+  }
 }
 
 /** The changes that the running activation has made so far. */

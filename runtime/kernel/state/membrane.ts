@@ -3,7 +3,7 @@ import type { CellAspect, CellStep, StateObserver } from "./stateObserver.ts";
 
 export type Field = Readonly<Pick<FieldSlot, "name" | "value">>;
 
-export interface Membrane {
+export interface StateMembrane {
   /** The `this` of handlers. */
   readonly view: object;
   /** Starts an activation. Earlier changes can no longer be undone. */
@@ -14,10 +14,6 @@ export interface Membrane {
   commit(): void;
   /** Undoes all changes since {@link begin}. */
   rollback(): void;
-}
-
-/** A membrane that also gives the runtime unobserved access to the state. */
-export interface StateMembrane extends Membrane {
   /** Returns a field's value without recording a read or a dependency. The caller must not modify it. */
   peek(field: string): unknown;
   /** Returns a read-only view of the instance between two activations. */

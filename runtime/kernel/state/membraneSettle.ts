@@ -2,7 +2,7 @@
 import { lastRead } from "../wire/codec/lastRead.ts";
 import type { CellStep } from "./stateObserver.ts";
 import { isBound } from "../../../decorators/binding.ts";
-import { isMap, isSet, VIEWED } from "../wire/codec/plainData.ts";
+import { isMap, isSet, VIEWED, isObject } from "../wire/codec/plainData.ts";
 import { keyOf } from "./membraneViews.ts";
 import { stateKeys } from "./hiddenProperties.ts";
 
@@ -96,8 +96,4 @@ function settleValue(
   const anchored = Object.getPrototypeOf(value) === Object.prototype ? undefined : state.anchorNew(value, holder, key);
   pending.push(anchored ?? value);
   return anchored;
-}
-
-function isObject(value: unknown): value is object {
-  return typeof value === "object" && value !== null;
 }

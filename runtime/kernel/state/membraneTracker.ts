@@ -7,7 +7,7 @@ import { bytesOf } from "../wire/codec/typedArrays.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { FieldDependencies } from "./fieldDependencies.ts";
 import { type Change, FieldSlot, type OverlaidCollection, type RawCollection, type StateActivity } from "./changes.ts";
-import type { DeletionChecks, Membrane, Place, StateGuard } from "./membrane.ts";
+import type { DeletionChecks, Place, StateGuard } from "./membrane.ts";
 import { pathsTo, replaceIn, stillHolds, type Holder } from "./membranePaths.ts";
 import { settle, settleKeys } from "./membraneSettle.ts";
 import {
@@ -122,34 +122,23 @@ export class StateTracker implements StateActivity {
         add(value, helper, name);
   }
 
-  membraneOf(view: object): Membrane {
-    this.instance = view;
-    return {
-      view,
-      begin: () => {
-        // An overlay that code outside an activation has left would absorb later removals, which no rollback would
-        // undo.
-        if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
-        this.finish();
-      },
-      conclude: () => {
-        this.patterns?.forEach((before, pattern) => {
-          if (String(pattern) !== String(before))
-            throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
-          if (pattern.lastIndex !== before.lastIndex)
-            throw new TypeError(
-              `${String(pattern)} in the state cannot keep a position. Remove its flag g or y, or reset its lastIndex.`,
-            );
-        });
-        this.closeRecords();
-      },
-      commit: () => {
-        this.commit();
-      },
-      rollback: () => {
-        this.rollback();
-      },
-    };
+  begin(): void {
+    // An overlay that code outside an activation has left would absorb later removals, which no rollback would
+    // undo.
+    if (this.overlaid.length !== 0) for (const collection of this.overlaid) collection.applyOverlay();
+    this.finish();
+  }
+
+  conclude(): void {
+    this.patterns?.forEach((before, pattern) => {
+      if (String(pattern) !== String(before))
+        throw new TypeError("A RegExp in the state cannot be changed. Assign a new one.");
+      if (pattern.lastIndex !== before.lastIndex)
+        throw new TypeError(
+          `${String(pattern)} in the state cannot keep a position. Remove its flag g or y, or reset its lastIndex.`,
+        );
+    });
+    this.closeRecords();
   }
 
   /** Appends the changes that no view has seen to the undo log. */
@@ -165,7 +154,7 @@ export class StateTracker implements StateActivity {
     if (this.dates.size === 0) return;
     for (const [date, time] of this.dates) {
       if (Object.is(date.getTime(), time)) continue;
-      this.record({ undo: () => date.setTime(time), report: (to) => to.property(date as never, TIME) });
+      this.record({ undo: () => date.setTime(time), report: (to) => to.entry(date, TIME) });
       this.dates.set(date, date.getTime());
       if (this.observer !== undefined) this.noteWriteOf(date, "value", date, false);
     }
@@ -354,7 +343,7 @@ export class StateTracker implements StateActivity {
     for (const path of this.pathsWritten(container)) this.observer?.onWrite(path, aspect, value, commutes);
   }
 
-  private commit(): void {
+  commit(): void {
     this.closeRecords();
     for (const collection of this.overlaid) collection.applyOverlay();
     if (this.fresh.size !== 0 && this.isTracked) {
@@ -395,7 +384,7 @@ export class StateTracker implements StateActivity {
     }
   }
 
-  private rollback(): void {
+  rollback(): void {
     if (this.opened.size !== 0) this.opened.restore();
     this.closeUnviewed();
     for (const collection of this.overlaid) collection.dropOverlay();

@@ -4,7 +4,7 @@ import { FEW_PROPERTIES, lastRead } from "../wire/codec/lastRead.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 
 /** Makes its argument the `this` of a subclass, which then adds its private fields to that object. */
-const Existing = function (object: object): object {
+export const Existing = function (object: object): object {
   return object;
 } as unknown as new (object: object) => object;
 

@@ -2,7 +2,6 @@
  * A handler receives small records without a proxy. Their content is saved first and compared when the handler returns,
  * which is cheaper than a proxy trap on every property access.
  */
-import type { Change } from "./changes.ts";
 import { isImmutable, rawOf } from "./membraneViews.ts";
 import {
   CANNOT_FREEZE,
@@ -12,17 +11,11 @@ import {
   Restructured,
   type RawRecord,
 } from "./trackedRecord.ts";
-import { isMap, isSet } from "../wire/codec/plainData.ts";
+import { isCollection } from "../wire/codec/plainData.ts";
+import type { ViewTracker } from "./membrane.ts";
 
 /** Opening a record costs time for each property, however few the handler uses. */
 const MAX_PROPERTIES = 16;
-
-/** The subset of `StateTracker` that open records need. */
-export interface RecordTracker {
-  lend(container: object, holder: object, key: string): unknown;
-  adopt(value: unknown, holder: object, key: string): unknown;
-  record(change: Change): void;
-}
 
 /** The records that the running activation received without a proxy. */
 export class OpenRecords {
@@ -43,7 +36,7 @@ export class OpenRecords {
    * Opens a record, and returns false if it is too large or contains mutable containers other than collections. A
    * collection has a permanent view, which replaces it in the record until the record is closed.
    */
-  open(record: RawRecord, tracker: RecordTracker): boolean {
+  open(record: RawRecord, tracker: ViewTracker): boolean {
     if (this.#large?.has(record) === true || hasNameList(record) || !Object.isExtensible(record)) return false;
     const content: unknown[] = [];
     let holdsCollections = false;
@@ -71,7 +64,7 @@ export class OpenRecords {
    *
    * @throws TypeError when the handler froze a record. The activation must then be rolled back.
    */
-  close(tracker: RecordTracker): void {
+  close(tracker: ViewTracker): void {
     for (const [index, record] of this.#records.entries()) {
       const content = this.#contents[index] ?? [];
       if (!Object.isExtensible(record)) throw new TypeError(CANNOT_FREEZE);
@@ -119,10 +112,6 @@ function replace(record: RawRecord, name: string, now: unknown, next: unknown): 
   }
 }
 
-function isCollection(value: unknown): value is object {
-  return isMap(value) || isSet(value);
-}
-
 /** Tests whether a record still has the saved property names, in the same order. */
 function hasNames(record: RawRecord, content: readonly unknown[]): boolean {
   let at = 0;
@@ -142,7 +131,7 @@ function holds(record: RawRecord, content: readonly unknown[]): boolean {
   );
 }
 
-function closeRecord(record: RawRecord, content: readonly unknown[], tracker: RecordTracker): void {
+function closeRecord(record: RawRecord, content: readonly unknown[], tracker: ViewTracker): void {
   let at = 1;
   for (const name in record) {
     const before = content[at];
@@ -159,7 +148,7 @@ function closeRecord(record: RawRecord, content: readonly unknown[], tracker: Re
 }
 
 /** Closes a record whose property names have changed. */
-function closeRestructured(record: RawRecord, content: readonly unknown[], tracker: RecordTracker): void {
+function closeRestructured(record: RawRecord, content: readonly unknown[], tracker: ViewTracker): void {
   const before = new Map<unknown, unknown>();
   for (let at = 0; at < content.length; at += 2) before.set(content[at], content[at + 1]);
   for (const name in record) {

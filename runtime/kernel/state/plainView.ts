@@ -5,7 +5,7 @@
 import { inspect, types } from "node:util";
 import { isFrozenDate } from "../wire/codec/dates.ts";
 import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
-import { isInstance, isMap, isSet, kindOf } from "../wire/codec/plainData.ts";
+import { isInstance, isMap, isSet, kindOf, isCollection } from "../wire/codec/plainData.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { isLattice } from "../../../decorators/lattice.ts";
 import { rawOf, viewOf } from "./membraneViews.ts";
@@ -110,10 +110,6 @@ function isCopyable(value: unknown): value is object {
   if (typeof value !== "object" || value === null || isBound(value) || isLattice(value)) return false;
   const kind = kindOf(value);
   return kind === "other" ? isInstance(value) || isFrozenDate(value) : kind !== "bytes";
-}
-
-function isCollection(value: object): value is Map<unknown, unknown> | Set<unknown> {
-  return isMap(value) || isSet(value);
 }
 
 /** @param source The object through which the values are read: `raw`, or its view. */

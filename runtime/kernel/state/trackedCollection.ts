@@ -1,6 +1,6 @@
 /** The common base of the Map and Set views. */
 import { inspect } from "node:util";
-import { isFrozenCollection } from "../wire/codec/frozenCollections.ts";
+import { isFrozenCollection, frozenMap } from "../wire/codec/frozenCollections.ts";
 import { VIEWED } from "../wire/codec/plainData.ts";
 import { SmallSet } from "./smallSet.ts";
 import type { OverlaidCollection, RawCollection } from "./changes.ts";
@@ -15,11 +15,14 @@ import type { CellStep } from "./stateObserver.ts";
  */
 export interface Overlay<C extends RawCollection> {
   readonly removed: SmallSet<unknown>;
-  /** Entries that follow those of the raw collection. It starts as the frozen {@link TrackedCollection.noTail}. */
+  /** Entries that follow those of the raw collection. It starts as the frozen {@link NO_TAIL}. */
   tail: C;
   /** The iterators that have reached the tail. A continuation may resume one after the commit. */
   iterators: CollectionIterator<unknown>[] | undefined;
 }
+
+/** A shared empty tail, which saves an allocation for most overlays. */
+const NO_TAIL = frozenMap([]);
 
 const ITERATOR_PROTOTYPE: unknown = Object.getPrototypeOf(Object.getPrototypeOf([][Symbol.iterator]()));
 
@@ -82,11 +85,8 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.#place = place;
   }
 
-  /** Returns the value to report to the observer for `key`. */
-  protected abstract contentOf(key: unknown): unknown;
-  /** A shared empty tail, which saves an allocation for most overlays. */
-  protected abstract readonly noTail: C;
-  protected abstract createTail(): C;
+  /** Reads an entry without notifying the observer. For a Set, it tells whether the key is a member. */
+  abstract peek(key: unknown): unknown;
   protected abstract moveTail(tail: C): void;
 
   /** Exposes the raw collection to the encoder and the membrane. */
@@ -105,7 +105,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     const key = keyOf(given);
     this.place?.entry(key, false);
     const { tracker } = this;
-    if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
+    if (tracker.observer !== undefined) tracker.noteRead(this.raw, key as CellStep, this.peek(key));
     return this.contains(key);
   }
 
@@ -115,10 +115,10 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     this.refuseIfReceived();
     const { tracker, raw } = this;
     const present = this.contains(key);
-    if (tracker.observer !== undefined) tracker.noteRead(raw, key as CellStep, this.contentOf(key));
+    if (tracker.observer !== undefined) tracker.noteRead(raw, key as CellStep, this.peek(key));
     if (!present) return false;
     this.remove(key);
-    if (tracker.observer !== undefined) this.noteRemoval(key);
+    if (tracker.observer !== undefined) this.noteEntry(key, undefined);
     return true;
   }
 
@@ -139,7 +139,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     if (overlay === undefined) return;
     this.#overlay = undefined;
     for (const key of overlay.removed) this.raw.delete(key);
-    if (overlay.tail !== this.noTail) this.moveTail(overlay.tail);
+    if (overlay.tail !== NO_TAIL) this.moveTail(overlay.tail);
     if (overlay.iterators !== undefined) for (const one of overlay.iterators) CollectionIterator.leaveTail(one);
   }
 
@@ -172,10 +172,11 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
 
   /** Lists the entries in the same way. Only a map has meaningful values. */
   currentEntries(): (readonly [unknown, unknown])[] {
-    return this.currentKeys().map((key) => [key, this.contentOf(key)]);
+    return this.currentKeys().map((key) => [key, this.peek(key)]);
   }
 
-  protected noteInsertion(key: unknown, value: unknown): void {
+  /** Reports an added or deleted entry. */
+  protected noteEntry(key: unknown, value: unknown): void {
     this.tracker.noteWrite(this.raw, key as CellStep, value);
     this.tracker.noteWriteOf(this.raw, "size", this.currentSize(), true);
     this.tracker.noteWriteOf(this.raw, "order", key, false);
@@ -187,7 +188,7 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     if (this.tracker.observer !== undefined) this.tracker.noteReadOf(this.raw, "order", this.currentKeys());
     return new CollectionIterator(this, method, (key) => {
       this.place?.entry(key, false);
-      if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.contentOf(key));
+      if (this.tracker.observer !== undefined) this.tracker.noteRead(this.raw, key as CellStep, this.peek(key));
       return project(key);
     });
   }
@@ -196,24 +197,18 @@ export abstract class TrackedCollection<C extends RawCollection = RawCollection>
     return this.tracker.lend(key, this.raw, undefined);
   }
 
-  private noteRemoval(key: unknown): void {
-    this.tracker.noteWrite(this.raw, key as CellStep, undefined);
-    this.tracker.noteWriteOf(this.raw, "size", this.currentSize(), true);
-    this.tracker.noteWriteOf(this.raw, "order", key, false);
-  }
-
   private remove(key: unknown): void {
     const overlay = this.overlay ?? this.startOverlay();
     if (overlay.tail.size === 0 || !overlay.tail.delete(key)) overlay.removed.add(key);
   }
 
   protected writableTail(overlay: Overlay<C>): C {
-    if (overlay.tail === this.noTail) overlay.tail = this.createTail();
+    if (overlay.tail === NO_TAIL) overlay.tail = (this.raw instanceof Map ? new Map() : new Set()) as C;
     return overlay.tail;
   }
 
   private startOverlay(): Overlay<C> {
-    const overlay = { removed: new SmallSet(), tail: this.noTail, iterators: undefined };
+    const overlay = { removed: new SmallSet(), tail: NO_TAIL as C, iterators: undefined };
     this.tracker.recordOverlay(this);
     return (this.#overlay = overlay);
   }

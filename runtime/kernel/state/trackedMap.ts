@@ -1,28 +1,10 @@
 /** The view of a Map in the state. */
-import { frozenMap } from "../wire/codec/frozenCollections.ts";
-import type { Change, ChangeListener } from "./changes.ts";
+import { type Change, type ChangeListener, Inserted } from "./changes.ts";
 import { type CollectionIterator, type Overlay, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "./membraneViews.ts";
 import type { CellStep } from "./stateObserver.ts";
 
 type RawMap = Map<unknown, unknown>;
-
-const NO_TAIL = frozenMap([]) as RawMap;
-
-class Inserted implements Change {
-  constructor(
-    private readonly map: RawMap,
-    private readonly key: unknown,
-  ) {}
-
-  undo(): void {
-    this.map.delete(this.key);
-  }
-
-  report(to: ChangeListener): void {
-    to.entry(this.map, this.key);
-  }
-}
 
 class Overwritten implements Change {
   constructor(
@@ -41,8 +23,7 @@ class Overwritten implements Change {
 }
 
 export class TrackedMap extends TrackedCollection<RawMap> {
-  /** Reads an entry without notifying the observer. */
-  peek(key: unknown): unknown {
+  override peek(key: unknown): unknown {
     const { overlay, raw } = this;
     if (overlay === undefined) return raw.get(key);
     return overlay.tail.has(key) ? overlay.tail.get(key) : overlay.removed.has(key) ? undefined : raw.get(key);
@@ -73,7 +54,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
       const change = new Inserted(raw, key);
       raw.set(key, next);
       tracker.changes.push(change);
-      if (tracker.observer !== undefined) this.noteInsertion(key, next);
+      if (tracker.observer !== undefined) this.noteEntry(key, next);
     }
     return this;
   }
@@ -98,18 +79,6 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     for (const [key, value] of this.entries()) visit.call(thisValue, value, key, this);
   }
 
-  protected override contentOf(key: unknown): unknown {
-    return this.peek(key);
-  }
-
-  protected override get noTail(): RawMap {
-    return NO_TAIL;
-  }
-
-  protected override createTail(): RawMap {
-    return new Map();
-  }
-
   protected override moveTail(tail: RawMap): void {
     for (const [key, value] of tail) this.raw.set(key, value);
   }
@@ -127,7 +96,7 @@ export class TrackedMap extends TrackedCollection<RawMap> {
       this.overwrite(key, previous, next);
     } else {
       this.writableTail(overlay).set(key, next);
-      if (this.tracker.observer !== undefined) this.noteInsertion(key, next);
+      if (this.tracker.observer !== undefined) this.noteEntry(key, next);
     }
     return this;
   }

@@ -2,28 +2,13 @@
 import { isNativeError } from "node:util/types";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { classOf, VIEWED } from "../wire/codec/plainData.ts";
-import type { Change, ChangeListener } from "./changes.ts";
+import { type Change, type ChangeListener, Inserted } from "./changes.ts";
 import type { Place, ViewTracker } from "./membrane.ts";
 import { isStack, printable } from "./plainView.ts";
 import { isOwnAccessor } from "./walkReferences.ts";
 import { isHidden } from "./hiddenProperties.ts";
 
 export type RawRecord = Record<string, unknown>;
-
-class Inserted implements Change {
-  constructor(
-    private readonly record: RawRecord,
-    private readonly name: string,
-  ) {}
-
-  undo(): void {
-    Reflect.deleteProperty(this.record, this.name);
-  }
-
-  report(to: ChangeListener): void {
-    to.property(this.record, this.name);
-  }
-}
 
 export class Overwritten implements Change {
   constructor(
@@ -40,7 +25,7 @@ export class Overwritten implements Change {
   }
 
   report(to: ChangeListener): void {
-    to.property(this.record, this.name);
+    to.entry(this.record, this.name);
   }
 }
 
@@ -167,7 +152,7 @@ export class Restructured implements Change {
   /** Reports every old property as removed and every current one as written, which reproduces their order. */
   report(to: ChangeListener): void {
     for (let at = 0; at < this.content.length; at += 2) to.removal(this.record, String(this.content[at]));
-    for (const name of Object.keys(this.record)) to.property(this.record, name);
+    for (const name of Object.keys(this.record)) to.entry(this.record, name);
   }
 }
 

@@ -1,28 +1,10 @@
 /** The view of a Set in the state. */
-import { frozenSet } from "../wire/codec/frozenCollections.ts";
-import type { Change, ChangeListener } from "./changes.ts";
 import { type CollectionIterator, TrackedCollection, impersonate } from "./trackedCollection.ts";
 import { keyOf } from "./membraneViews.ts";
 import type { CellStep } from "./stateObserver.ts";
+import { Inserted } from "./changes.ts";
 
 type RawSet = Set<unknown>;
-
-const NO_TAIL = frozenSet([]) as RawSet;
-
-class Added implements Change {
-  constructor(
-    private readonly set: RawSet,
-    private readonly member: unknown,
-  ) {}
-
-  undo(): void {
-    this.set.delete(this.member);
-  }
-
-  report(to: ChangeListener): void {
-    to.member(this.set, this.member);
-  }
-}
 
 export class TrackedSet extends TrackedCollection<RawSet> {
   add(given: unknown): this {
@@ -42,13 +24,13 @@ export class TrackedSet extends TrackedCollection<RawSet> {
         : member;
     if (this.overlay === undefined) {
       const { raw } = this;
-      const change = new Added(raw, stored);
+      const change = new Inserted(raw, stored);
       raw.add(stored);
       tracker.changes.push(change);
     } else {
       this.writableTail(this.overlay).add(stored);
     }
-    if (tracker.observer !== undefined) this.noteInsertion(stored, true);
+    if (tracker.observer !== undefined) this.noteEntry(stored, true);
     return this;
   }
 
@@ -75,16 +57,8 @@ export class TrackedSet extends TrackedCollection<RawSet> {
     for (const member of this) visit.call(thisValue, member, member, this);
   }
 
-  protected override contentOf(member: unknown): unknown {
+  override peek(member: unknown): unknown {
     return this.contains(member);
-  }
-
-  protected override get noTail(): RawSet {
-    return NO_TAIL;
-  }
-
-  protected override createTail(): RawSet {
-    return new Set();
   }
 
   protected override moveTail(tail: RawSet): void {

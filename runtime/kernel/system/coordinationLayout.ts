@@ -170,16 +170,13 @@ function sealedSends(table: RoutingTable, name: string): SealedColumns | undefin
 }
 
 function forward(name: string, component: number, replicated: DeployedReplication | undefined): DeployedHandler {
-  const nothing = {
+  return {
+    name,
     message: name,
-    variant: undefined,
-    rotates: false,
-    key: undefined,
-    above: undefined,
-    parks: undefined,
-    wakes: undefined,
-    sealedBy: undefined,
-    input: undefined,
+    component,
+    internal: true,
+    channel: "ordered",
+    replicated,
+    shapes: new MessageShapes(),
   };
-  return { name, component, internal: true, channel: "ordered", replicated, shapes: new MessageShapes(), ...nothing };
 }

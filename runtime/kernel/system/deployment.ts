@@ -89,19 +89,19 @@ export interface DeployedHandler {
   readonly name: string;
   /** The name of the method. It differs from `name` only for a variant. */
   readonly message: string;
-  readonly variant: HandlerRoute["variant"];
-  readonly rotates: boolean;
+  readonly variant?: HandlerRoute["variant"];
+  readonly rotates?: boolean;
   /**
    * The destination, as an index into {@link DeployedRole.components}. For a replicated handler it is the coordinator.
    */
   readonly component: number;
-  readonly key: KeyFunction | undefined;
+  readonly key?: KeyFunction | undefined;
   readonly internal: boolean;
   /** This and the next three properties are those of the {@link HandlerRoute}. */
   readonly channel: HandlerRoute["channel"];
-  readonly above: HandlerRoute["above"];
-  readonly parks: HandlerRoute["parks"];
-  readonly wakes: HandlerRoute["wakes"];
+  readonly above?: HandlerRoute["above"];
+  readonly parks?: HandlerRoute["parks"];
+  readonly wakes?: HandlerRoute["wakes"];
   /** See {@link HandlerRoute.logged}. */
   readonly logged?: string | undefined;
   readonly yields?: HandlerRoute["yields"];
@@ -113,9 +113,9 @@ export interface DeployedHandler {
   /** On such a route, the name of the handler whose messages it carries. */
   readonly carries?: string | undefined;
   /** Defined when the handler's messages may arrive as fragments. */
-  readonly sealedBy: SealedColumns | undefined;
+  readonly sealedBy?: SealedColumns | undefined;
   /** The rules for accepting a message. Undefined for an internal handler, and without a schema. */
-  readonly input: InputRules | undefined;
+  readonly input?: InputRules | undefined;
   /** Defined for an `@Ask` handler, and for a forward that carries its right to reply. */
   readonly ask?: DeployedAsk | undefined;
   readonly wait?: DeployedWait | undefined;
@@ -136,10 +136,6 @@ export interface DeployedComponent {
   readonly partitions: number;
   /** The fields whose values survive a crash. */
   readonly durable: readonly string[];
-  /** True when the component logs that it has started, although it has no durable fields. */
-  readonly remembersStart: boolean;
-  /** Whether the component can create a continuation, according to the routing table. */
-  readonly continues: boolean | "unknown";
   /** True for the stateless component that computes ahead. */
   readonly isFront: boolean;
   /** The component that coordinates the partitions of this one, an index into {@link DeployedRole.components}. */
@@ -441,19 +437,15 @@ function deployRole(
     loans: loansOf(routes, component),
     partitions: route.partitions,
     durable: route.durable ?? [],
-    remembersStart: route.remembersStart ?? false,
-    continues: route.continues ?? false,
     isFront: route.ahead !== undefined,
     coordinator: indexOf(route.coordinator),
     coordinates: indexOf(route.coordinates),
     logsForwardsTo: indexOf(route.logsForwardsTo),
   }));
   for (const component of components) checkDurableFields(name, component);
-  // A subclass has its own constructor, which the schema does not describe.
-  const { parameters = [], rest } =
-    (roleClass.name === name || classes !== undefined ? roleSchemaOf(schema, name) : undefined) ?? {};
-  // The overrides of a subclass may change any payload.
+  // A subclass has its own constructor, which the schema does not describe, and its overrides may change any payload.
   const isAnalysed = roleClass.name === name || classes !== undefined;
+  const { parameters = [], rest } = (isAnalysed ? roleSchemaOf(schema, name) : undefined) ?? {};
   const factsOf = (message: string): readonly PayloadFact[] =>
     schema?.payloads?.[`${name}.${message}`]?.filter((fact) => isAnalysed || fact !== "frozen") ?? [];
   const nodes = ids.map((id): DeployedNode => register(numbering.nodes, (number) => ({ role: name, id, number })));

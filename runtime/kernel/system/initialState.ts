@@ -6,7 +6,7 @@ import { OPAQUE } from "../../../decorators/ambient.ts";
 import { isBound } from "../../../decorators/binding.ts";
 import { ownProperty } from "../../../decorators/constants.ts";
 import { digestsOf, findDifference, type StartingValue } from "../constants/digests.ts";
-import { isObject } from "../constants/moduleConstant.ts";
+import { hasIdentity } from "../constants/moduleConstant.ts";
 import { printLogical, type DeployedNode } from "../wire/address.ts";
 import { stateKeys } from "../state/hiddenProperties.ts";
 
@@ -24,7 +24,7 @@ export function requireSameInitialState(node: DeployedNode, component: object, m
   firstStates.set(node, first);
   // A helper may refer back to its component, and each host has references, timers and promises of its own.
   const isExempt = (value: unknown): boolean =>
-    isObject(value) && (value === component || isBound(value) || OPAQUE in value);
+    hasIdentity(value) && (value === component || isBound(value) || OPAQUE in value);
   for (const field of stateKeys(component).filter((name) => !mayDiffer.includes(name))) {
     const nameOf = (path: readonly string[]): string =>
       `the initial value of ${[field, ...path].join(".")} in ${printLogical(node)}`;

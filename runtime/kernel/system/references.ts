@@ -7,7 +7,7 @@ import { unlistedInstance, type DeployedInstance, type DeployedNode, type Logica
 import { roleOf } from "../routing/roleHandlers.ts";
 import { rememberView } from "../state/membraneViews.ts";
 import { howToAddClients } from "./system.ts";
-import { discriminantOf } from "../routing/variants.ts";
+import { followPath } from "../routing/fieldPaths.ts";
 
 /** Collects the messages of the running activation. */
 export interface Outbox {
@@ -236,7 +236,7 @@ function referenceClass(role: DeployedRole): ReferenceClass {
     );
     const send: Send = function (payload) {
       // Any route refuses a payload that is of no variant.
-      const own = variant === undefined ? handler : (variants.get(discriminantOf(payload, variant)) ?? handler);
+      const own = variant === undefined ? handler : (variants.get(followPath(payload, variant.path)) ?? handler);
       return NodeReference.send(this, own, payload);
     };
     const value = parameters === undefined ? send : takingArguments(send, parameters);

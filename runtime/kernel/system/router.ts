@@ -1,11 +1,11 @@
 /** Chooses the instance that receives a message. Hosts and applications share these rules. */
 import { partitionOfMessage } from "../routing/partitionOf.ts";
-import { discriminantOf } from "../routing/variants.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Description } from "../wire/description.ts";
 import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { Target } from "./references.ts";
+import { followPath } from "../routing/fieldPaths.ts";
 
 /** Consecutive Fibonacci numbers, of which the larger is prime. */
 const GOLDEN_RATIO = { step: 144, period: 233 };
@@ -35,7 +35,7 @@ export class Router {
     if (partitions === undefined || partitions.length === 1) return partitions?.[0];
     if (key !== undefined) return partitions[partitionOfMessage(key, payload, from, partitions.length)];
     if (onward !== undefined) return partitions[this.#scatter(partitions)];
-    return partitions[rotates && !isFragment ? this.#rotate(partitions) : 0];
+    return partitions[rotates === true && !isFragment ? this.#rotate(partitions) : 0];
   }
 
   describe(): Description {
@@ -62,7 +62,7 @@ export class Router {
 }
 
 export function findVariantProblem({ variant }: DeployedHandler, payload: unknown): string | undefined {
-  if (variant === undefined || discriminantOf(payload, variant) === variant.value) return undefined;
+  if (variant === undefined || followPath(payload, variant.path) === variant.value) return undefined;
   return `payload.${variant.path.join(".")} names no variant`;
 }
 

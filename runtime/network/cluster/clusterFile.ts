@@ -7,7 +7,7 @@ import type { Deployment } from "../../kernel/system/deployment.ts";
 import { roleOf } from "../../kernel/routing/roleHandlers.ts";
 import { deployMembership, serverInstances, type Membership, type Program } from "../../kernel/system/membership.ts";
 import { configurationOf } from "../../kernel/system/system.ts";
-import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
+import { printInstance, type DeployedInstance, type LogicalAddress } from "../../kernel/wire/address.ts";
 
 export const CLUSTER_FILE = "riven.cluster.json";
 
@@ -36,9 +36,11 @@ export interface ClusterProcess {
   readonly instances: readonly string[];
 }
 
-const [STRING, NUMBER, BOOLEAN] = [{ kind: "string" }, { kind: "number" }, { kind: "boolean" }] as const;
-const listOf = (element: Schema): Schema => ({ kind: "array", element });
-const recordOf = (value: Schema): Schema => ({ kind: "object", properties: [], index: { key: STRING, value } });
+export const STRING: Schema = { kind: "string" };
+export const NUMBER: Schema = { kind: "number" };
+export const BOOLEAN: Schema = { kind: "boolean" };
+export const listOf = (element: Schema): Schema => ({ kind: "array", element });
+export const recordOf = (value: Schema): Schema => ({ kind: "object", properties: [], index: { key: STRING, value } });
 
 /** Describes an object. A name that ends in `?` is optional. */
 export function objectOf(properties: { readonly [name: string]: Schema }): Schema {
@@ -155,6 +157,11 @@ export function nodeOfInstance(instance: string): string {
 /** Returns the `Role/id` that a process belongs to. */
 export function nodeOfProcess({ instances: [first = ""] }: ClusterProcess): string {
   return nodeOfInstance(first);
+}
+
+export function addressOfNode(process: ClusterProcess): LogicalAddress {
+  const [role = "", ...id] = nodeOfProcess(process).split("/");
+  return { role, id: id.join("/") };
 }
 
 /** @throws Error when the cluster has no such process. */

@@ -115,7 +115,7 @@ function describeHandler(
     route: [
       entry?.name,
       by && `by ${by}`,
-      handler.rotates && "in turn",
+      handler.rotates === true && "in turn",
       handler.replicated && "for all partitions",
       routes[name]?.escalates && "with loans",
       variant && `where ${variant.path.join(".")} is ${JSON.stringify(variant.value)}`,

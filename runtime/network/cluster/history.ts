@@ -2,7 +2,7 @@
  * Decides whether a data directory is an old copy. A directory cannot tell by itself, so every process durably
  * remembers the latest incarnation of each of its peers.
  */
-import { objectOf } from "./clusterFile.ts";
+import { objectOf, STRING, NUMBER, listOf } from "./clusterFile.ts";
 
 /** The history that a data directory records about itself. */
 export interface History {
@@ -28,11 +28,10 @@ export interface Testimony extends History {
   readonly recalls?: Sighting | undefined;
 }
 
-const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
 export const SIGHTING = objectOf({ incarnation: NUMBER, "mark?": STRING });
 export const HISTORY = {
   incarnation: NUMBER,
-  "lineage?": { kind: "array", element: STRING },
+  "lineage?": listOf(STRING),
   "generation?": STRING,
 } as const;
 export const TESTIMONY = objectOf({ ...HISTORY, "recalls?": SIGHTING });

@@ -4,13 +4,13 @@
  * of its own.
  */
 import { digestsOf, type IsExempt, type StartingValue } from "../../kernel/constants/digests.ts";
-import { findConstant, isObject, mayChange } from "../../kernel/constants/moduleConstant.ts";
+import { findConstant, hasIdentity, mayChange } from "../../kernel/constants/moduleConstant.ts";
 import { roleSchemaOf } from "../../kernel/schema/inputRules.ts";
 import { isCopyable } from "../../kernel/schema/isCopyable.ts";
 import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
 import { initialStateOf } from "../../kernel/system/initialState.ts";
 import { printLogical, type DeployedNode } from "../../kernel/wire/address.ts";
-import { classOf, isInstance, kindOf } from "../../kernel/wire/codec/plainData.ts";
+import { isOfClass } from "../../kernel/state/anchoredInstance.ts";
 
 /** The process must have constructed each component of the node, as `nodeShapeOf` does. */
 export function startingValuesOf(deployment: Deployment, node: DeployedNode): readonly StartingValue[] {
@@ -33,12 +33,9 @@ function argumentsOf({ roles, schema }: Deployment, node: DeployedNode): readonl
       `the argument ${[parameter, ...path].join(".")} of ${printLogical(node)}`;
     // A collaborator, such as a logger, is passed by reference and is not analysed.
     const isCollaborator: IsExempt = (value, path) =>
-      typeof value === "function" || (isOfClass(value) && (isSharedAt(index, path) || !isCopyable(value)));
+      typeof value === "function" ||
+      (hasIdentity(value) && isOfClass(value) && (isSharedAt(index, path) || !isCopyable(value)));
     return digestsOf(argument, nameOf, isCollaborator);
   });
   return [...digests, { name: `the number of arguments of ${printLogical(node)}`, digest: String(values.length) }];
-}
-
-function isOfClass(value: unknown): boolean {
-  return isObject(value) && (isInstance(value) || (kindOf(value) === "record" && classOf(value) !== undefined));
 }

@@ -147,7 +147,7 @@ export class Clients {
       },
     });
     created.runtime.start();
-    created.transport.serve();
+    created.transport.flow.serve();
     created.transport.place(placements);
     this.#unwatch ??= watchAccess(this.#options, this.#access, this.#log, (changed) => {
       if (!this.#adopt(viewOfFile(this.#view, changed)))

@@ -75,7 +75,7 @@ export class Drain {
       await elapse(POLL_MILLISECONDS);
     }
     this.#isFollowing = false;
-    if (this.#finishing === undefined) transport.drain(undefined);
+    if (this.#finishing === undefined) transport.flow.drain(undefined);
   }
 
   /** Partitions that share nothing keep serving. */
@@ -106,13 +106,13 @@ export class Drain {
     // A handler that hands its tail off suspends only at the sibling.
     const elsewhere = partners.flatMap(({ link }) => link.status?.drain?.suspending ?? []);
     const work = this.#ownWork();
-    transport.drain({ isEnding, work, suspending: [...new Set([...runtime.open.names, ...elsewhere])].sort() });
+    transport.flow.drain({ isEnding, work, suspending: [...new Set([...runtime.open.names, ...elsewhere])].sort() });
     return work;
   }
 
   #ownWork(): Work {
     const { runtime, transport } = this.#process;
-    const hasBacklog = transport.admission.isOverloaded || transport.budget.hasPostponed;
+    const hasBacklog = transport.flow.admission.isOverloaded || transport.flow.budget.hasPostponed;
     if (hasBacklog || runtime.hasOpenRequests()) return "requests";
     // Until a peer has confirmed the drain, one of its requests may be on the way.
     const isBusy = (link: Link): boolean => link.makesProgress && !(link.hasDelivered && link.status?.heedsDrain);

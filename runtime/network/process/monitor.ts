@@ -90,15 +90,15 @@ const METRICS: { readonly [name: string]: Metric } = {
   ),
   riven_open_requests: single("Suspended handlers whose callers wait.", ({ runtime }) => runtime.open.count()),
   riven_expired_requests_total: single("Requests that were skipped in a queue.", ({ runtime }) => runtime.expired),
-  riven_budget_used_bytes: single("Queued input and output.", ({ transport }) => transport.budget.used),
+  riven_budget_used_bytes: single("Queued input and output.", ({ transport }) => transport.flow.budget.used),
   riven_slow_clients_total: single("Clients that were cut off.", ({ transport }) => transport.slowClients),
   riven_mailbox_messages: single("Queued messages.", ({ runtime }) => runtime.depth),
   riven_mailbox_delay_seconds: single(
     "The longest wait of a message in the latest turn.",
-    ({ transport }) => transport.delay / 1000,
+    ({ transport }) => transport.flow.delay / 1000,
   ),
   riven_admission_closed: single("1 while clients receive no credit.", ({ transport }) =>
-    Number(transport.admission.isClosed),
+    Number(transport.flow.admission.isClosed),
   ),
   riven_clock_skew_seconds: {
     help: "How far the clock of a sibling's machine is ahead of this one.",

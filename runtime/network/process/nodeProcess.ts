@@ -22,9 +22,9 @@ import type { Parts } from "../../kernel/parts/parts.ts";
 import { SilenceWatch, type SiblingState } from "./silence.ts";
 import { createTcpRuntime, type TcpRuntime } from "./tcpRuntime.ts";
 import { listen, type Address, type Connection, type Listener } from "../transport/connection.ts";
-import { readGreeting } from "../transport/handshake.ts";
+import { readGreeting, type Endpoint } from "../transport/handshake.ts";
 import { MAX_QUEUE_BYTES, TICK_MILLISECONDS } from "../transport/link.ts";
-import type { Endpoint, TcpTransportOptions } from "../transport/tcpTransport.ts";
+import type { TcpTransportOptions } from "../transport/tcpTransport.ts";
 import type { DeployedInstance, DeployedNode } from "../../kernel/wire/address.ts";
 
 /** The durable side of a process. */
@@ -201,7 +201,7 @@ export class NodeProcess {
   /** Accepts no more requests, and completes the decided barrier rounds. */
   async settle(): Promise<void> {
     const current = this.#current;
-    current?.transport.drain({ isEnding: false, work: "none", suspending: [] });
+    current?.transport.flow.drain({ isEnding: false, work: "none", suspending: [] });
     if (current?.isStarted === true) await current.runtime.settle();
   }
 
@@ -297,7 +297,7 @@ export class NodeProcess {
       return;
     }
     incarnation.agreement = after;
-    if (JSON.stringify(reportOf(before)) !== JSON.stringify(reportOf(after))) incarnation.transport.announce();
+    if (JSON.stringify(reportOf(before)) !== JSON.stringify(reportOf(after))) incarnation.transport.flow.announce();
     if (after.isRunning && !before.isRunning) this.#startHosts(incarnation);
     if (incarnation.silence.suspension !== undefined) this.#watch(0);
   }
@@ -317,7 +317,7 @@ export class NodeProcess {
       incarnation.isStarted = true;
       incarnation.nodeClock?.start(node);
       incarnation.runtime.start(node, incarnation.agreement.recovers);
-      incarnation.transport.serve();
+      incarnation.transport.flow.serve();
       log(`Incarnation ${String(incarnation.number)} is running, in node incarnation ${String(node)}.`, "info");
       onChange?.();
     });
@@ -356,7 +356,7 @@ export class NodeProcess {
     const { log, onChange } = this.#options;
     if (suspension === undefined) log("Resumed with its state.", "info");
     else if (suspension !== before) log(`Suspended, because ${suspension}. No state is lost.`);
-    transport.suspend(suspension !== undefined);
+    transport.flow.suspend(suspension !== undefined);
     runtime.suspend(suspension !== undefined);
     onChange?.();
   }

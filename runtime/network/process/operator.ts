@@ -1,6 +1,12 @@
 /** The commands with which an operator inspects, formats and readmits the processes of a running cluster. */
 import { setTimeout as elapse } from "node:timers/promises";
-import { parseAddress, nodeOfProcess, requireProcess, type ClusterProcess } from "../cluster/clusterFile.ts";
+import {
+  parseAddress,
+  nodeOfProcess,
+  requireProcess,
+  type ClusterProcess,
+  addressOfNode,
+} from "../cluster/clusterFile.ts";
 import { CLUSTER_REPAIR } from "../../durable/durability/sharedLogs.ts";
 import { openAccess, type Access, type AccessOptions } from "../transport/clusterAccess.ts";
 import { dial, type Connection } from "../transport/connection.ts";
@@ -117,8 +123,7 @@ export async function requireReachable(
 }
 
 export function isCertifiedFor({ identities }: Connection, process: ClusterProcess): boolean {
-  const [role = "", ...id] = nodeOfProcess(process).split("/");
-  return identities?.includes(identityOf({ role, id: id.join("/") })) !== false;
+  return identities?.includes(identityOf(addressOfNode(process))) !== false;
 }
 
 async function ask(access: Access, process: ClusterProcess, command: Command): Promise<ProcessStatus> {

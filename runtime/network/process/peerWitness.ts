@@ -8,8 +8,7 @@ import { findAgeProblem, TESTIMONY, type Testimony } from "../cluster/history.ts
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import type { Access } from "../transport/clusterAccess.ts";
 import type { Connection } from "../transport/connection.ts";
-import { refuse } from "../transport/handshake.ts";
-import type { Witness } from "../transport/tcpTransport.ts";
+import { refuse, type Witness } from "../transport/handshake.ts";
 import type { Log } from "../../kernel/wire/transport.ts";
 import { isCertifiedFor, sendCommand } from "./operator.ts";
 import { testimonyOf, type ProcessDirectory } from "./processDirectory.ts";

@@ -2,7 +2,15 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { objectOf, type ClusterFile, type ClusterProcess } from "../cluster/clusterFile.ts";
+import {
+  objectOf,
+  type ClusterFile,
+  type ClusterProcess,
+  STRING,
+  BOOLEAN,
+  listOf,
+  recordOf,
+} from "../cluster/clusterFile.ts";
 import { HISTORY, SIGHTING, type History, type Sighting, type Testimony } from "../cluster/history.ts";
 import { takeDataDirectory, type DataDirectory } from "../../durable/durability/dataDirectory.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
@@ -41,17 +49,16 @@ export interface ProcessRecord extends History {
   readonly admitted: boolean;
 }
 
-const STRING = { kind: "string" } as const;
 const RECORD = objectOf({
   cluster: STRING,
   process: STRING,
-  instances: { kind: "array", element: STRING },
+  instances: listOf(STRING),
   ...HISTORY,
-  "seen?": { kind: "object", properties: [], index: { key: STRING, value: SIGHTING } },
+  "seen?": recordOf(SIGHTING),
   "refusedBy?": STRING,
-  "stamps?": { kind: "array", element: STRING },
-  "isNew?": { kind: "boolean" },
-  admitted: { kind: "boolean" },
+  "stamps?": listOf(STRING),
+  "isNew?": BOOLEAN,
+  admitted: BOOLEAN,
 });
 
 /**

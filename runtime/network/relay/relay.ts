@@ -2,7 +2,7 @@
  * Connects clients in any language. The relay reads JSON lines from their sockets and routes the messages under their
  * logical ids, so clients need no routing table. The system sees it as an ordinary client process.
  */
-import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { createServer, type Server, type Socket } from "node:net";
 import type { Deployment } from "../../kernel/system/deployment.ts";
 import type { ComponentHost } from "../../kernel/host/componentHost.ts";
 import { printLogical, type LogicalAddress } from "../../kernel/wire/address.ts";
@@ -10,16 +10,10 @@ import { MAX_FRAME_BYTES, type Outgoing } from "../../kernel/wire/message.ts";
 import type { Reset } from "../../kernel/wire/transport.ts";
 import type { BackPressure } from "./backPressure.ts";
 import { InvalidLineError } from "./protocol.ts";
-import { RelayConnection } from "./relayConnection.ts";
-import { deployProxies, type ClientMessage } from "../../kernel/client/proxyDriver.ts";
+import { RelayConnection, type RelayLimits } from "./relayConnection.ts";
+import { deployProxies, type ClientMessage, type RelayedMessage } from "../../kernel/client/proxyDriver.ts";
 import { toTaggedJson } from "./taggedJson.ts";
-
-export interface RelayLimits {
-  /** Longer lines are rejected. */
-  readonly maxLineBytes: number;
-  /** Messages to a client are dropped while its unread output exceeds this size. */
-  readonly maxQueueBytes: number;
-}
+import { listenOn } from "../transport/connection.ts";
 
 export const RELAY_LIMITS: RelayLimits = { maxLineBytes: MAX_FRAME_BYTES, maxQueueBytes: 16 * 1024 * 1024 };
 
@@ -36,8 +30,7 @@ export class Relay {
   readonly #connections = new Map<string, RelayConnection>();
   readonly #sockets = new Set<Socket>();
   #server: Server | undefined;
-  #message: ClientMessage | undefined;
-  #problem: string | undefined;
+  #message: RelayedMessage | undefined;
 
   /** @throws Error when the system has no external role. */
   constructor(deployment: Deployment, limits: Partial<RelayLimits> = {}) {
@@ -61,15 +54,7 @@ export class Relay {
   #withProxies(deployment: Deployment): Deployment {
     return deployProxies({
       deployment,
-      relay: {
-        next: () => {
-          if (this.#message === undefined) throw new Error("The relay has no client message to send.");
-          return this.#message;
-        },
-        onProblem: (problem) => {
-          this.#problem = problem;
-        },
-      },
+      nextRelayed: () => this.#message,
       onMessage: (to, handler, payload, from) => {
         this.#connections.get(printLogical(to))?.send({ from, handler, payload: toTaggedJson(payload) });
       },
@@ -87,18 +72,8 @@ export class Relay {
    */
   listen(hosts: readonly ComponentHost[], backPressure: BackPressure, port: number): Promise<number> {
     for (const host of hosts) this.#hosts.set(printLogical(host.instance), host);
-    const server = createServer({ noDelay: true }, (socket) => {
-      this.#accept(socket, backPressure);
-    });
-    this.#server = server;
-    return new Promise((resolve, reject) => {
-      server.once("error", (error) => {
-        reject(new Error(`The relay cannot listen on ${HOST}:${String(port)}: ${error.message}.`));
-      });
-      server.listen(port, HOST, () => {
-        resolve((server.address() as AddressInfo).port);
-      });
-    });
+    this.#server = createServer({ noDelay: true }, (socket) => this.#accept(socket, backPressure));
+    return listenOn(this.#server, { host: HOST, port });
   }
 
   /** Tells every client that it may have missed messages of a node. */
@@ -141,16 +116,10 @@ export class Relay {
     const host = this.#hosts.get(printLogical(client));
     if (host === undefined)
       throw new InvalidLineError(`this relay's certificate does not permit ${printLogical(client)}`);
-    this.#message = message;
+    const relayed: RelayedMessage = { ...message };
+    this.#message = relayed;
     host.request(0);
     this.#message = undefined;
-    const problem = this.#takeProblem();
-    if (problem !== undefined) throw new InvalidLineError(problem);
-  }
-
-  #takeProblem(): string | undefined {
-    const problem = this.#problem;
-    this.#problem = undefined;
-    return problem;
+    if (relayed.problem !== undefined) throw new InvalidLineError(relayed.problem);
   }
 }

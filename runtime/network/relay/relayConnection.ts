@@ -6,11 +6,15 @@ import { LineReader } from "./lineReader.ts";
 import { InvalidLineError, readHello, readMessage, RELAY_VERSION } from "./protocol.ts";
 import type { ClientMessage } from "../../kernel/client/proxyDriver.ts";
 
-export interface RelayConnectionOptions {
-  readonly deployment: Deployment;
+export interface RelayLimits {
+  /** Longer lines are rejected. */
   readonly maxLineBytes: number;
-  /** Messages to the client are dropped while its unread output exceeds this size. */
+  /** Messages to a client are dropped while its unread output exceeds this size. */
   readonly maxQueueBytes: number;
+}
+
+export interface RelayConnectionOptions extends RelayLimits {
+  readonly deployment: Deployment;
   /** Called when the client has identified itself. */
   readonly onHello: (client: LogicalAddress) => void;
   /** @throws InvalidLineError when the message cannot be sent. */
@@ -18,8 +22,8 @@ export interface RelayConnectionOptions {
 }
 
 export class RelayConnection {
-  /** The number of messages dropped because the client read too slowly. */
-  dropped = 0;
+  /** The messages that were dropped because the client read too slowly, and that it has not been told of. */
+  #dropped = 0;
   readonly #socket: Socket;
   readonly #options: RelayConnectionOptions;
   #client: LogicalAddress | undefined;
@@ -31,9 +35,12 @@ export class RelayConnection {
     const reader = new LineReader(options.maxLineBytes, {
       onLine: (line) => {
         this.#lines++;
-        this.#reportingErrors(() => {
+        try {
           this.#read(line);
-        });
+        } catch (error) {
+          if (!(error instanceof InvalidLineError)) throw error;
+          this.#sendError(error.message);
+        }
       },
       onInvalidLine: (problem) => {
         this.#lines++;
@@ -44,27 +51,21 @@ export class RelayConnection {
       if (!socket.writableEnded) reader.push(bytes);
     });
     socket.on("drain", () => {
-      if (this.dropped > this.#reported) this.#reportDropped();
+      if (this.#dropped === 0) return;
+      this.#write({ error: `${String(this.#dropped)} messages were dropped because the client read too slowly` });
+      this.#dropped = 0;
     });
   }
 
   /** Writes a JSON line, or drops it if the queue is full. */
   send(line: object): void {
-    if (this.#socket.writableLength > this.#options.maxQueueBytes) this.dropped++;
+    if (this.#socket.writableLength > this.#options.maxQueueBytes) this.#dropped++;
     else this.#write(line);
   }
 
   /** Sends an error line and closes the connection. */
   end(reason: string): void {
     this.#socket.end(`${JSON.stringify({ error: reason })}\n`);
-  }
-
-  #reported = 0;
-
-  #reportDropped(): void {
-    const lost = this.dropped - this.#reported;
-    this.#reported = this.dropped;
-    this.#write({ error: `${String(lost)} messages were dropped because the client read too slowly` });
   }
 
   #read(line: string): void {
@@ -80,15 +81,6 @@ export class RelayConnection {
     this.#client = client;
     onHello(client);
     this.#write({ welcome: client, riven: RELAY_VERSION, system: deployment.system.name, version: deployment.version });
-  }
-
-  #reportingErrors(work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      if (!(error instanceof InvalidLineError)) throw error;
-      this.#sendError(error.message);
-    }
   }
 
   #sendError(problem: string): void {

@@ -57,7 +57,7 @@ function objectToJson(value: object): unknown {
       return (value as readonly unknown[]).map(toTaggedJson);
     case "record":
     case "other": {
-      const record = recordOf(Object.entries(value).map(([name, content]) => [name, toTaggedJson(content)]));
+      const record = Object.fromEntries(Object.entries(value).map(([name, content]) => [name, toTaggedJson(content)]));
       return tagOf(record) === undefined ? record : { $record: record };
     }
   }
@@ -130,11 +130,7 @@ function readEntry(entry: unknown, read: (inner: unknown) => unknown): readonly 
   throw new TaggedJsonError("$map with an entry that is not a pair");
 }
 
-function readRecord(json: object, read: (inner: unknown) => unknown): Record<string, unknown> {
-  return recordOf(Object.entries(json).map(([name, content]) => [name, read(content)]));
-}
-
 /** Builds a record in which `__proto__` is an ordinary property. */
-function recordOf(properties: readonly (readonly [string, unknown])[]): Record<string, unknown> {
-  return Object.fromEntries(properties);
+function readRecord(json: object, read: (inner: unknown) => unknown): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(json).map(([name, content]) => [name, read(content)]));
 }

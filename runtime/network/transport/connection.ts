@@ -6,10 +6,12 @@ import { MAX_FRAME_BYTES, MAX_SIBLING_FRAME_BYTES } from "../../kernel/wire/mess
 import { FrameBuffer, FrameError, FrameReader, type OnBody } from "./frame.ts";
 import { chooseDisplaced, type Contender } from "./displacement.ts";
 import { expiryOfPeer, identitiesOf, type Credentials } from "./security.ts";
-import type { Log } from "../../kernel/wire/transport.ts";
+import { type Log, rateLimited } from "../../kernel/wire/transport.ts";
 
 /** The limits of a connection until its peer has been admitted. */
 export const HANDSHAKE_LIMITS = { bytes: 4096, milliseconds: 5000, connections: 512 } as const;
+
+export const CONNECTION_PROBLEMS = "Further connection problems in this minute are not logged.";
 
 /** Plain TCP authenticates nothing, so it is available only on loopback. */
 export type Security = Credentials | "insecure-loopback";
@@ -222,7 +224,7 @@ export async function listen({ address, security, log, onConnection }: ListenOpt
   /** The connections whose handshake is incomplete, oldest first, by remote address. */
   const pending = new Map<string, PendingHandshake>();
   const nameOf = (socket: Socket): string => `${socket.remoteAddress ?? "unknown"}:${String(socket.remotePort)}`;
-  const limited = rateLimited(log);
+  const limited = rateLimited(log, CONNECTION_PROBLEMS);
   const release = (name: string): Socket | undefined => {
     const { socket, timer } = pending.get(name) ?? {};
     clearTimeout(timer);
@@ -303,16 +305,4 @@ export function listenOn(server: ReturnType<typeof createServer>, { host, port }
     // In Kubernetes, a process's own name may not resolve yet.
     server.listen({ port, ...(isLoopback(host) && { host }) }, () => resolve((server.address() as AddressInfo).port));
   });
-}
-
-const LINES_PER_MINUTE = 20;
-
-/** Wraps a log so that a flood of connections cannot fill it. */
-export function rateLimited(log: Log): Log {
-  let [since, lines] = [0, 0];
-  return (line, level) => {
-    if (Date.now() - since > 60_000) [since, lines] = [Date.now(), 0];
-    if (++lines <= LINES_PER_MINUTE) log(line, level);
-    if (lines === LINES_PER_MINUTE) log("Further connection problems in this minute are not logged.", level);
-  };
 }

@@ -1,6 +1,6 @@
 /** The frames that the transport itself interprets. */
 import type { Report } from "../cluster/agreement.ts";
-import { objectOf } from "../cluster/clusterFile.ts";
+import { objectOf, STRING, NUMBER, BOOLEAN, listOf } from "../cluster/clusterFile.ts";
 import type { ClockReading } from "../cluster/nodeClock.ts";
 import { findMismatch } from "../../kernel/schema/findMismatch.ts";
 import { FrameError } from "./frame.ts";
@@ -53,7 +53,6 @@ export type Control =
   /** The process is stopping, and this incarnation will not reconnect. */
   | { readonly kind: "goodbye" };
 
-const [STRING, NUMBER] = [{ kind: "string" }, { kind: "number" }] as const;
 const kind = (value: Control["kind"]) => ({ kind: "literal", value }) as const;
 const CONTROL = {
   kind: "union",
@@ -65,26 +64,26 @@ const CONTROL = {
       era: NUMBER,
       incarnation: NUMBER,
       elapsed: NUMBER,
-      isUsed: { kind: "boolean" },
+      isUsed: BOOLEAN,
     }),
     objectOf({
       kind: kind("status"),
       received: NUMBER,
       handled: NUMBER,
-      serving: { kind: "boolean" },
+      serving: BOOLEAN,
       credit: NUMBER,
       "room?": NUMBER,
       "drain?": objectOf({
-        isEnding: { kind: "boolean" },
+        isEnding: BOOLEAN,
         work: STRING,
-        suspending: { kind: "array", element: STRING },
+        suspending: listOf(STRING),
       }),
-      "heedsDrain?": { kind: "boolean" },
+      "heedsDrain?": BOOLEAN,
       pressure: NUMBER,
       "report?": objectOf({
-        view: { kind: "array", element: NUMBER },
+        view: listOf(NUMBER),
         phase: STRING,
-        recovers: { kind: "boolean" },
+        recovers: BOOLEAN,
         "isStalled?": { kind: "literal", value: true },
         "misses?": STRING,
       }),

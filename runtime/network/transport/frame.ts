@@ -179,13 +179,9 @@ export class FrameBuffer {
     this.#length = copy(this.#bytes, this.#length + LENGTH_BYTES, body);
   }
 
-  /** Returns a view of the appended frames, which is valid until {@link clear}. */
+  /** Returns a view of the appended frames. */
   contents(): Buffer {
     return this.#bytes.subarray(0, this.#length);
-  }
-
-  clear(): void {
-    this.#length = 0;
   }
 
   #reserve(bytes: number): void {

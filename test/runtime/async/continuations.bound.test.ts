@@ -4,11 +4,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { quorum, sink } from "../../../decorators/index.ts";
 import { Inputs } from "../../../runtime/kernel/scope/inputs.ts";
-import { describeFailure } from "../../../runtime/kernel/host/nodeRuntime.ts";
 import { partitionOf, type RoleRoutes } from "../../../runtime/index.ts";
 import { SimulatedInputs } from "../../../tools/simulator/host/simulatedInputs.ts";
 import { fault } from "../../support/fault.ts";
 import { Stage, type Action, type Actor, type Entry } from "./stage.ts";
+import { describeFailure } from "../../../runtime/kernel/host/thrownErrors.ts";
 
 const NATIVE = Promise.resolve();
 

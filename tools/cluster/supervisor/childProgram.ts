@@ -218,7 +218,7 @@ function clientMember(created: TcpRuntime, start: Member["start"], stopClients: 
     place: (placements) => transport.place(placements),
     start: () => {
       runtime.start();
-      transport.serve();
+      transport.flow.serve();
       return start();
     },
     settle: () => Promise.resolve().then(stopClients),
@@ -245,7 +245,7 @@ function loadMember(endpoint: ChildEndpoint, { giveUpSeconds, inflight }: RunPla
 
 function relayMember(endpoint: ChildEndpoint, port: number): Member {
   const relay = new Relay(endpoint.deployment);
-  const backPressure = new BackPressure(() => created.transport.awaitsCredit);
+  const backPressure = new BackPressure(() => created.transport.flow.awaitsCredit);
   const onChange = (): void => {
     backPressure.relieve();
     endpoint.onChange();

@@ -214,7 +214,7 @@ function maxInstancesPerTimer({ roles }: Deployment): number {
     [...timers.values()].map(({ component }) => components.find(({ name }) => name === component)?.partitions ?? 1),
   );
   const continuing = [...roles.values()].map(({ components }) =>
-    components.reduce((sum, { continues, partitions }) => sum + (continues ? partitions : 0), 0),
+    components.reduce((sum, { route, partitions }) => sum + (route.continues === undefined ? 0 : partitions), 0),
   );
   return Math.max(1, ...counts, ...continuing);
 }

@@ -70,14 +70,7 @@ function writtenCells({ changes, overlaid, bytes }: StateTracker, index: EntryIn
     if (removed === undefined) writes.ranges.push([from, to]);
     else writes.removed += removed;
   };
-  const listener = {
-    field: note,
-    entry: note,
-    property: note,
-    removal: note,
-    member: (set: object) => note(set),
-    elements,
-  };
+  const listener = { field: note, entry: note, removal: note, elements };
   for (const change of changes) change.report(listener);
   for (const { raw, overlay } of overlaid)
     for (const key of [...(overlay?.tail.keys() ?? []), ...(overlay?.removed ?? [])]) note(raw, key);

@@ -29,6 +29,14 @@ export function isSet(value: unknown): value is Set<unknown> {
   return value instanceof Set && !(WRAPS_ENTRIES in value);
 }
 
+export function isObject(value: unknown): value is object {
+  return typeof value === "object" && value !== null;
+}
+
+export function isCollection(value: unknown): value is Map<unknown, unknown> | Set<unknown> {
+  return isMap(value) || isSet(value);
+}
+
 /** Classifies an object. An instance of a class without methods and accessors is a record. */
 export function kindOf(value: object): ObjectKind {
   const prototype: unknown = Object.getPrototypeOf(value);

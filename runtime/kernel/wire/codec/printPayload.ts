@@ -28,17 +28,13 @@ function print(
   if (enclosing.includes(value)) return "(cycle)";
   const inner = (element: unknown): string => print(element, arrange, [...enclosing, value]);
   if (value instanceof Map)
-    return `Map { ${printList([...value], ([key, entry]) => `${inner(key)} => ${inner(entry)}`)} }`;
-  if (value instanceof Set) return `Set { ${printList([...value], inner)} }`;
-  if (Array.isArray(value)) return `[${printList(value, inner)}]`;
+    return `Map { ${[...value].map(([key, entry]) => `${inner(key)} => ${inner(entry)}`).join(", ")} }`;
+  if (value instanceof Set) return `Set { ${[...value].map(inner).join(", ")} }`;
+  if (Array.isArray(value)) return `[${value.map(inner).join(", ")}]`;
   const properties = arrange(Object.entries(value));
   return properties.length === 0
     ? "{}"
-    : `{ ${printList(properties, ([name, property]) => `${printName(name)}: ${inner(property)}`)} }`;
-}
-
-function printList<T>(values: readonly T[], printOne: (value: T) => string): string {
-  return values.map(printOne).join(", ");
+    : `{ ${properties.map(([name, property]) => `${printName(name)}: ${inner(property)}`).join(", ")} }`;
 }
 
 function printName(name: string): string {

@@ -49,3 +49,18 @@ export function bytesOf(array: ArrayBufferView): Uint8Array {
 export function typedArrayClass(tag: number): TypedArrayClass | undefined {
   return CLASSES.get(tag);
 }
+
+export function anyOverlap(arrays: Iterable<Uint8Array>): boolean {
+  const latest = new Map<ArrayBufferLike, Uint8Array>();
+  for (const one of [...arrays].filter(({ length }) => length > 0).sort((a, b) => a.byteOffset - b.byteOffset)) {
+    const before = latest.get(one.buffer);
+    if (before !== undefined && overlap(before, one)) return true;
+    latest.set(one.buffer, one);
+  }
+  return false;
+}
+
+export function overlap(a: Uint8Array, b: Uint8Array): boolean {
+  const end = Math.min(a.byteOffset + a.length, b.byteOffset + b.length);
+  return Math.max(a.byteOffset, b.byteOffset) < end && a.buffer === b.buffer;
+}

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { Coordinator } from "../../../../runtime/coordination/barriers/coordinator.ts";
-import { Decisions } from "../../../../runtime/coordination/barriers/decisions.ts";
 
 describe("a coordinator", () => {
   it("decides every input once, in order, after all partitions have voted", () => {
@@ -42,24 +41,5 @@ describe("a coordinator", () => {
 
   it("throws on a vote for an unknown round", () => {
     expect(() => new Coordinator<string>(2).vote(1, 0)).toThrow(/no such round/);
-  });
-});
-
-describe("decisions", () => {
-  it("are retained until every partition has acknowledged them", () => {
-    const decisions = new Decisions<string>(
-      2,
-      new Map([
-        [4, "d"],
-        [3, "c"],
-      ]),
-    );
-    decisions.add(5, "e");
-    expect(decisions.rounds).toEqual([3, 4, 5]);
-    expect(decisions.acknowledge(0, 4)).toEqual([]);
-    expect(decisions.acknowledge(1, 3)).toEqual([3]);
-    expect(decisions.acknowledge(1, 2)).toEqual([]);
-    expect(decisions.acknowledge(1, 5)).toEqual([4]);
-    expect([decisions.rounds, decisions.inputOf(4), decisions.inputOf(5)]).toEqual([[5], undefined, "e"]);
   });
 });

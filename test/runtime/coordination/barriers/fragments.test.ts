@@ -58,7 +58,7 @@ describe("fragments", () => {
           }
           const all = Array.from({ length: of }, (_, n) => n);
           expect(whole).toEqual(Array.from({ length: rounds }, () => all));
-          expect(fragments.size).toBe(0);
+          expect(fragments.waiting).toEqual([]);
         },
       ),
     );

@@ -2,7 +2,7 @@
 import { ChannelReceiver, type Stamped } from "../../../../runtime/coordination/channels/channelReceiver.ts";
 import { ChannelSender, type ForwardRoute } from "../../../../runtime/coordination/channels/channelSender.ts";
 import type { Acknowledgement, Stamp } from "../../../../runtime/kernel/wire/stamp.ts";
-import type { Incoming, Outgoing } from "../../../../runtime/kernel/wire/message.ts";
+import type { Outgoing } from "../../../../runtime/kernel/wire/message.ts";
 import type { DeployedInstance, DeployedNode } from "../../../../runtime/kernel/wire/address.ts";
 import type { InternalChannel } from "../../../../runtime/kernel/routing/routingTable.ts";
 
@@ -82,7 +82,7 @@ export class TwoEnds {
     if (message === undefined) return;
     const to = message.destination.number - 1;
     const applied = [...(this.applied[to] ?? [])];
-    for (const next of this.receivers[to]?.accept(message as Stamped<Incoming>) ?? []) {
+    for (const next of this.receivers[to]?.accept(message as Stamped) ?? []) {
       applied.push(next as Outgoing);
       if (next.stamp !== undefined) this.receivers[to]?.applied(next.stamp);
     }

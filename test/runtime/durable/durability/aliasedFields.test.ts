@@ -1,10 +1,11 @@
 import { Durable, On, Role, type Ref } from "riven";
 import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
-import { ComponentHost, type ComponentHostOptions } from "../../../../runtime/kernel/host/componentHost.ts";
+import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { passiveDriver, type NodeClass } from "../../../../runtime/kernel/system/system.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
+import type { ComponentHostOptions } from "../../../../runtime/kernel/host/hostOptions.ts";
 
 abstract class Client {
   abstract told(m: { n: number }): void;

@@ -3,11 +3,12 @@ import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { ComponentHost, type ActivationFailure } from "../../../../runtime/kernel/host/componentHost.ts";
+import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import { decodeRecord } from "../../../../runtime/durable/durability/durableRecord.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import type { SnapshotOptions, Storage } from "../../../../runtime/kernel/parts/durablePart.ts";
 import { Depositor, saving } from "./vault.ts";
+import type { ActivationFailure } from "../../../../runtime/kernel/host/hostOptions.ts";
 
 /** Storage whose syncs complete on demand, and whose crashes lose all unsynced records. */
 class HeldStorage implements Storage {

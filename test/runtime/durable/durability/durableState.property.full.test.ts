@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
-import type { Membrane } from "../../../../runtime/kernel/state/membrane.ts";
+import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import { activations, copyOf, dump, perform, Sample } from "../../kernel/state/stateSteps.ts";
 
 type Field = keyof Sample;
@@ -11,7 +11,7 @@ const FIELDS: readonly Field[] = ["count", "map", "set", "list", "record", "byte
 interface Incarnation {
   readonly sample: Sample;
   readonly state: DurableState;
-  readonly membrane: Membrane;
+  readonly membrane: StateMembrane;
 }
 
 /** Restores a sample from a log, and starts a new log with a snapshot. */
@@ -94,7 +94,7 @@ describe("durable state", () => {
   function ledger(log: readonly Uint8Array[] = []): {
     readonly state: DurableState;
     readonly object: Ledger;
-    readonly membrane: Membrane;
+    readonly membrane: StateMembrane;
   } {
     const object = new Ledger();
     const state = new DurableState(["balances", "note"]);

@@ -30,10 +30,7 @@ it("relays for a driver that issues operations with issueOperation", () => {
   };
   const deployment = deployProxies({
     deployment: deploy({ name: "relayed", roles: [instances(Server, 1)], clients: { driver: Client } }),
-    relay: {
-      next: () => ({ to: { role: "Server", id: "server-1" }, handler: "ping", payload: undefined }),
-      onProblem: fail,
-    },
+    nextRelayed: () => ({ to: { role: "Server", id: "server-1" }, handler: "ping", payload: undefined }),
     onMessage: fail,
   });
   const instance = deployment.instances.find(({ role }) => role === "Client") ?? fail();

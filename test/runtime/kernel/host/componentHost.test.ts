@@ -3,12 +3,7 @@ import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { decodePayload } from "../../../../runtime/kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy, type Deployment } from "../../../../runtime/kernel/system/deployment.ts";
-import {
-  ComponentHost,
-  type ActivationFailure,
-  type ComponentHostOptions,
-  type DeadLetter,
-} from "../../../../runtime/kernel/host/componentHost.ts";
+import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import { findArrivalProblem } from "../../../../runtime/kernel/host/validateArrival.ts";
 import {
   type Incoming,
@@ -20,6 +15,11 @@ import { printInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { partitionOf } from "../../../../runtime/kernel/routing/partitionOf.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import { banking, Depositor, rewrittenBanking, type Customer } from "./banking.ts";
+import type {
+  ActivationFailure,
+  ComponentHostOptions,
+  DeadLetter,
+} from "../../../../runtime/kernel/host/hostOptions.ts";
 
 interface Stage {
   readonly host: ComponentHost;

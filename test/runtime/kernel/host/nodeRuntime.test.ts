@@ -44,9 +44,9 @@ describe("a process with durable instances", () => {
       transport: (receive) => new MemoryTransport(receive),
       log: () => undefined,
     });
-    const before = runtime.syncs;
+    const before = runtime.logs[0]?.counters.syncs;
     await runtime.opened();
-    expect([before, runtime.syncs]).toEqual([0, 1]);
+    expect([before, runtime.logs[0]?.counters.syncs]).toEqual([0, 1]);
     await runtime.stop();
   });
 

@@ -2,10 +2,11 @@ import { Durable, On, Role } from "../../../../decorators/index.ts";
 import { ALL_PARTS } from "../../../../runtime/loading/allParts.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { ComponentHost, type ActivationFailure } from "../../../../runtime/kernel/host/componentHost.ts";
+import { ComponentHost } from "../../../../runtime/kernel/host/componentHost.ts";
 import { isImmutable } from "../../../../runtime/kernel/state/membraneViews.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
 import type { Storage } from "../../../../runtime/kernel/parts/durablePart.ts";
+import type { ActivationFailure } from "../../../../runtime/kernel/host/hostOptions.ts";
 
 const freeze = Object.freeze;
 

@@ -4,7 +4,7 @@ import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEnco
 import { DurableState } from "../../../../runtime/durable/durability/durableState.ts";
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.ts";
-import type { Membrane } from "../../../../runtime/kernel/state/membrane.ts";
+import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import { contentsOf, latticeActivations, Ledger, applyStep } from "../../../decorators/latticeSteps.ts";
 
 const NAMES = Object.keys(new Ledger()) as readonly (keyof Ledger)[];
@@ -74,7 +74,7 @@ describe("the state of lattices", () => {
 });
 
 interface Incarnation {
-  readonly membrane: Membrane;
+  readonly membrane: StateMembrane;
   readonly state: DurableState;
   readonly log: Uint8Array[];
 }

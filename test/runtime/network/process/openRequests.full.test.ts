@@ -8,6 +8,7 @@ import { serveRelay } from "../../../../tools/deploy/processCommands.ts";
 import { loadProtocol } from "../../../support/startedProtocol.ts";
 import { closed, until } from "../transport/network.ts";
 import { freePort, LocalCluster } from "./localCluster.ts";
+import { FlowControl } from "../../../../runtime/network/transport/flowControl.ts";
 
 const PROTOCOL = `import { Ask, Durable, Fifo, On, peer, peers, pure, Role } from "riven";
   type M = { id: string };
@@ -83,9 +84,9 @@ async function up(name: keyof typeof PLANS): Promise<void> {
   program = { system: system({ name: "shop", roles: servers }), rewritten };
   cluster = await LocalCluster.plan(program);
   cluster.file = { ...cluster.file, processes: cluster.file.processes.map((one) => ({ ...one, budgetMiB: 8 })) };
-  const serve = jest.spyOn(TcpTransport.prototype, "serve");
+  const place = jest.spyOn(TcpTransport.prototype, "place");
   await cluster.up();
-  transports = new Set(serve.mock.contexts as TcpTransport[]);
+  transports = new Set(place.mock.contexts as TcpTransport[]);
   client = await cluster.connect(roles.Client, { id: "web" });
   charges = undefined;
   client.answer("charge", () => charges === undefined || new Promise((pay) => charges?.push(() => pay(true))));
@@ -109,7 +110,7 @@ function payAll(): void {
 
 /** Waits until a process has looked for open requests far more often than an idle one would before it ends. */
 function draining(): Promise<void> {
-  const drain = jest.spyOn(TcpTransport.prototype, "drain").mockClear();
+  const drain = jest.spyOn(FlowControl.prototype, "drain").mockClear();
   return until(() => drain.mock.calls.filter(([state]) => state?.isEnding).length > 20);
 }
 
@@ -254,11 +255,11 @@ it.each([
 ] as const)("with %s, keeps large durable replies through %s within the budget", async (plan, role) => {
   await up(plan);
   let most = 0;
-  const watch = setInterval(() => (most = Math.max(most, ...[...transports].map(({ budget }) => budget.used))), 1);
+  const watch = setInterval(() => (most = Math.max(most, ...[...transports].map(({ flow }) => flow.budget.used))), 1);
   const read = async (n: number): Promise<number> => String(await at(role).read({ id: String(n) })).length;
   const lengths = await Promise.all(Array.from({ length: 100 }, (_, n) => read(n)));
   clearInterval(watch);
   expect(new Set(lengths)).toEqual(new Set([1e6]));
   expect(most).toBeLessThan(32e6);
-  await until(() => [...transports].every(({ budget }) => budget.used === 0));
+  await until(() => [...transports].every(({ flow }) => flow.budget.used === 0));
 });

@@ -69,7 +69,7 @@ it("omits nothing on the link to a suspended sibling, even beyond the limit of i
   const receiver = await network.start(deployment, second);
   await network.join();
   const [link] = sender.transport.links;
-  receiver.transport.suspend(true);
+  receiver.transport.flow.suspend(true);
   send(sender, receiver, "confirm", 0); // crosses the status that announces the suspension
   await until(() => link?.status?.serving === false && receiver.received.length === 1);
   for (let n = 1; n < 8; n++) {
@@ -77,7 +77,7 @@ it("omits nothing on the link to a suspended sibling, even beyond the limit of i
     link?.tick();
   }
   expect(link?.hasDelivered).toBe(false);
-  receiver.transport.suspend(false);
+  receiver.transport.flow.suspend(false);
   await until(() => link?.hasDelivered);
   expect(receiver.received.map(({ payload }) => decodePayload(payload))).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
   expect([...sender.log, ...receiver.log]).toEqual([]);

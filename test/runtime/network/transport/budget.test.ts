@@ -31,12 +31,12 @@ it("cuts off the slowest client, tells it, and gives the others credit again", a
   slow.depth = other.depth = Infinity;
   send(bank, slow, "confirmed", ...blocks(12));
   send(bank, other, "confirmed", ...blocks(2));
-  expect(bank.transport.admission.isClosed).toBe(true);
+  expect(bank.transport.flow.admission.isClosed).toBe(true);
   for (let n = 0; n < 9; n++) for (const { streams } of bank.transport.links) streams.queue.tick();
-  await until(() => resets.length > 0 && !bank.transport.admission.isClosed);
+  await until(() => resets.length > 0 && !bank.transport.flow.admission.isClosed);
   expect([resets.map(({ reason }) => reason), bank.transport.slowClients]).toEqual([["disconnected"], 1]);
   expect(bank.log).toEqual([expect.stringMatching(/customer-1.* reads too slowly/)]);
-  expect(bank.transport.budget.used).toBe(linkOf(bank, other).queuedBytes);
+  expect(bank.transport.flow.budget.used).toBe(linkOf(bank, other).queuedBytes);
 });
 
 it("cuts off a slow client whose input fills the budget", async () => {
@@ -44,12 +44,12 @@ it("cuts off a slow client whose input fills the budget", async () => {
   send(slow, bank, "deposit", new Uint8Array(2e6));
   send(bank, slow, "confirmed", ...blocks(1));
   await until(() => resets.length > 0);
-  expect([bank.transport.slowClients, bank.transport.budget.used]).toEqual([1, 0]);
+  expect([bank.transport.slowClients, bank.transport.flow.budget.used]).toEqual([1, 0]);
 });
 
 it("does not cut off a client that reads a burst", async () => {
   send(bank, slow, "confirmed", ...blocks(30));
-  await until(() => bank.transport.budget.used === 0);
+  await until(() => bank.transport.flow.budget.used === 0);
   expect([slow.received.length, resets]).toEqual([30, []]);
 });
 

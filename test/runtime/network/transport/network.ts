@@ -108,7 +108,7 @@ export class Network {
       () => runtime?.stop(),
     );
     runtime?.start();
-    transport.serve();
+    transport.flow.serve();
     return member;
   }
 

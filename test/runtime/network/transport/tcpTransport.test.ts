@@ -166,8 +166,8 @@ describe("a link", () => {
     await network.join();
     proxy.freeze();
     send(bank, auditors, "counted", new Uint8Array(5_000_000));
-    expect(bank.transport.admission.isClosed).toBe(true);
-    await until(() => !bank.transport.admission.isClosed);
+    expect(bank.transport.flow.admission.isClosed).toBe(true);
+    await until(() => !bank.transport.flow.admission.isClosed);
     expect(proxy.connections).toBe(1);
     await until(() => (send(bank, auditors, "counted", "omitted or late"), bank.transport.counters.dropped > 1));
     expect(bank.log).toEqual([
@@ -187,7 +187,7 @@ describe("admission control", () => {
     auditors.depth = 5; // each message is handled five messages late
     send(bank, auditors, "counted", "waits");
     const busy = setInterval(() => send(bank, auditors, "counted", "keeps the auditors' progress visible"), 20);
-    await until(() => bank.transport.admission.isClosed);
+    await until(() => bank.transport.flow.admission.isClosed);
     const flood = send(customers, bank, "deposit", ...numbers(20_000));
     send(auditors, bank, "notify", "from a server");
     await until(() => payloadsOf(bank).includes("from a server") && linkOf(customers, "Bank")?.hasDelivered);

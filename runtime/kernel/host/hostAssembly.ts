@@ -1,0 +1,460 @@
+/** Builds the parts of a host around the object of its component, in the order in which they depend on each other. */
+
+import { withBinding, type NodeBinding } from "../../../decorators/binding.ts";
+import { ALL_INITIAL_TIMERS, isInitialTimer } from "../../../decorators/schema.ts";
+import type { Scheduler } from "../parts/asyncPart.ts";
+import type { Channels, Front, Precomputed } from "../parts/coordinationPart.ts";
+import type { ActivationLog } from "../parts/durablePart.ts";
+import { missingPart, requirePart } from "../parts/parts.ts";
+import { HostScope } from "../scope/hostScope.ts";
+import { KERNEL_GLOBALS } from "../scope/hostedGlobals.ts";
+import { requireSameInitialState } from "../system/initialState.ts";
+import { decodePayload } from "../wire/codec/payloadDecoder.ts";
+import { Activations, type Entry } from "./activations.ts";
+import { HostOutbox } from "./hostOutbox.ts";
+import type { LoanInput, LoanSteps, Participant, CoordinationContext } from "../parts/participant.ts";
+import { coordinationKind } from "../wire/reservedHandlers.ts";
+import type { DeployedAsk, DeployedComponent, DeployedWait } from "../system/deployment.ts";
+import { printInstance, type DeployedInstance } from "../wire/address.ts";
+import { sealedReplies } from "../system/coordinationLayout.ts";
+import { initialTrimmer } from "../system/ownership.ts";
+import { requestMethodOf } from "../routing/roleHandlers.ts";
+import {
+  constructComponent,
+  findMethods,
+  handlersOfTimers,
+  takingPayload,
+  type Method,
+} from "../system/componentObject.ts";
+import { createCounters, type ComponentHostOptions, type HostTimer } from "./hostOptions.ts";
+import { roleSchemaOf } from "../schema/inputRules.ts";
+import { checkEmpty, checkKeyProperties } from "./checkAssumedState.ts";
+import { Journals } from "../state/journals.ts";
+import { createMembrane, stateOf } from "./createMembrane.ts";
+import { FieldSlot } from "../state/changes.ts";
+import type { StateMembrane } from "../state/membrane.ts";
+import type { Emit } from "../wire/message.ts";
+import {
+  handlersFor,
+  isEndOfChannels,
+  losesStateInCrash,
+  routesOf,
+  thawsPayloads,
+  type InstanceRoutes,
+} from "./instanceRoutes.ts";
+import { OneShotTimers } from "./oneShotTimers.ts";
+import { OwnershipCheck } from "./ownershipCheck.ts";
+import { protectBuiltIns } from "./builtIns.ts";
+import { NodeReference, References } from "../system/references.ts";
+import { locateField, memberOf } from "../routing/fieldPaths.ts";
+import { shareOf } from "../routing/shares.ts";
+import { messageOf } from "../routing/variants.ts";
+import { InitialTimers } from "../scope/initialTimers.ts";
+import { machineInputs } from "../scope/inputs.ts";
+import { freezeConstants } from "../constants/freezeConstants.ts";
+import { requireLoader } from "../scope/requireLoader.ts";
+import { drawTestsOf } from "../scope/drawnKeys.ts";
+import { requirePrivateFields } from "../state/hiddenProperties.ts";
+
+/** Creates a membrane that neither tracks nor rolls back, for drivers (application code) and stateless coordinators. */
+function unwatched(instance: object): StateMembrane {
+  return {
+    view: instance,
+    begin: noop,
+    commit: noop,
+    rollback: noop,
+    conclude: noop,
+    peek: noop,
+    inspect: () => instance,
+    canUndo: true,
+    closeRecords: noop,
+    fields: () => stateOf(instance).map(([name, value]) => new FieldSlot(name, value)),
+  };
+}
+
+const noop = (): void => undefined;
+
+export const undecoded = (payload: Uint8Array): unknown => payload;
+
+/** A handler of the component, or a coordination method that replaces it. */
+export interface HostedHandler extends Entry {
+  readonly ask: DeployedAsk | undefined;
+  readonly wait: DeployedWait | undefined;
+  readonly yields: boolean;
+  readonly method: Method;
+}
+
+/** `ComponentHost` documents the members that it exposes. */
+export class HostAssembly {
+  readonly instance: DeployedInstance;
+  readonly timers: readonly HostTimer[];
+  readonly counters = createCounters();
+  readonly channels: Channels | undefined;
+  readonly coordination: Participant | undefined;
+  readonly recovered: boolean;
+  readonly hasVolatileState: boolean;
+  readonly startTimers: () => void;
+  readonly options: ComponentHostOptions;
+  readonly references: References;
+  readonly membrane: StateMembrane;
+  readonly handlers: ReadonlyMap<string, HostedHandler>;
+  readonly routes: InstanceRoutes;
+  readonly outbox: HostOutbox;
+  readonly activations: Activations;
+  readonly durability: ActivationLog | undefined;
+  readonly ownership: OwnershipCheck | undefined;
+  readonly front: Front | undefined;
+  readonly precomputed: Precomputed | undefined;
+  readonly continuations: Scheduler | undefined;
+  /** Set at the start: true if the node has run before. */
+  recovers: boolean | undefined;
+  readonly #journals = new Journals();
+  #oneShots: OneShotTimers | undefined;
+  readonly #scope: HostScope;
+
+  constructor(options: ComponentHostOptions) {
+    const { deployment, instance } = options;
+    const routes = routesOf(deployment, instance);
+    const { role, component } = routes;
+    this.options = options;
+    this.routes = routes;
+    this.instance = instance;
+
+    // The component's constructor uses these.
+    const { inputs = machineInputs(), parts } = options;
+    const scope = new HostScope(inputs, parts.async?.globals ?? KERNEL_GLOBALS, () => this.#refuseScheduling());
+    this.#scope = scope;
+    const { isFront } = routes.deployed;
+    if (isFront) this.front = requirePart(parts, "coordination", instance).createFront(role);
+    else if (routes.handlers.some(({ onward }) => onward !== undefined))
+      this.precomputed = requirePart(parts, "coordination", instance).createPrecomputed(role, this.counters);
+    scope.callPure = (this.front ?? this.precomputed ?? options).callPure;
+    const continuations = this.#createScheduler();
+    this.continuations = continuations;
+    this.outbox = new HostOutbox(this, options, role, component, () => continuations ?? this.#refuseScheduling());
+    this.references = new References(deployment, instance.node, this.outbox);
+    this.coordination = this.#coordinate();
+    this.ownership = this.#createOwnershipCheck();
+    const continues = !role.external && this.#prepareCode();
+
+    const initial = new InitialTimers(role, instance);
+    const { object, forwardsTo } = this.#constructObject(initial);
+    const startsContinuations = continuations?.isUsed === true;
+    this.#constructCoordinated(initial);
+    this.timers = this.#listPeriodicTimers(initial);
+    const startTimers = continuations?.postponeTimers() ?? noop;
+    // A front may construct the role to read its configuration, but that object never acts.
+    this.startTimers = isFront ? noop : startTimers;
+    for (const error of continuations?.commit() ?? []) throw error;
+
+    // These depend on what the constructor has created.
+    const hasChannels = isEndOfChannels(routes, forwardsTo);
+    const hasPendingWork = hasChannels || continues || startsContinuations;
+    this.hasVolatileState = !role.external && !isFront && (hasPendingWork || losesStateInCrash(routes, object));
+    this.channels = isFront ? undefined : this.#openChannels(hasChannels, role.external || continues);
+    const emit = this.channels?.pass ?? options.emit;
+    this.durability = isFront ? undefined : this.#openStorage(emit);
+    this.membrane = this.#wrapState(object);
+    this.activations = new Activations({
+      options,
+      isServer: !role.external,
+      counters: this.counters,
+      membrane: this.membrane,
+      outbox: this.outbox,
+      scope,
+      continuations,
+      ownership: this.ownership,
+      oneShots: this.#oneShots,
+      durability: this.durability,
+      channels: this.channels,
+      emit,
+    });
+    this.recovered = this.#recover();
+    this.handlers = this.#findHandlers(object, initial);
+  }
+
+  /** Stops the process too, because a `catch` in the handler would hide the error. */
+  #refuseScheduling(): never {
+    const error = missingPart("async", this.instance);
+    this.options.onCrash?.(error);
+    throw error;
+  }
+
+  #createOwnershipCheck(): OwnershipCheck | undefined {
+    const { deployment, instance, comparesRoutingKeys } = this.options;
+    const { role, route, deployed } = this.routes;
+    const routes = deployment.table.roles[role.name];
+    // The check decides which messages escalate, and may stand in for a proof.
+    const isNeeded = deployed.loans.size > 0 || route?.checked !== undefined;
+    const isWanted = deployment.system.checkOwnership !== false || isNeeded;
+    const isChecked = route?.state !== undefined && isWanted;
+    return isChecked ? routes && new OwnershipCheck(routes, role, instance, comparesRoutingKeys === true) : undefined;
+  }
+
+  /** Protects and checks the code of a server before any of it runs. Returns whether it may create continuations. */
+  #prepareCode(): boolean {
+    const { deployment, parts } = this.options;
+    const { role, deployed } = this.routes;
+    protectBuiltIns();
+    freezeConstants(deployment.constants);
+    const schema = deployment.schema?.roles[role.name];
+    const continues = requireLoader(role.name, deployed.componentClass, deployed.route.continues ?? false, schema);
+    if (continues) requirePart(parts, "async", this.instance);
+    return continues;
+  }
+
+  #createScheduler(): Scheduler | undefined {
+    const { parts, clock, observer } = this.options;
+    if (parts.async === undefined) return undefined;
+    return new parts.async.Scheduler({
+      scope: this.#scope,
+      clock,
+      observer: this.routes.role.external ? undefined : observer,
+      save: () => {
+        const { sender, request } = this.outbox;
+        const restoreOwnership = this.ownership?.save();
+        return () => {
+          this.outbox.sender = sender;
+          this.outbox.request = request;
+          restoreOwnership?.();
+        };
+      },
+      onContinue: () => this.durability?.continued(),
+      onSlow: this.options.onSlow,
+      open: this.options.open,
+      onStray: (error) => this.activations.fail("a continuation", error, false),
+    });
+  }
+
+  /** Constructs the component's object, and learns to which components it forwards. */
+  #constructObject(initial: InitialTimers): { readonly object: object; readonly forwardsTo: ReadonlySet<string> } {
+    const { role, deployed, route } = this.routes;
+    const forwardsTo = new Set<string>();
+    const object = this.#construct(deployed, initial, {
+      component: (name) => {
+        forwardsTo.add(name);
+        return this.references.component(name);
+      },
+      journal: () => this.#journals.create(),
+      timers: () => {
+        this.#oneShots ??= new OneShotTimers(this.options.clock, (timer, key) => {
+          this.ownership?.timer(timer, key);
+          this.durability?.timerChanged();
+        });
+        return this.#oneShots.bind(role.name, handlersOfTimers(role, deployed.name));
+      },
+    });
+    requirePrivateFields(
+      object,
+      [...Object.keys(route?.state ?? {}), ...(route?.replicates ?? []), ...(route?.lent ?? [])].map(memberOf),
+    );
+    if (route?.state !== undefined) requireSameInitialState(this.instance.node, object, route.mayDiffer ?? []);
+    for (const [field, merge] of Object.entries(route?.merges ?? {})) {
+      const place = locateField(object, field);
+      Reflect.set(...place, shareOf(merge, Reflect.get(...place), this.instance.partition));
+    }
+    this.#journals.nameAfterFields(object);
+    return { object, forwardsTo };
+  }
+
+  /** Runs a constructor with its reactions. */
+  #construct(
+    deployed: DeployedComponent,
+    initial: InitialTimers,
+    own: Omit<NodeBinding, "selfId" | "peers" | "port">,
+  ): object {
+    const { role } = this.routes;
+    const { id } = this.instance;
+    const continuations = this.continuations;
+    const { deployment, parts } = this.options;
+    const binding: NodeBinding = {
+      ...own,
+      selfId: id,
+      peers: (target) => this.references.peers(target),
+      port: (name, deadline) =>
+        requirePart(parts, "async", this.instance).bindPort(deployment, this.outbox, name, deadline),
+    };
+    const run = (): object => {
+      const object = constructComponent(deployed, role.configurations.get(id) ?? [], role);
+      continuations?.drain();
+      return object;
+    };
+    this.#scope.enter({ message: ALL_INITIAL_TIMERS });
+    this.ownership?.begin(this.ownership.scopeOf(ALL_INITIAL_TIMERS), undefined, undefined);
+    if (continuations !== undefined) continuations.initial = initial;
+    try {
+      const object = withBinding(binding, () => this.options.guard?.(run) ?? run());
+      continuations?.conclude();
+      return object;
+    } finally {
+      if (continuations !== undefined) continuations.initial = undefined;
+      this.#scope.leave();
+    }
+  }
+
+  /** Gives a coordinator an object like those of its partitions, to learn their intervals and to run loans on. */
+  #constructCoordinated(initial: InitialTimers): void {
+    const { role, deployed, triggers } = this.routes;
+    const coordinated = role.components[deployed.coordinates ?? -1];
+    if (coordinated === undefined) return;
+    if (coordinated.loans.size === 0 && !triggers.some(({ handler }) => isInitialTimer(handler))) return;
+    const object = this.#construct(coordinated, initial, {
+      component: (name) => this.references.component(name),
+      journal: () => new Journals().create(),
+      timers: () => ({}),
+    });
+    const methods = new Map(this.#findMethods(object, [...coordinated.loans.keys()], initial));
+    this.coordination?.attach?.({
+      object,
+      run: (input, steps) => this.#runLoan(input, steps, (methods.get(input.handler) ?? noop).bind(object)),
+    });
+  }
+
+  #runLoan({ handler: name, from: sender, payload, ask: address }: LoanInput, loan: LoanSteps, method: Method): void {
+    const route = this.routes.role.handlers.get(name);
+    const from = route && this.references.find(sender);
+    const request = route?.ask && from && { ask: route.ask, asker: NodeReference.targetOf(from), address };
+    const decode = this.outbox.decoderOf(name, false);
+    const entry = { name, message: route?.message ?? name, decode, scope: undefined, loan };
+    this.activations.run(entry, takingPayload(method, route?.parameters), from, payload, request);
+  }
+
+  #findMethods(object: object, names: readonly string[], initial: InitialTimers): (readonly [string, Method])[] {
+    const declared = names.filter((name) => !isInitialTimer(name));
+    return [
+      ...findMethods(object, this.instance, declared, this.options.deployment.table),
+      ...names.filter(isInitialTimer).map((name) => [name, () => initial.intervals.get(name)?.callback()] as const),
+    ];
+  }
+
+  #listPeriodicTimers(initial: InitialTimers): readonly HostTimer[] {
+    const { triggers } = this.routes;
+    return triggers.flatMap(({ handler, trigger }) => {
+      const period = isInitialTimer(handler) ? initial.intervals.get(handler) : trigger.kind === "every" && trigger;
+      return this.instance.partition === 0 && period ? [{ handler, milliseconds: period.milliseconds }] : [];
+    });
+  }
+
+  #wrapState(object: object): StateMembrane {
+    const { deployment, observer } = this.options;
+    const { role, deployed } = this.routes;
+    if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
+    const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
+    const own = this.coordination?.own ?? [];
+    // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
+    const tracksAll = this.options.tracksAll === true || this.ownership?.isUnproven === true || own.length > 0;
+    const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
+    const onConditionError = (error: unknown): void => this.activations.noteException(error);
+    return createMembrane(object, { ...watchers, observer, primitives, tracksAll, onConditionError });
+  }
+
+  /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */
+  #recover(): boolean {
+    const { deployment, instance } = this.options;
+    const { fields } = this.membrane;
+    this.ownership?.protectShared(fields());
+    checkEmpty(instance, fields(), this.routes.route?.startsEmpty ?? []);
+    const trim = initialTrimmer(deployment.table, instance);
+    const recovered = this.durability?.recover(trim, thawsPayloads(this.routes.role)) ?? false;
+    const keyProperties = roleSchemaOf(deployment.schema, instance.role)?.keyProperties;
+    if (deployment.rewritten && keyProperties !== undefined) checkKeyProperties(instance, fields(), keyProperties);
+    // Every partition has run the same initialiser, but must lend only its own entries.
+    if (this.routes.deployed.loans.size > 0)
+      for (const { name, value } of fields()) if (!this.routes.deployed.durable.includes(name)) trim?.(name, value);
+    this.ownership?.protect(fields());
+    this.coordination?.recover?.();
+    return recovered;
+  }
+
+  #findHandlers(object: object, initial: InitialTimers): ReadonlyMap<string, HostedHandler> {
+    const { table } = this.options.deployment;
+    const { role, deployed, handlers, triggers } = this.routes;
+    const routed = [...handlers.map(({ name }) => name), ...triggers.map(({ handler }) => handler)];
+    if (role.issuesOperations) routed.push(requestMethodOf(role.roleClass));
+    const names = deployed.coordinates === undefined ? routed : [];
+    const methods = [...this.#findMethods(object, names, initial), ...(this.coordination?.methods ?? [])];
+    const forwarded = new Set(handlers.filter(({ internal }) => internal).map(({ name }) => name));
+    const drawTests = drawTestsOf(table.roles[role.name], this.instance);
+    const hosted = methods.map(([name, method]): HostedHandler => {
+      const isRelayed = this.coordination?.passesOn === true && coordinationKind(name) === undefined;
+      const route = isRelayed ? undefined : role.handlers.get(name);
+      return {
+        name,
+        message: table.roles[role.name]?.handlers[name]?.cutFrom ?? messageOf(table, role.name, name),
+        wait: route?.wait,
+        ask: route?.ask,
+        yields: route?.yields === true,
+        method: takingPayload(method, route?.parameters),
+        decode: isRelayed ? undecoded : this.outbox.decoderOf(name, forwarded.has(name)),
+        scope: this.ownership?.scopeOf(name),
+        drawTest: drawTests.get(name),
+        isOneShot: handlersFor(this.routes, "after").includes(name),
+      };
+    });
+    return new Map(hosted.map((handler) => [handler.name, handler]));
+  }
+
+  /** Every participant has channels, so `#openChannels` reports a missing part. */
+  #coordinate(): Participant | undefined {
+    const { instance, parts } = this.options;
+    const { role, component, route } = this.routes;
+    const context: CoordinationContext = {
+      instance,
+      role,
+      shares: route?.state,
+      peek: (field) => this.membrane.peek(field),
+      incarnation: () => this.options.incarnation ?? 0,
+      refer: (address) => this.references.find(address),
+      find: (address) => {
+        const reference = this.references.find(address);
+        return reference && NodeReference.targetOf(reference).node;
+      },
+      forward: (message, channel) => this.outbox.forward(message, channel),
+      run: (name, method) =>
+        this.activations.run({ name, message: name, decode: decodePayload, scope: undefined }, method),
+      awaitLog: () => this.durability?.dependencies.touchAll(),
+      recoveries: () => ((this.recovers ?? this.recovered) ? handlersFor(this.routes, "recover") : []),
+      dropTimers: () => {
+        this.continuations?.abandon();
+        this.#oneShots?.rollback();
+      },
+      onDecided: () => this.counters.rounds++,
+      crash: (error) => {
+        if (this.options.onCrash === undefined) throw error;
+        this.options.onCrash(error);
+      },
+      onDisagreement: (problem) =>
+        context.crash(new Error(requirePart(parts, "durable", instance).describeDisagreement(instance, problem))),
+      readClock: () => this.#scope.inputs.now(),
+      setClock: (reading) => this.#scope.inputs.adopt(reading),
+    };
+    return parts.coordination?.createParticipant(context, component);
+  }
+
+  /** @param mayAsk True if the instance may receive replies, which can arrive in fragments. */
+  #openChannels(hasChannels: boolean, mayAsk: boolean): Channels | undefined {
+    const { deployment, parts, instance, emit, channels } = this.options;
+    const { role, handlers } = this.routes;
+    const waits = handlers.some(({ parks, wakes, sealedBy }) => (parks ?? wakes ?? sealedBy) !== undefined);
+    const replies = mayAsk ? sealedReplies(deployment.table) : undefined;
+    if (!hasChannels && !waits && replies === undefined) return undefined;
+    const peek = (field: string): unknown => this.membrane.peek(field);
+    return requirePart(parts, "coordination", instance).openChannels(
+      { instance, role, replies, counters: this.counters, emit, peek, onDue: noop, onDrop: noop, ...channels },
+      this.coordination,
+    );
+  }
+
+  #openStorage(emit: Emit): ActivationLog | undefined {
+    const { parts, instance, storage } = this.options;
+    const { role, deployed } = this.routes;
+    const own = this.coordination?.own ?? [];
+    const stores =
+      deployed.durable.length > 0 || this.#journals.exist || deployed.route.remembersStart === true || own.length > 0;
+    if (role.external || !stores) return undefined;
+    const { Durability } = requirePart(parts, "durable", instance);
+    if (storage === undefined)
+      throw new Error(`${printInstance(instance)} has durable state, and was given no storage.`);
+    return new Durability(deployed.durable, storage(), this.#journals, emit, own);
+  }
+}

@@ -1,7 +1,6 @@
 import type { ComponentHost } from "../../../runtime/index.ts";
 import { LoadClient } from "./loadClient.ts";
 import { LoadMeter } from "./loadMeter.ts";
-import { Pacer } from "./pacer.ts";
 
 /** The combined load of a group of clients. */
 export type ClientLoad =
@@ -16,7 +15,7 @@ export class ClientPool {
   readonly #clients = new Map<ComponentHost, LoadClient>();
   readonly #giveUpMilliseconds: number | undefined;
   #reaper: NodeJS.Timeout | undefined;
-  #pace: Pacer | undefined;
+  #pace: NodeJS.Timeout | undefined;
 
   /**
    * Creates a client for each host whose driver issues operations.
@@ -38,21 +37,24 @@ export class ClientPool {
   load(load: ClientLoad): void {
     const clients = [...this.#clients.values()];
     if (clients.length === 0) return;
-    this.#pace?.stop();
-    this.#pace = undefined;
+    clearInterval(this.#pace);
     this.#watch();
     const total = load.kind === "closed" ? load.inflight : 0;
     for (const [index, client] of clients.entries()) client.setConcurrency(shareOf(total, clients.length, index));
     if (load.kind === "closed") return;
-    let next = 0;
-    this.#pace = new Pacer(load.perSecond, (due) => {
-      clients[next++ % clients.length]?.issue(due);
-    });
+    // Late operations are made up, and count from their scheduled time. A load that slowed down with the system would
+    // hide the latency of the requests that it skipped (coordinated omission).
+    const begun = performance.now();
+    let done = 0;
+    this.#pace = setInterval(() => {
+      const owed = Math.floor(((performance.now() - begun) * load.perSecond) / 1000);
+      for (; done < owed; done++) clients[done % clients.length]?.issue(begun + ((done + 1) * 1000) / load.perSecond);
+    }, 1);
   }
 
   stop(): void {
     clearInterval(this.#reaper);
-    this.#pace?.stop();
+    clearInterval(this.#pace);
     for (const client of this.#clients.values()) client.stop();
   }
 

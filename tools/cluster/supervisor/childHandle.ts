@@ -4,7 +4,16 @@ import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { setTimeout as elapse } from "node:timers/promises";
 import type { Log } from "../../../runtime/index.ts";
-import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
+import type {
+  FromChild,
+  ProcessPlan,
+  ToChild,
+  Assignment,
+  ChildCommands,
+  Command,
+  ResultOf,
+  StoreStep,
+} from "./ipc.ts";
 
 const LAST_LINES = 12;
 /** The time that a child has to complete its barrier rounds. */
@@ -23,7 +32,7 @@ export interface ChildOptions {
   /** Called at most once, when the child reports a fatal error, or `hasCrashed` and exited unexpectedly. */
   readonly onFailure: (error: Error, hasCrashed: boolean) => void;
   /** Performs a step on the data directory for the child, and returns the child's incarnation. */
-  readonly onStore: (step: Extract<FromChild, { kind: "store" }>["step"]) => number;
+  readonly onStore: (step: StoreStep) => number;
 }
 
 /** Controls one forked process and guarantees that it exits. */
@@ -33,12 +42,14 @@ export class ChildHandle {
   readonly #options: ChildOptions;
   /** Resolves when the child has exited. */
   readonly ended: Promise<void>;
-  readonly #waiting = new Map<FromChild["kind"], readonly ((message: FromChild) => void)[]>();
+  readonly #calls = new Map<number, (result: unknown) => void>();
+  #called = 0;
   readonly #lastLines: string[] = [];
   #stopping = false;
   #failed = false;
 
-  constructor(plan: ProcessPlan, options: ChildOptions) {
+  constructor(assignment: Assignment, options: ChildOptions) {
+    const plan = assignment.process;
     this.plan = plan;
     this.#options = options;
     this.#child = fork(options.file, [], {
@@ -48,6 +59,7 @@ export class ChildHandle {
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     if (options.lock !== undefined) this.#child.send({ kind: "lock" } satisfies ToChild, options.lock);
+    this.#send({ kind: "initialize", ...assignment });
     this.#child.on("message", (message) => {
       this.#onMessage(message as FromChild);
     });
@@ -73,37 +85,32 @@ export class ChildHandle {
     return this.#child.pid;
   }
 
-  send(message: ToChild): void {
+  #send(message: ToChild): void {
     if (this.#child.connected) this.#child.send(message, () => undefined); // a child that has just died is reported on close
   }
 
-  /** Resolves with the next message of a kind. If the child fails first, it never settles and `onFailure` is called. */
-  receive<K extends FromChild["kind"]>(kind: K): Promise<Extract<FromChild, { readonly kind: K }>> {
-    return new Promise((resolve) => {
-      this.#waiting.set(kind, [...(this.#waiting.get(kind) ?? []), resolve as (message: FromChild) => void]);
-    });
+  /** Has the child execute a command. The result is undefined if the child exits first. */
+  call<C extends Command>(command: C, ...args: Parameters<ChildCommands[C]>): Promise<ResultOf<C> | undefined> {
+    const id = this.#called++;
+    const result = new Promise((resolve) => this.#calls.set(id, resolve));
+    this.#send({ kind: "call", id, command, args });
+    return Promise.race([result, this.ended]) as Promise<ResultOf<C> | undefined>;
   }
 
   /**
    * Asks the child to complete its barrier rounds, and waits for a limited time. All children settle before any stops.
    */
   async settle(): Promise<void> {
-    const timeout = new AbortController();
-    const deadline = elapse(SETTLE_MILLISECONDS, undefined, timeout).catch(() => undefined);
-    const settled = this.receive("settled");
-    this.send({ kind: "settle" });
-    await Promise.race([settled, this.ended, deadline]);
-    timeout.abort();
+    await Promise.race([this.call("settle"), elapse(SETTLE_MILLISECONDS, undefined, { ref: false })]);
   }
 
   /** Stops the child, killing it after a timeout, and logs the last lines of its standard error. */
   async stop(): Promise<void> {
     this.#stopping = true;
-    this.send({ kind: "stop" });
     const killer = setTimeout(() => {
       void this.kill();
     }, STOP_MILLISECONDS);
-    await this.ended;
+    await this.call("stop"); // the child exits without an answer
     clearTimeout(killer);
     if (!this.#failed) for (const line of this.#lastLines) this.#options.log(`[${this.plan.name}] ${line}`);
   }
@@ -128,17 +135,15 @@ export class ChildHandle {
         return;
       case "store":
         try {
-          this.send({ kind: "stored", incarnation: this.#options.onStore(message.step) });
+          this.#send({ kind: "stored", incarnation: this.#options.onStore(message.step) });
         } catch (error) {
           this.#fail((error as Error).message);
           void this.kill();
         }
         return;
-      default: {
-        const waiting = this.#waiting.get(message.kind) ?? [];
-        this.#waiting.delete(message.kind);
-        for (const resolve of waiting) resolve(message);
-      }
+      case "result":
+        this.#calls.get(message.id)?.(message.result);
+        this.#calls.delete(message.id);
     }
   }
 

@@ -2,8 +2,8 @@
 import type { Server } from "node:net";
 import { SIGNALS } from "../heldSignals.ts";
 import { holdLock } from "../../../runtime/index.ts";
-import { ChildProgram, type Command, type ImportModule } from "./childProgram.ts";
-import type { FromChild, ToChild } from "./ipc.ts";
+import { type ImportModule, initializeChild } from "./childProgram.ts";
+import type { FromChild, ToChild, ChildCommands, StoreStep } from "./ipc.ts";
 
 function send(message: FromChild): void {
   if (process.connected) process.send?.(message);
@@ -11,7 +11,21 @@ function send(message: FromChild): void {
 
 /** Executes the supervisor's commands in order, until `stop`. */
 export function runChild(importModule: ImportModule): void {
-  const program = new ChildProgram(send, importModule);
+  let commands: ChildCommands | undefined;
+  let onStored: ((incarnation: number) => void) | undefined;
+  const store = (step: StoreStep): Promise<number> =>
+    new Promise((resolve) => {
+      onStored = resolve;
+      send({ kind: "store", step });
+    });
+  const execute = async (message: Extract<ToChild, { kind: "initialize" | "call" }>): Promise<void> => {
+    if (message.kind === "initialize") commands = await initializeChild(message, { send, store, importModule });
+    else if (commands !== undefined) {
+      const result: unknown = await Reflect.apply(commands[message.command], commands, message.args);
+      if (message.command === "stop") process.disconnect();
+      else send({ kind: "result", id: message.id, result });
+    }
+  };
   let pending = Promise.resolve();
   process.on("disconnect", () => process.exit());
   // The supervisor may have died while this process loaded. The inherited lock would then keep the process alive.
@@ -19,20 +33,17 @@ export function runChild(importModule: ImportModule): void {
   // A signal may go to one process or to all at once. Either way the supervisor stops the run cleanly.
   for (const signal of SIGNALS) process.on(signal, () => send({ kind: "signalled", signal }));
   process.on("message", (message: ToChild, handle) => {
-    if (message.kind === "lock") holdLock(handle as Server);
-    else if (message.kind === "stored") program.onStored(message.incarnation);
-    else pending = pending.then(() => execute(program, message));
+    if (message.kind === "lock") return holdLock(handle as Server);
+    if (message.kind === "stored") return onStored?.(message.incarnation);
+    const done = pending.then(() => execute(message)).catch(fail);
+    if (message.kind !== "call" || message.command !== "until") pending = done;
   });
 }
 
-async function execute(program: ChildProgram, message: Command): Promise<void> {
-  try {
-    if (!(await program.execute(message))) process.disconnect();
-  } catch (error) {
-    send({ kind: "failed", message: explain(error) });
-    process.exitCode = 1;
-    process.disconnect();
-  }
+function fail(error: unknown): void {
+  send({ kind: "failed", message: explain(error) });
+  process.exitCode = 1;
+  process.disconnect();
 }
 
 function explain(error: unknown): string {

@@ -8,7 +8,6 @@ import {
   deploy,
   type Deployment,
   type Endpoint,
-  type Log,
   NodeProcess,
   type Placement,
   RefusedError,
@@ -20,186 +19,126 @@ import {
 } from "../../../runtime/index.ts";
 import { ProcessMeter } from "../processMeter.ts";
 import { generateSystem } from "../../workload/generateSystem.ts";
-import { RUN_CLUSTER, type FromChild, type ProcessAddress, type RunPlan, type ToChild } from "./ipc.ts";
+import {
+  RUN_CLUSTER,
+  type FromChild,
+  type ProcessAddress,
+  type RunPlan,
+  type ChildCommands,
+  type Assignment,
+  type StoreStep,
+} from "./ipc.ts";
 import { profileProcess } from "./profile.ts";
 
 /** Imports the module at an absolute path. */
 export type ImportModule = (path: string) => Promise<{ readonly default?: unknown }>;
 
-/** The messages that are executed in order. */
-export type Command = Exclude<ToChild, { kind: "lock" | "stored" }>;
+interface Supervisor {
+  readonly send: (message: FromChild) => void;
+  /** Returns the incarnation of this process. */
+  readonly store: (step: StoreStep) => Promise<number>;
+  readonly importModule: ImportModule;
+}
 
-/** What the commands need from a protocol process, a process of load clients, or a relay. */
-interface Member {
-  readonly port?: number;
-  readonly hasVolatileState: boolean;
+/** A protocol process, a process of load clients, or a relay. */
+interface Member extends Pick<ChildCommands, "describe" | "start" | "settle" | "stop"> {
   /** Undefined between two incarnations. */
   readonly current: () => TcpRuntime | undefined;
   readonly isRunning: () => boolean;
   readonly pool?: ClientPool;
   readonly place: (placements: readonly Placement[]) => void;
-  /** Returns the port of a relay. */
-  readonly start: () => Promise<number> | undefined;
-  readonly settle: () => Promise<void>;
-  readonly stop: () => Promise<void>;
 }
 
 const HOST = "127.0.0.1";
 
-export class ChildProgram {
-  readonly #send: (message: FromChild) => void;
-  readonly #import: ImportModule;
-  #state: { readonly member: Member; readonly deployment: Deployment; readonly meter: ProcessMeter } | undefined;
-  readonly #awaited = new Set<"joined" | "running">();
-  onStored: (incarnation: number) => void = () => undefined;
-
-  constructor(send: (message: FromChild) => void, importModule: ImportModule) {
-    this.#send = send;
-    this.#import = importModule;
-  }
-
-  /** Executes a supervisor command. Returns false if the process should exit. */
-  async execute(message: Command): Promise<boolean> {
-    if (message.kind === "initialize") {
-      await this.#initialize(message);
-      return true;
-    }
-    if (this.#state === undefined) return message.kind !== "stop";
-    const { member, deployment, meter } = this.#state;
-    switch (message.kind) {
-      case "place":
-        member.place(placementsOf(deployment, message.processes));
-        break;
-      case "await":
-        this.#awaited.add(message.until);
-        break;
-      case "start": {
-        const relayPort = await member.start();
-        this.#send({ kind: "started", ...(relayPort !== undefined && { relayPort }) });
-        break;
-      }
-      case "load":
-        member.pool?.load(message.load);
-        break;
-      case "begin":
-        meter.begin();
-        member.pool?.meter.begin();
-        break;
-      case "end":
-        this.#send({ kind: "measured", process: meter.end(), ...(member.pool && { load: member.pool.meter.end() }) });
-        break;
-      case "profile":
-        this.#send({ kind: "profiled", entries: await profileProcess(message.seconds) });
-        break;
-      case "settle":
-        await member.settle();
-        this.#send({ kind: "settled" });
-        break;
-      case "stop":
-        await member.stop();
-        return false;
-    }
-    this.#answer();
-    return true;
-  }
-
-  /** Tells the supervisor which of the conditions that it awaits now hold. */
-  #answer(): void {
-    const member = this.#state?.member;
-    if (this.#awaited.size === 0 || member === undefined) return;
-    const neighbours = member.current()?.transport.neighbours;
-    // A cluster waits for an operator to correct such a sibling, but a run has none.
-    const refusal = neighbours?.find(
-      ({ link, problem }) => link.peer.kind === "sibling" && problem instanceof RefusedError,
-    )?.problem;
-    if (refusal !== undefined && this.#awaited.delete("joined"))
-      this.#send({ kind: "failed", message: `${refusal.message}.` });
-    const isJoined = neighbours?.every(
-      ({ placement, link }) => placement.address === undefined || link.status !== undefined,
-    );
-    if (isJoined === true && this.#awaited.delete("joined")) this.#send({ kind: "joined" });
-    if (member.isRunning() && this.#awaited.delete("running")) this.#send({ kind: "running" });
-  }
-
-  async #initialize({ run, process: plan, processes, tls }: Extract<Command, { kind: "initialize" }>): Promise<void> {
-    const system = await loadSystem(run, this.#import);
-    const rewritten =
-      run.rewrittenPath === undefined
-        ? undefined
-        : (defaultOf(await this.#import(run.rewrittenPath)) as RewrittenSystem);
-    const deployment = deploy(system, { rewritten, clients: run.clients, partitions: run.partitions });
-    const log: Log = (line, level) => {
-      if (level === undefined) this.#send({ kind: "log", line });
-    };
-    const endpoint = {
-      deployment,
-      log,
-      name: plan.name,
-      cluster: RUN_CLUSTER,
-      slowdown: run.slowdown,
-      contract: contractOf(deployment, RUN_CLUSTER),
-      security: tls === undefined ? ("insecure-loopback" as const) : new Credentials(tls, RUN_CLUSTER),
-      instances: deployment.instances.filter(({ number }) => plan.instances.includes(number)),
-      onChange: () => this.#answer(),
-    };
-    const member =
-      plan.kind === "protocol"
-        ? await this.#server(endpoint, run, plan.port ?? 0, placementsOf(deployment, processes))
-        : plan.kind === "relay"
-          ? relayMember(endpoint, plan.relayPort ?? 0)
-          : loadMember(endpoint, run);
-    const meter = new ProcessMeter(
-      () => member.current()?.runtime,
-      plan.name,
-      plan.kind === "protocol" ? "protocol" : "clients",
-    );
-    this.#state = { member, deployment, meter };
-    const { port, hasVolatileState } = member;
-    this.#send({ kind: "listening", ...(port !== undefined && { port }), hasVolatileState });
-  }
-
-  async #server(
-    endpoint: ChildEndpoint,
-    run: RunPlan,
-    requested: number,
-    placements: readonly Placement[],
-  ): Promise<Member> {
-    let open = (): void => undefined;
-    const process = new NodeProcess({
-      parts: ALL_PARTS,
-      ...endpoint,
-      placements,
-      address: { host: HOST, port: requested },
-      gate: new Promise((resolve) => (open = resolve)),
-      onFailure: ({ message }) => this.#send({ kind: "failed", message }),
-    });
-    const port = await process.listen();
-    const store = (step: "beginIncarnation" | "recordLogs"): Promise<number> =>
-      new Promise((resolve) => {
-        this.onStored = resolve;
-        this.#send({ kind: "store", step });
-      });
-    await process.run({
-      path: run.data,
-      beginIncarnation: () => store("beginIncarnation"),
-      recordLogs: () => store("recordLogs").then(() => undefined),
-    });
-    return {
-      port,
-      hasVolatileState: process.shape.volatile.includes(endpoint.name),
-      current: () => process.current,
-      isRunning: () => process.isRunning,
-      place: (changed) => process.place(changed),
-      start: (): undefined => {
-        open();
-      },
-      settle: () => process.settle(),
-      stop: () => process.stop(false),
-    };
-  }
+export async function initializeChild(assignment: Assignment, supervisor: Supervisor): Promise<ChildCommands> {
+  const { run, process: plan, tls } = assignment;
+  const { send, importModule } = supervisor;
+  const system = await loadSystem(run, importModule);
+  const rewritten =
+    run.rewrittenPath === undefined ? undefined : (defaultOf(await importModule(run.rewrittenPath)) as RewrittenSystem);
+  const deployment = deploy(system, { rewritten, clients: run.clients, partitions: run.partitions });
+  const waiting: (() => void)[] = [];
+  const endpoint: ChildEndpoint = {
+    parts: ALL_PARTS,
+    deployment,
+    log: (line, level) => {
+      if (level === undefined) send({ kind: "log", line });
+    },
+    name: plan.name,
+    cluster: RUN_CLUSTER,
+    slowdown: run.slowdown,
+    contract: contractOf(deployment, RUN_CLUSTER),
+    security: tls === undefined ? "insecure-loopback" : new Credentials(tls, RUN_CLUSTER),
+    instances: deployment.instances.filter(({ number }) => plan.instances.includes(number)),
+    onChange: () => {
+      while (waiting.length > 0) waiting.pop()?.();
+    },
+  };
+  const member =
+    plan.kind === "protocol"
+      ? await serverMember(endpoint, assignment, supervisor)
+      : plan.kind === "relay"
+        ? relayMember(endpoint, plan.relayPort ?? 0)
+        : loadMember(endpoint, run);
+  const kind = plan.kind === "protocol" ? "protocol" : "clients";
+  const meter = new ProcessMeter(() => member.current()?.runtime, plan.name, kind);
+  return {
+    ...member,
+    place: (processes) => member.place(placementsOf(deployment, processes)),
+    until: async (condition) => {
+      const holds = (): boolean => (condition === "running" ? member.isRunning() : hasJoined(member, supervisor));
+      while (!holds()) await new Promise<void>((resolve) => waiting.push(resolve));
+    },
+    load: (load) => member.pool?.load(load),
+    beginWindow: () => {
+      meter.begin();
+      member.pool?.meter.begin();
+    },
+    endWindow: () => ({ process: meter.end(), load: member.pool?.meter.end() }),
+    profile: profileProcess,
+  };
 }
 
-type ChildEndpoint = Endpoint & { readonly onChange: () => void };
+function hasJoined({ current }: Member, { send }: Supervisor): boolean {
+  const neighbours = current()?.transport.neighbours;
+  if (neighbours === undefined) return false;
+  // A cluster waits for an operator to correct such a sibling, but a run has none.
+  for (const { link, problem } of neighbours)
+    if (link.peer.kind === "sibling" && problem instanceof RefusedError)
+      send({ kind: "failed", message: `${problem.message}.` });
+  return neighbours.every(({ placement, link }) => placement.address === undefined || link.status !== undefined);
+}
+
+async function serverMember(endpoint: ChildEndpoint, assignment: Assignment, supervisor: Supervisor): Promise<Member> {
+  let open = (): void => undefined;
+  const process = new NodeProcess({
+    ...endpoint,
+    placements: placementsOf(endpoint.deployment, assignment.processes),
+    address: { host: HOST, port: assignment.process.port ?? 0 },
+    gate: new Promise((resolve) => (open = resolve)),
+    onFailure: ({ message }) => supervisor.send({ kind: "failed", message }),
+  });
+  const port = await process.listen();
+  await process.run({
+    path: assignment.run.data,
+    beginIncarnation: () => supervisor.store("beginIncarnation"),
+    recordLogs: () => supervisor.store("recordLogs").then(() => undefined),
+  });
+  return {
+    describe: () => ({ port, hasVolatileState: process.shape.volatile.includes(endpoint.name) }),
+    current: () => process.current,
+    isRunning: () => process.isRunning,
+    place: (changed) => process.place(changed),
+    start: (): undefined => {
+      open();
+    },
+    settle: () => process.settle(),
+    stop: () => process.stop(false),
+  };
+}
+
+type ChildEndpoint = Endpoint & { readonly parts: typeof ALL_PARTS; readonly onChange: () => void };
 
 function placementsOf({ instances: all }: Deployment, processes: readonly ProcessAddress[]): readonly Placement[] {
   return processes.map(({ name, instances, port }) => ({
@@ -212,7 +151,7 @@ function placementsOf({ instances: all }: Deployment, processes: readonly Proces
 function clientMember(created: TcpRuntime, start: Member["start"], stopClients: () => void): Member {
   const { runtime, transport } = created;
   return {
-    hasVolatileState: false,
+    describe: () => ({ hasVolatileState: false }),
     current: () => created,
     isRunning: () => true,
     place: (placements) => transport.place(placements),
@@ -231,7 +170,6 @@ function clientMember(created: TcpRuntime, start: Member["start"], stopClients: 
 
 function loadMember(endpoint: ChildEndpoint, { giveUpSeconds, inflight }: RunPlan): Member {
   const created = createTcpRuntime({
-    parts: ALL_PARTS,
     ...endpoint,
     incarnation: 0,
     onResult: (host, result) => pool.complete(host, result),
@@ -251,7 +189,6 @@ function relayMember(endpoint: ChildEndpoint, port: number): Member {
     endpoint.onChange();
   };
   const created: TcpRuntime = createTcpRuntime({
-    parts: ALL_PARTS,
     ...endpoint,
     deployment: relay.deployment,
     onReset: relay.onReset,

@@ -48,47 +48,50 @@ export interface ProcessAddress extends Pick<ProcessPlan, "name" | "instances"> 
   readonly port: number | undefined;
 }
 
+/** The calls that a child executes, in their order. Arguments and results are JSON. */
+export interface ChildCommands {
+  /** Returns the port, and whether a crash of this process loses volatile state. */
+  describe(): { readonly port?: number; readonly hasVolatileState: boolean };
+  place(processes: readonly ProcessAddress[]): void;
+  /** Resolves once the process is connected to every listening process, or is running. It delays no later call. */
+  until(condition: "joined" | "running"): Promise<void>;
+  /** Returns the port of a relay. */
+  start(): Promise<number> | undefined;
+  /** Replaces the clients' load. */
+  load(load: ClientLoad): void;
+  beginWindow(): void;
+  endWindow(): { readonly process: ProcessMeasurement; readonly load: LoadMeasurement | undefined };
+  profile(seconds: number): Promise<readonly ProfileEntry[]>;
+  /** Stops the clients and completes the decided barrier rounds. */
+  settle(): Promise<void>;
+  stop(): Promise<void>;
+}
+
+export type Command = keyof ChildCommands;
+export type ResultOf<C extends Command> = Awaited<ReturnType<ChildCommands[C]>>;
+
+/** The supervisor owns the data directory, so a process asks it before and after opening its logs. */
+export type StoreStep = "beginIncarnation" | "recordLogs";
+
+export interface Assignment {
+  readonly run: RunPlan;
+  readonly process: ProcessPlan;
+  readonly processes: readonly ProcessAddress[];
+  /** The directory of the process's TLS files, or undefined for plain TCP. */
+  readonly tls: string | undefined;
+}
+
 export type ToChild =
   /** Sent with the server handle that locks the data directory. */
   | { readonly kind: "lock" }
-  | {
-      readonly kind: "initialize";
-      readonly run: RunPlan;
-      readonly process: ProcessPlan;
-      readonly processes: readonly ProcessAddress[];
-      /** The directory of the process's TLS files, or undefined for plain TCP. */
-      readonly tls: string | undefined;
-    }
-  | { readonly kind: "place"; readonly processes: readonly ProcessAddress[] }
-  /** Asks for an answer once the process is connected to every listening process, or once it is running. */
-  | { readonly kind: "await"; readonly until: "joined" | "running" }
-  | { readonly kind: "start" }
+  | ({ readonly kind: "initialize" } & Assignment)
+  | { readonly kind: "call"; readonly id: number; readonly command: Command; readonly args: readonly unknown[] }
   /** The answer to `store`. */
-  | { readonly kind: "stored"; readonly incarnation: number }
-  /** Replaces the clients' load. */
-  | { readonly kind: "load"; readonly load: ClientLoad }
-  | { readonly kind: "begin" }
-  | { readonly kind: "end" }
-  | { readonly kind: "profile"; readonly seconds: number }
-  /** Stops the clients and completes the decided barrier rounds. */
-  | { readonly kind: "settle" }
-  | { readonly kind: "stop" };
+  | { readonly kind: "stored"; readonly incarnation: number };
 
 export type FromChild =
-  | {
-      readonly kind: "listening";
-      readonly port?: number;
-      /** True if a crash of this process loses volatile state. */
-      readonly hasVolatileState: boolean;
-    }
-  | { readonly kind: "joined" }
-  | { readonly kind: "running" }
-  /** The supervisor owns the data directory, so a process asks it before and after opening its logs. */
-  | { readonly kind: "store"; readonly step: "beginIncarnation" | "recordLogs" }
-  | { readonly kind: "started"; /** Present for a relay. */ readonly relayPort?: number }
-  | { readonly kind: "measured"; readonly process: ProcessMeasurement; readonly load?: LoadMeasurement }
-  | { readonly kind: "profiled"; readonly entries: readonly ProfileEntry[] }
-  | { readonly kind: "settled" }
+  | { readonly kind: "result"; readonly id: number; readonly result?: unknown }
+  | { readonly kind: "store"; readonly step: StoreStep }
   | { readonly kind: "signalled"; readonly signal: NodeJS.Signals }
   | { readonly kind: "log"; readonly line: string }
   | { readonly kind: "failed"; readonly message: string };

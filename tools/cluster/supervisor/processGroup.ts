@@ -1,7 +1,7 @@
 import { setTimeout as elapse } from "node:timers/promises";
 import { HeldSignals } from "../heldSignals.ts";
 import type { ChildHandle } from "./childHandle.ts";
-import type { FromChild, ProcessPlan, ToChild } from "./ipc.ts";
+import type { Command, ChildCommands, ResultOf } from "./ipc.ts";
 
 /** The processes of one run. The first failure of any member fails the group. Removing a member is not a failure. */
 export class ProcessGroup {
@@ -45,7 +45,7 @@ export class ProcessGroup {
   }
 
   /** Waits for `seconds` or until `sooner` resolves, or rejects if the run fails first. */
-  async elapse(seconds: number, ...sooner: readonly Promise<void>[]): Promise<void> {
+  async elapse(seconds: number, ...sooner: readonly Promise<unknown>[]): Promise<void> {
     const end = new AbortController();
     try {
       await this.unlessFailed(Promise.race([elapse(seconds * 1000, undefined, { signal: end.signal }), ...sooner]));
@@ -54,24 +54,14 @@ export class ProcessGroup {
     }
   }
 
-  /**
-   * Sends a message to each of `members`, and returns their replies of kind `answer` in the same order. A member that
-   * exits first has no reply.
-   */
-  async exchange<K extends FromChild["kind"]>(
-    answer: K,
-    messageFor: (plan: ProcessPlan) => ToChild,
-    members: readonly ChildHandle[] = this.members,
-  ): Promise<Extract<FromChild, { readonly kind: K }>[]> {
-    const answers = members.map((member) =>
-      Promise.race([member.receive(answer).then((reply) => [reply]), member.ended.then(() => [])]),
-    );
-    for (const member of members) member.send(messageFor(member.plan));
-    return (await this.unlessFailed(Promise.all(answers))).flatMap((replies) => replies);
-  }
-
-  broadcast(message: ToChild, members: readonly ChildHandle[] = this.members): void {
-    for (const member of members) member.send(message);
+  /** Has some members execute a command, and returns the results of those that have one. */
+  async call<C extends Command>(
+    members: readonly ChildHandle[],
+    command: C,
+    ...args: Parameters<ChildCommands[C]>
+  ): Promise<NonNullable<ResultOf<C>>[]> {
+    const results = await this.unlessFailed(Promise.all(members.map((member) => member.call(command, ...args))));
+    return results.filter((result) => result !== undefined) as NonNullable<ResultOf<C>>[];
   }
 
   /** Waits for `work`, or rejects if the run fails first. */

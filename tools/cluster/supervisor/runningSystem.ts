@@ -14,9 +14,9 @@ import {
 } from "../../../runtime/index.ts";
 import { logToStandardError, RUN_DEFAULTS, type RunOptions } from "../runInMemory.ts";
 import { summariseRun, type Load, type RunResult } from "../runResult.ts";
-import { ChildHandle, type ChildOptions } from "./childHandle.ts";
+import { ChildHandle } from "./childHandle.ts";
 import { ProcessGroup } from "./processGroup.ts";
-import { RUN_CLUSTER, type ProcessAddress, type ProcessPlan, type RunPlan } from "./ipc.ts";
+import { RUN_CLUSTER, type ProcessAddress, type ProcessPlan, type RunPlan, type StoreStep } from "./ipc.ts";
 import { planProcesses } from "./planProcesses.ts";
 import type { ProfileEntry } from "./profile.ts";
 import { manifestIn } from "./bundleModules.ts";
@@ -170,7 +170,7 @@ export class RunningSystem {
       running.#program = await writeProgram(modules, tsconfig);
       if (options.plainTcp !== true) await running.#certify();
       await running.#begin([...running.#plans.values()]);
-      await running.#await("running", running.#group.members);
+      await running.#group.call(running.#group.members, "until", "running");
       running.#phase = "running";
       return running;
     } catch (error) {
@@ -219,7 +219,7 @@ export class RunningSystem {
       await this.#kill([name]);
       await this.#begin(affected.filter((process) => !this.#ports.has(process)).map((dead) => this.#require(dead)));
       const members = this.#group.members.filter(({ plan }) => siblings.includes(plan.name));
-      if (members.length === siblings.length) await this.#await("running", members);
+      if (members.length === siblings.length) await this.#group.call(members, "until", "running");
       return affected;
     });
   }
@@ -251,14 +251,14 @@ export class RunningSystem {
   load(load: ClientLoad): void {
     const clients = this.#group.members.filter(({ plan }) => plan.kind === "clients");
     for (const [index, client] of clients.entries()) {
-      client.send({ kind: "load", load: splitLoad(load, clients.length, index) });
+      void client.call("load", splitLoad(load, clients.length, index));
     }
   }
 
   /** Begins the measured window. */
   beginWindow(): void {
     this.#measuring = true;
-    this.#group.broadcast({ kind: "begin" });
+    for (const member of this.#group.members) void member.call("beginWindow");
   }
 
   /**
@@ -267,7 +267,7 @@ export class RunningSystem {
   async endWindow(): Promise<RunResult> {
     await this.#last;
     this.#measuring = false;
-    const measured = await this.#group.exchange("measured", () => ({ kind: "end" }));
+    const measured = await this.#group.call(this.#group.members, "endWindow");
     const result = summariseRun(this.#deployment, "tcp", this.#load, {
       processes: measured.map(({ process }) => process),
       loads: measured.flatMap((message) => (message.load === undefined ? [] : [message.load])),
@@ -283,8 +283,7 @@ export class RunningSystem {
   async profile(name: string, seconds: number): Promise<readonly ProfileEntry[]> {
     this.#require(name);
     const targets = this.#group.members.filter(({ plan }) => plan.name === name);
-    const answers = await this.#group.exchange("profiled", () => ({ kind: "profile", seconds }), targets);
-    return answers.flatMap(({ entries }) => entries);
+    return (await this.#group.call(targets, "profile", seconds)).flat();
   }
 
   /** Stops every process, killing any that does not exit in time. */
@@ -312,42 +311,27 @@ export class RunningSystem {
   /** Starts processes and connects them to the rest of the run. */
   async #begin(plans: readonly ProcessPlan[]): Promise<void> {
     if (this.#phase === "stopping") return;
-    const started = plans.map((plan) => new ChildHandle(plan, this.#childOptions(plan)));
+    const started = plans.map((plan) => this.#fork(plan));
     for (const child of started) this.#group.add(child);
-    const processes = this.#addresses();
-    await Promise.all(
-      started.map(async (child) => {
-        const { plan } = child;
-        const initialize = {
-          kind: "initialize",
-          run: this.#run,
-          process: plan,
-          processes,
-          tls: this.#options.plainTcp === true ? undefined : this.#tlsOf(plan),
-        } as const;
-        for (const { port, hasVolatileState } of await this.#group.exchange("listening", () => initialize, [child])) {
-          this.#ports.set(plan.name, port);
-          if (hasVolatileState) this.#volatile.add(plan.name);
-        }
-      }),
-    );
-    this.#group.broadcast({ kind: "place", processes: this.#addresses() });
+    for (const child of started) {
+      for (const { port, hasVolatileState } of await this.#group.call([child], "describe")) {
+        this.#ports.set(child.plan.name, port);
+        if (hasVolatileState) this.#volatile.add(child.plan.name);
+      }
+    }
+    for (const member of this.#group.members) void member.call("place", this.#addresses());
     // Start handlers may send to clients, and a message to a client that is not connected is lost.
-    const joined = this.#await("joined", this.#group.members);
+    const joined = this.#group.call(this.#group.members, "until", "joined");
     await (this.#phase === "starting" ? joined : this.#group.elapse(JOIN_SECONDS, joined));
-    const begun = await this.#group.exchange("started", () => ({ kind: "start" }), started);
-    this.#relayPort ??= begun.find(({ relayPort }) => relayPort !== undefined)?.relayPort;
-    if (this.#measuring) this.#group.broadcast({ kind: "begin" }, started);
-  }
-
-  async #await(until: "joined" | "running", members: readonly ChildHandle[]): Promise<void> {
-    await this.#group.exchange(until, () => ({ kind: "await", until }), members);
+    const [relayPort] = await this.#group.call(started, "start");
+    this.#relayPort ??= relayPort;
+    if (this.#measuring) for (const child of started) void child.call("beginWindow");
   }
 
   async #kill(names: readonly string[]): Promise<void> {
     for (const name of names) if (this.#ports.delete(name)) this.#restarts++;
     await this.#group.remove(names);
-    this.#group.broadcast({ kind: "place", processes: this.#addresses() });
+    for (const member of this.#group.members) void member.call("place", this.#addresses());
   }
 
   /** Restarts a process that has crashed, or fails the run if that cannot help. */
@@ -369,7 +353,7 @@ export class RunningSystem {
     }).catch(() => undefined); // the group has failed, and reports the cause
   }
 
-  #store({ name, instances }: ProcessPlan, step: "beginIncarnation" | "recordLogs"): number {
+  #store({ name, instances }: ProcessPlan, step: StoreStep): number {
     if (step === "beginIncarnation") {
       this.#directory.requireLogs(this.#deployment.instances.filter(({ number }) => instances.includes(number)));
       this.#opening.add(name);
@@ -407,16 +391,18 @@ export class RunningSystem {
     return result;
   }
 
-  #childOptions(plan: ProcessPlan): ChildOptions {
+  #fork(plan: ProcessPlan): ChildHandle {
     if (this.#program === undefined) throw new Error("Cannot start a process before its program is written.");
-    return {
+    const tls = this.#options.plainTcp === true ? undefined : this.#tlsOf(plan);
+    const assignment = { run: this.#run, process: plan, processes: this.#addresses(), tls };
+    return new ChildHandle(assignment, {
       file: this.#program.file,
       log: this.#options.log ?? logToStandardError,
       lock: this.#directory.lock,
       onSignal: (signal) => this.#group.interrupt(signal),
       onFailure: (error, hasCrashed) => (hasCrashed ? this.#recover(plan, error) : this.#group.fail(error)),
       onStore: (step) => this.#store(plan, step),
-    };
+    });
   }
 }
 

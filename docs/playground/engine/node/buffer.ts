@@ -18,8 +18,13 @@ override(Buffer, "isEncoding", (original) => {
   };
 });
 
+/** The package replaces each byte of a truncated character, where Node replaces all of them at once. */
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
 override(Buffer.prototype, "toString", (original) => {
   return function (encoding, ...range) {
+    if (encoding === undefined || encoding === "utf8" || encoding === "utf-8")
+      return decoder.decode(Buffer.from(original.call(this, "latin1", ...range) as string, "latin1"));
     if (encoding !== "base64url") return original.call(this, encoding, ...range);
     const text = original.call(this, "base64", ...range) as string;
     return text.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");

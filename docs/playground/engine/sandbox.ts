@@ -49,7 +49,7 @@ export function runInSandbox(
     const stopAfter = (limit: number, reason: string): number =>
       window.setTimeout(() => reject(new EngineError("timeout", `The run was stopped: ${reason}.`)), limit * 1000);
     timers.total = stopAfter(MAX_MINUTES * 60, `it did not end within ${String(MAX_MINUTES)} minutes`);
-    port.onmessage = ({ data }: MessageEvent<unknown>) => {
+    port.onmessage = ({ data }: MessageEvent<unknown>): void => {
       if (typeof data === "string") return resolve(data);
       if (typeof data !== "number" || ++messages > MAX_MESSAGES) {
         const cause = data instanceof Error ? data.message : "It sent an unexpected message.";

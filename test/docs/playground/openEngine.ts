@@ -36,7 +36,7 @@ export async function serveEngine(): Promise<EngineSite> {
   const [site, browser] = await Promise.all([serve(folder), launchChromium()]);
   return {
     ...site,
-    async open({ patience, editClient = (script) => script, prepare } = {}) {
+    async open({ patience, editClient = (script: string) => script, prepare } = {}) {
       const page = await browser.newPage();
       await page.goto(site.url);
       await prepare?.(page);

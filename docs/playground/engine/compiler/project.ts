@@ -1,6 +1,7 @@
 /** Keeps the visitor's files on the disk in memory, as a project that has installed Riven. */
 import { ts } from "ts-morph";
-import { Engine, type DiskChange } from "../../../../plugin/editor/engine/engine.ts";
+import { Engine } from "../../../../plugin/editor/engine/engine.ts";
+import type { DiskChange } from "../../../../plugin/frontend/project/diskChanges.ts";
 import { isSelfContained } from "../../../../plugin/frontend/project/leanProgram.ts";
 import { EngineError, type Files } from "../api.ts";
 import { download } from "../download.ts";

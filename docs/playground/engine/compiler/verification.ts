@@ -1,13 +1,11 @@
 /** The compiler's work before and after a run in the sandbox. */
-import type { Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { isError, type Diagnostic } from "../../../../plugin/diagnostics/diagnostic.ts";
 import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
 import { diagnoseReport } from "../../../../tools/build/diagnoseReport.ts";
 import { jobForOutput } from "../../../../tools/build/verificationJob.ts";
 import type { Verdict } from "../api.ts";
 import type { SandboxJob, SandboxResult } from "../messages.ts";
 import { FOLDER, type Project } from "./project.ts";
-
-const isError = ({ severity }: Diagnostic): boolean => severity === "error";
 
 export async function prepare({ engine, files }: Project, force: boolean): Promise<SandboxJob | Verdict> {
   const checked = engine.check(FOLDER);

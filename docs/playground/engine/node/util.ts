@@ -5,7 +5,7 @@ const proxies = new WeakSet<object>();
 
 /** The language has no test for a proxy, so this constructor replaces the global one before other code runs. */
 export const RecordingProxy = Object.assign(
-  new Proxy(Proxy.bind(undefined) as ProxyConstructor, {
+  new Proxy(Proxy.bind<ProxyConstructor>(undefined), {
     construct(Native, [target, handler]: [object, ProxyHandler<object>]) {
       const proxy = new Native(target, handler);
       proxies.add(proxy);

@@ -45,6 +45,10 @@ Benchmarks print a table and write it to bench/results. docs/internals/benchmark
       command: tsx("bench/latency.ts"),
       takesNames: true,
     },
+    playground: {
+      about: "the time until the playground's first diagnostic, and its size with gzip; needs Chromium",
+      command: tsx("bench/playground.ts"),
+    },
     snapshot: {
       about: "waits during a snapshot of a million durable rows, and their recovery beside JSON.parse",
       command: tsx("bench/snapshot/main.ts"),

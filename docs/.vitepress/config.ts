@@ -1,9 +1,13 @@
 /** The documentation site. Its root is the repository, so that relative links work both here and in a Git browser. */
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { defineConfig, type DefaultTheme, type MarkdownRenderer } from "vitepress";
+import { defineConfig, type DefaultTheme, type MarkdownRenderer, type Plugin } from "vitepress";
+import { withPlaygroundLinks } from "../../scripts/docs/playgroundLinks.ts";
+import { SECTIONS } from "./sections.ts";
 
 const root = join(import.meta.dirname, "../..");
+/** The path at which the site is served, such as `/riven` on GitHub Pages. VitePress needs a slash at each end. */
+const base = `/${process.env["DOCS_BASE"] ?? ""}/`.replace(/\/+/g, "/");
 const PAGES = /^(docs\/.*|samples\/([^/]+\/)?README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|CHANGELOG)\.md$/;
 
 function page(path: string): DefaultTheme.SidebarItem {
@@ -112,7 +116,33 @@ function embedViewers(md: MarkdownRenderer): void {
   });
 }
 
+/** The playground is no page of VitePress, whose router leaves a link to the browser only if it has a target. */
+function linkPlayground(md: MarkdownRenderer): void {
+  md.core.ruler.before("block", "playground-examples", (state) => {
+    if (!state.inlineMode) state.src = withPlaygroundLinks(state.src);
+  });
+  md.core.ruler.push("playground-links", ({ tokens }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+      const href = token.attrGet("href");
+      if (href?.startsWith("/playground/") !== true) continue;
+      token.attrSet("href", base + href.slice(1));
+      token.attrSet("target", "_self");
+    }
+  });
+}
+
+/** Unlike a static host, the development server does not look for the `index.html` of a public folder. */
+const servePlaygroundIndex: Plugin = {
+  name: "playground-index",
+  configureServer: ({ middlewares }) =>
+    void middlewares.use((request, _response, next) => {
+      if (request.url === `${base}playground/`) request.url += "index.html";
+      next();
+    }),
+};
+
 export default defineConfig({
+  base,
   title: "Riven",
   description: "Scale out a distributed protocol written in TypeScript.",
   srcDir: "..",
@@ -124,19 +154,14 @@ export default defineConfig({
   rewrites: { "docs/index.md": "index.md" },
   vite: {
     publicDir: join(import.meta.dirname, "public"),
+    plugins: [servePlaygroundIndex],
     build: { chunkSizeWarningLimit: 2000 },
     // Only browsers load Mermaid. Vite would bundle it for the server too, because it is not installed in the root.
     ssr: { external: ["mermaid"] },
   },
-  markdown: { config: (md) => md.use(adaptRepositoryLinks).use(adaptCodeBlocks).use(embedViewers) },
+  markdown: { config: (md) => md.use(adaptRepositoryLinks).use(adaptCodeBlocks).use(embedViewers).use(linkPlayground) },
   themeConfig: {
-    nav: [
-      { text: "Tutorial", link: "/docs/tutorial/" },
-      { text: "Concepts", link: "/docs/concepts/execution-model" },
-      { text: "Reference", link: "/docs/reference/language-rules" },
-      { text: "Diagnostics", link: "/docs/diagnostics/README" },
-      { text: "Samples", link: "/samples/README" },
-    ],
+    nav: [{ text: "Playground", link: "/playground/", target: "_self" }, ...SECTIONS],
     sidebar: {
       "/docs/diagnostics/": [{ text: "Diagnostics", items: pagesOf("docs/diagnostics", ["README"]) }],
       "/": guide,

@@ -1,10 +1,14 @@
-/** `npm run docs [-- dev | preview]`: generates the API reference and the samples' viewers, then builds or serves the site. */
+/**
+ * `npm run docs [-- dev | preview]`: generates the API reference, the playground and the samples' viewers, then
+ * builds or serves the site. DOCS_BASE names the path at which it will be served.
+ */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { main } from "../../tools/cli/main.ts";
 import { findDeadLinks } from "./links.ts";
+import { buildPlayground } from "./playground.ts";
 
 const root = join(import.meta.dirname, "../..");
 const tools = join(root, "docs/.vitepress/node_modules");
@@ -47,6 +51,13 @@ if (mode !== "preview") {
   }
   console.log("Generating the API reference");
   run("typedoc/bin/typedoc", "--options", "docs/.vitepress/typedoc.json");
+  console.log("Building the playground");
+  const playground = join(root, "docs/.vitepress/public/playground");
+  await buildPlayground(playground);
+  cpSync(
+    join(tools, "vitepress/dist/client/theme-default/fonts/inter-roman-latin.woff2"),
+    join(playground, "inter.woff2"),
+  );
   const samples = readdirSync(join(root, "samples"), { withFileTypes: true }).filter((entry) => entry.isDirectory());
   for (const { name } of samples) {
     console.log(`Drawing samples/${name}`);

@@ -11,7 +11,7 @@ const SKIPPED = new Set(["node_modules", "dist", "api", "fixtures", "generated",
  */
 export function findDeadLinks(root: string): readonly string[] {
   return markdownFiles(root).flatMap((file) =>
-    [...proseOf(file).matchAll(/\]\((?![a-z]+:)([^)\s]+)\)/g)]
+    [...proseOf(file).matchAll(/\]\((?![a-z]+:|\/playground\/)([^)\s]+)\)/g)]
       .map(([, link = ""]) => link)
       .filter((link) => !resolves(file, link))
       .map((link) => `${relative(root, file)}: ${link}`),

@@ -4,6 +4,7 @@ import type { Choices, FaultOptions } from "../../simulator/index.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, MAX_PARTITIONS } from "../campaign/limits.ts";
 import { WORKLOADS, type WorkloadName } from "../campaign/workloads.ts";
 import type { Counterexample } from "./counterexample.ts";
+import { asBoolean, asObject, asString, listOf, oneOf, recordOf, wholeNumber } from "./parsers.ts";
 import type { RunSetup } from "./recordedRun.ts";
 import { VIOLATION_KINDS } from "../verdict.ts";
 
@@ -50,16 +51,6 @@ export function parseCounterexampleFile(text: string): CounterexampleFile {
   };
 }
 
-/** Checks a part of the file, or throws an error that names its path. */
-type Parser<T> = (value: unknown, path: string) => T;
-
-const asString = expecting<string>("a string", (value) => typeof value === "string");
-const asBoolean = expecting<boolean>("true or false", (value) => typeof value === "boolean");
-const asList = expecting<readonly unknown[]>("a list", Array.isArray);
-const asObject = expecting<Record<string, unknown>>(
-  "an object",
-  (value) => typeof value === "object" && value !== null && !Array.isArray(value),
-);
 const asNumbers = listOf(wholeNumber(0));
 const asChoices = recordOf<Choices>({
   schedule: asNumbers,
@@ -81,34 +72,6 @@ function asFaults(value: unknown, path: string): FaultOptions {
   if (typeof value === "boolean") return value;
   const kinds = Object.entries(asObject(value, path));
   return Object.fromEntries(kinds.map(([kind, isOn]) => [kind, asBoolean(isOn, `${path}.${kind}`)]));
-}
-
-function expecting<T>(expected: string, holds: (value: unknown) => boolean): Parser<T> {
-  return (value, path) => {
-    if (!holds(value)) throw new Error(`${path} is not ${expected}.`);
-    return value as T;
-  };
-}
-
-function wholeNumber(least: number, most = Infinity): Parser<number> {
-  const range = most < Infinity ? ` from ${least} to ${most}` : `, ${least} or more`;
-  return expecting(`a whole number${range}`, (n) => Number.isSafeInteger(n) && Number(n) >= least && Number(n) <= most);
-}
-
-function oneOf<T extends string>(names: readonly T[]): Parser<T> {
-  return expecting(`one of ${names.join(", ")}`, (value) => names.some((name) => name === value));
-}
-
-function listOf<T>(parse: Parser<T>): Parser<readonly T[]> {
-  return (value, path) => asList(value, path).map((item, i) => parse(item, `${path}[${i}]`));
-}
-
-function recordOf<T>(parsers: { readonly [Name in keyof T]: Parser<T[Name]> }): Parser<T> {
-  const entries = Object.entries<Parser<unknown>>(parsers);
-  return (value, path) =>
-    Object.fromEntries(
-      entries.map(([name, parse]) => [name, parse(asObject(value, path)[name], `${path}.${name}`)]),
-    ) as T;
 }
 
 function parseJson(text: string): unknown {

@@ -1,22 +1,15 @@
 /** The page: the diagram on the left, and details of the selection on the right. */
 import type { JSX } from "preact";
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Layout, Layouts } from "../layout/layout.ts";
 import type { View } from "../layout/scene.ts";
-import type { Picture } from "../picture/picture.ts";
 import { Details } from "./details/details.tsx";
-import { Diagram } from "./diagram/diagram.tsx";
-import { Legend } from "./legend.tsx";
+import { isRewritten, Views, type Drawing } from "./diagram/views.tsx";
 import { SearchResults } from "./search.tsx";
 import { hrefOf, selectionIn, type Selection } from "./selection.ts";
+import { Tabs } from "./tabs.tsx";
 import { ThemeSwitch } from "./theme.tsx";
 import { MomentDetails } from "./timeline/momentDetails.tsx";
 import { RunView } from "./timeline/runView.tsx";
-
-export interface PageData {
-  readonly picture: Picture;
-  readonly layouts: Layouts;
-}
 
 type Tab = View | "both" | "run";
 
@@ -30,11 +23,10 @@ const TABS: readonly { readonly tab: Tab; readonly name: string; readonly key: s
 /** The maximum combined width at which both views fit on most screens. */
 const SIDE_BY_SIDE = 900;
 
-export function App({ picture, layouts }: PageData): JSX.Element {
+export function App({ picture, layouts }: Drawing): JSX.Element {
   const [tab, setTab] = useState<Tab>(() => firstTab({ picture, layouts }));
   const [selection, setSelection] = useState<Selection>(() => selectionIn(location.hash));
   const [chosen, setMoment] = useState(() => (selection.kind === "moment" ? Number(selection.id) : 0));
-  const [pointed, setPointed] = useState<Selection>({ kind: "nothing" });
   const [search, setSearch] = useState("");
   const searchField = useRef<HTMLInputElement>(null);
   const details = useRef<HTMLElement>(null);
@@ -90,24 +82,11 @@ export function App({ picture, layouts }: PageData): JSX.Element {
     return () => removeEventListener("keydown", press);
   });
 
-  const highlighted = pointed.kind === "nothing" ? selection : pointed;
   return (
     <div class="app">
       <header class="top">
         <h1>{picture.name}</h1>
-        <div class="tabs" role="group" aria-label="View">
-          {tabs.map(({ tab: one, name, key }) => (
-            <button
-              key={one}
-              type="button"
-              aria-pressed={one === tab}
-              title={`Shortcut: ${key}`}
-              onClick={() => setTab(one)}
-            >
-              {name}
-            </button>
-          ))}
-        </div>
+        <Tabs label="View" tabs={tabs} current={tab} onChoose={setTab} />
         <input
           ref={searchField}
           type="search"
@@ -121,21 +100,7 @@ export function App({ picture, layouts }: PageData): JSX.Element {
       <main>
         <div class="canvas" tabIndex={0} role="region" aria-label="Diagram">
           {tab === "run" && run !== null && <RunView recording={run} moment={moment} onChoose={stepTo} />}
-          <div class={`views ${tab}`}>
-            {viewsOf(tab).map((view) => (
-              <figure key={tab === "both" ? view : "one"} style={{ minWidth: minWidthOf(layouts[view]) }}>
-                {tab === "both" && <figcaption>{view === "before" ? "As written" : "Rewritten"}</figcaption>}
-                <Diagram
-                  picture={picture}
-                  layout={layouts[view]}
-                  view={view}
-                  selection={highlighted}
-                  onPoint={setPointed}
-                />
-              </figure>
-            ))}
-          </div>
-          {tab !== "run" && <Legend picture={picture} />}
+          {tab !== "run" && <Views picture={picture} layouts={layouts} shown={tab} selection={selection} />}
         </div>
         <aside ref={details} class="details" aria-live="polite">
           {search !== "" ? (
@@ -151,19 +116,8 @@ export function App({ picture, layouts }: PageData): JSX.Element {
   );
 }
 
-/** A diagram scrolls instead of shrinking below this width, where it would be illegible. */
-const MIN_WIDTH = 720;
-
-function viewsOf(tab: Tab): readonly View[] {
-  return tab === "both" ? ["before", "after"] : tab === "run" ? [] : [tab];
-}
-
-function minWidthOf({ width }: Layout): string {
-  return `${String(Math.min(width, MIN_WIDTH))}px`;
-}
-
-function firstTab({ picture, layouts: { before, after } }: PageData): Tab {
+function firstTab({ picture, layouts: { before, after } }: Drawing): Tab {
   if (picture.run !== null) return "run";
-  if (!picture.cards.some(({ proofs }) => proofs.length > 0)) return "before";
+  if (!isRewritten(picture)) return "before";
   return before.width + after.width <= SIDE_BY_SIDE ? "both" : "after";
 }

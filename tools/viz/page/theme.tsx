@@ -3,7 +3,8 @@ import type { JSX } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 
 type Theme = "light" | "dark";
-const KEY = "riven theme";
+/** The documentation site stores its choice here, and hosts both the playground and the pages of the samples. */
+const KEY = "vitepress-theme-appearance";
 
 export function ThemeSwitch(): JSX.Element {
   const [chosen, choose] = useState<Theme | undefined>(remembered);

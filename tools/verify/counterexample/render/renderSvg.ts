@@ -6,7 +6,7 @@ import { fit, fold, linesOf, textOf } from "./fit.ts";
 import { STYLE } from "./svgStyle.ts";
 
 /** The character width, in pixels, of the widest font in the style sheet. */
-const CHARACTER = 7.25;
+export const CHARACTER = 7.25;
 const MARGIN = 28;
 const ROW = 32;
 const LINE = 17;
@@ -31,6 +31,8 @@ export interface RenderedPanel {
   readonly header: string;
   /** The vertical extent of each row, and the centre of its dot. */
   readonly bands: readonly { readonly top: number; readonly height: number; readonly x: number; readonly y: number }[];
+  /** The x coordinate of the rows' descriptions. */
+  readonly textAt: number;
   readonly width: number;
   readonly height: number;
 }
@@ -101,7 +103,7 @@ export function renderPanel(panel: Panel): RenderedPanel {
     ...remarkSvg,
   ].join("\n");
   const header = [label(heading, 0, 10, "heading"), ...lifelinesTo(HEADER_BOTTOM)].join("\n");
-  return { svg, header, bands, width, height: Math.max(end, y) + 8 };
+  return { svg, header, bands, textAt, width, height: Math.max(end, y) + 8 };
 }
 
 interface Columns {

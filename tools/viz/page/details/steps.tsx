@@ -60,6 +60,14 @@ function ReasonText({ code, message, place, label, scenario, help }: Reason): JS
       <p class="place">
         {code} · {place}: <Prose text={label} />
       </p>
+      <NotesAndHelp scenario={scenario} help={help} />
+    </div>
+  );
+}
+
+export function NotesAndHelp({ scenario, help }: Pick<Reason, "scenario" | "help">): JSX.Element {
+  return (
+    <>
       {scenario.map((note) => (
         <p key={note}>
           <b>note:</b> <Prose text={note} />
@@ -70,7 +78,7 @@ function ReasonText({ code, message, place, label, scenario, help }: Reason): JS
           <b>help:</b> <Prose text={help} />
         </p>
       )}
-    </div>
+    </>
   );
 }
 

@@ -2,11 +2,13 @@
 import type { JSX } from "preact";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Panel } from "../../../verify/counterexample/diagram/diagram.ts";
-import { ARROW_HEADS, HEADER_BOTTOM, renderPanel } from "../../../verify/counterexample/render/renderSvg.ts";
+import { fit } from "../../../verify/counterexample/render/fit.ts";
+import { ARROW_HEADS, CHARACTER, HEADER_BOTTOM, renderPanel } from "../../../verify/counterexample/render/renderSvg.ts";
 
 const MARGIN = 16;
 /** The space that stays visible on each side of the selected dot. */
 const LABEL_ROOM = 140;
+const LONGEST_LABEL = 52;
 
 interface TimelineProps {
   readonly panel: Panel;
@@ -33,6 +35,10 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
   }, [current]);
   const stateOf = (row: number): string =>
     current === undefined || row < current ? "past" : row === current ? "present" : "future";
+  const arrivesFromRight = (row: number): boolean => {
+    const { arrow, at = 0 } = panel.rows[row] ?? {};
+    return arrow !== undefined && arrow.lifeline > at;
+  };
   const viewport = (top: number, size: number): { viewBox: string; width: number; height: number } => ({
     viewBox: [-MARGIN, top, width, size].join(" "),
     width,
@@ -46,8 +52,8 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
         <g dangerouslySetInnerHTML={{ __html: ARROW_HEADS + svg }} />
         {/* The full descriptions are to the right of all lifelines, which is often out of view. */}
         {bands.map(({ x, y }, row) => (
-          <text key={`name ${String(row)}`} class="event" x={x + 13} y={y - 5}>
-            {panel.rows[row]?.name.replace(/^#(\w+).*$/, "$1")}
+          <text key={`name ${String(row)}`} class="event" x={x + 13} y={arrivesFromRight(row) ? y + 13 : y - 5}>
+            {labelOf(panel, row, rendered.textAt - x - 13)}
           </text>
         ))}
         {bands.map((band, row) => (
@@ -63,4 +69,13 @@ export function Timeline({ panel, current, onChoose }: TimelineProps): JSX.Eleme
       </svg>
     </div>
   );
+}
+
+/** Names an event within `room` pixels. That of a client includes the payload, because a failure shows there. */
+function labelOf({ rows, lifelines }: Panel, index: number, room: number): string {
+  const { at = 0, text = "", name = "" } = rows[index] ?? {};
+  const characters = Math.min(Math.floor(room / CHARACTER), LONGEST_LABEL);
+  // With less room, the full description is close enough.
+  const showsPayload = lifelines[at]?.external === true && characters === LONGEST_LABEL;
+  return fit(showsPayload ? text : name.replace(/^#(\w+).*$/, "$1"), characters);
 }

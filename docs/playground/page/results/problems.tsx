@@ -1,0 +1,62 @@
+/** Lists diagnostics in the terminal's layout: the message, the labelled places, the notes, the help and the fixes. */
+import type { JSX } from "preact";
+import { catalog } from "../../../../plugin/diagnostics/catalog.ts";
+import { helpOf, labelOf, type Diagnostic, type Fix } from "../../../../plugin/diagnostics/diagnostic.ts";
+import { printPlace, type Span } from "../../../../plugin/model/span.ts";
+import { NotesAndHelp } from "../../../../tools/viz/page/details/steps.tsx";
+import { Prose } from "../../../../tools/viz/page/prose.tsx";
+
+interface Actions {
+  readonly onReveal: (span: Span) => void;
+  /** If omitted, no fix is offered. */
+  readonly onFix?: (fix: Fix) => void;
+}
+
+export function Problems({
+  diagnostics,
+  ...actions
+}: Actions & { readonly diagnostics: readonly Diagnostic[] }): JSX.Element {
+  return (
+    <ul class="diagnostics" aria-label="Problems">
+      {diagnostics.map((diagnostic, index) => (
+        <li key={index} class={diagnostic.severity}>
+          <Problem diagnostic={diagnostic} {...actions} />
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Problem({ diagnostic, onFix, onReveal }: Actions & { readonly diagnostic: Diagnostic }): JSX.Element {
+  const { code, severity, message, span, related, scenario, fixes } = diagnostic;
+  return (
+    <details open={severity === "error"}>
+      <summary>
+        <b>{`${severity} ${code}`}</b> <Prose text={message} />
+      </summary>
+      <ul>
+        {[{ span, message: labelOf(diagnostic) }, ...related].map((place, index) => (
+          <li key={index}>
+            <button type="button" class="link" onClick={() => onReveal(place.span)}>
+              <code>{printPlace(place.span)}</code>
+            </button>{" "}
+            <Prose text={place.message} />
+          </li>
+        ))}
+      </ul>
+      <NotesAndHelp scenario={scenario} help={helpOf(diagnostic)} />
+      <div class="fixes">
+        {onFix !== undefined &&
+          fixes.map((fix) => (
+            <button key={fix.title} type="button" class="button" onClick={() => onFix(fix)}>
+              Fix: <Prose text={fix.title} />
+              {fix.addsAssumption && <small> (an assumption that the compiler cannot check)</small>}
+            </button>
+          ))}
+        <a href={`../docs/diagnostics/${code}.html`} target="_blank">
+          Read about {catalog[code].name}
+        </a>
+      </div>
+    </details>
+  );
+}

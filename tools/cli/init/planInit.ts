@@ -90,6 +90,12 @@ const NEW_CONFIG = `{
 }
 `;
 
+/** Lists Node's types if they are installed. From version 6, TypeScript no longer finds them by itself. */
+function newConfig(folder: string): string {
+  const needsList = installedTypeScript(folder) !== 5 && folderWith("node_modules/@types/node", folder) !== undefined;
+  return needsList ? withValue(NEW_CONFIG, ["compilerOptions", "types"], ["node"]) : NEW_CONFIG;
+}
+
 /**
  * @param sources Absolute path of the folder for protocols. Editors read plugins from the configuration that covers it.
  */
@@ -97,7 +103,7 @@ function configureTypeScript(folder: string, sources: string, hasPlugins: boolea
   const config = existsSync(join(folder, "tsconfig.json")) ? nearestConfig(sources) : undefined;
   const path = config === undefined ? "tsconfig.json" : displayPath(config, folder);
   const present = readText(folder, path);
-  const text = present ?? NEW_CONFIG;
+  const text = present ?? newConfig(folder);
   const own = parseObject(text, path)["compilerOptions"];
   // A `plugins` list replaces the inherited one, so the inherited entries must be repeated.
   const listed = (isObject(own) ? own["plugins"] : undefined) ?? compilerOptionsIn(sources)["plugins"];

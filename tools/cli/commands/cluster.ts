@@ -1,9 +1,11 @@
 import { declareClusterInit, declareReconcile, declareReplace, declareStatus } from "../cluster/operate.ts";
 import { declareCerts, declareDiff, declarePlan } from "../cluster/prepare.ts";
 import { declareDataCommands, declareMove } from "../cluster/transfer.ts";
+import { declareUp } from "../cluster/up.ts";
 import type { RivenCommand } from "../command.ts";
 
 const COMMANDS = [
+  declareUp,
   declarePlan,
   declareCerts,
   declareClusterInit,

@@ -49,3 +49,12 @@ export function installPackage(scratch: string): { readonly project: string; rea
   writeFileSync(join(project, "package.json"), JSON.stringify({ name: "project", private: true, type: "module" }));
   return { project, tarball };
 }
+
+export const OFFLINE = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
+
+/** Returns a command that installs the tarball. Links to this repository's packages replace the registry. */
+export function offlineInstall(tarball: string, ...others: readonly string[]): string {
+  const names = [...Object.keys(packageJson.dependencies), "typescript", "@types/node", ...others];
+  const paths = [...names.map((name) => join(root, "node_modules", name)), tarball];
+  return `npm install ${paths.map((path) => JSON.stringify(path)).join(" ")}`;
+}

@@ -2,7 +2,7 @@
  * Builds and packs the package, and uses it from other projects. Everything runs in child processes, because Jest
  * resolves "riven" to the sources.
  */
-import { execFileSync, execSync, spawnSync } from "node:child_process";
+import { execFileSync, execSync } from "node:child_process";
 import {
   cpSync,
   mkdirSync,
@@ -14,18 +14,17 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, dirname, join } from "node:path";
+import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
 import { describeLong, itLong } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
-import { installPackage, linkPackage, packageJson, root } from "./installPackage.ts";
+import { installPackage, linkPackage, OFFLINE, offlineInstall, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
 import { NODE_VERSIONS, nodeOf } from "./nodeOf.ts";
 import { ordinaryProjects } from "./ordinaryProjects.ts";
-import { outputPattern, parseTutorial } from "./tutorial.ts";
 
 const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
 
@@ -129,37 +128,6 @@ test("ships every file that its documentation links to", () => {
   expect(findDeadLinks(join(project, "node_modules", "riven"))).toEqual([]);
 });
 
-const OFFLINE = { ...process.env, npm_config_offline: "true", npm_config_ignore_scripts: "true" };
-
-/** Returns a command that installs the tarball. Links to this repository's packages replace the registry. */
-function offlineInstall(...others: readonly string[]): string {
-  const names = [...Object.keys(packageJson.dependencies), "typescript", "@types/node", ...others];
-  const paths = [...names.map((name) => join(root, "node_modules", name)), tarball];
-  return `npm install ${paths.map((path) => JSON.stringify(path)).join(" ")}`;
-}
-
-test("produces the output that the tutorial shows, on Node 24 and starting in an empty folder", () => {
-  const cwd = join(scratch, "tutorial");
-  mkdirSync(cwd);
-  const env = { ...OFFLINE, PATH: [dirname(nodeOf("24")), process.env["PATH"]].join(delimiter) };
-  expect(execSync('npx --call "node --version"', { cwd, env, encoding: "utf8" })).toMatch(/^v24\./);
-  const steps = parseTutorial(readFileSync(join(project, "node_modules/riven/docs/tutorial/index.md"), "utf8"));
-  expect(steps.length).toBeGreaterThan(10);
-  for (const step of steps) {
-    if (step.kind === "file") {
-      writeFiles(cwd, { [step.path]: step.text });
-      continue;
-    }
-    const command = step.command.startsWith("npm install ") ? offlineInstall("tsx") : step.command;
-    const { status, stdout, stderr } = spawnSync(command, { cwd, env, encoding: "utf8", shell: true });
-    const output: unknown = expect.stringMatching(outputPattern(step.output ?? ""));
-    const expectedStatus = step.output?.startsWith("error") === true ? 1 : 0;
-    // A slow machine also prints progress.
-    const printed = stdout + stderr.replaceAll(/^\[\d+ s\] .*\n/gm, "");
-    expect({ command, status, output: printed }).toEqual({ command, status: expectedStatus, output });
-  }
-});
-
 describe.each(["module", "commonjs"] as const)("riven/register, in a package of the type %s", (type) => {
   const REGISTER = ["--import", "riven/register"];
   let cwd: string;
@@ -198,7 +166,7 @@ itLong("completes every step that riven init prints, in a project made by npm in
   mkdirSync(cwd);
   const shell = (command: string): string => execSync(command, { cwd, env: OFFLINE, encoding: "utf8", stdio: "pipe" });
   shell("npm init -y");
-  shell(offlineInstall());
+  shell(offlineInstall(tarball));
 
   const steps = [...shell("npx riven init").matchAll(/^ {2}(np[mx] .*?)(?: {2}.*)?$/gm)].map(([, step = ""]) => step);
   expect(steps).toEqual(["check", "build", "verify", "run"].map((name) => `npx riven ${name} voting`));

@@ -146,7 +146,7 @@ function workloadOf(system: Contender["system"], launch: Contender["launch"], cl
   return {
     schema: system.schema ?? launch.rewritten?.schema,
     generated: source,
-    systemModule: source === undefined ? launch.modulePath : undefined,
+    systemModule: source === undefined || source.modules.includes(launch.modulePath) ? launch.modulePath : undefined,
     clients,
     variants: [],
   };

@@ -24,7 +24,7 @@ interface Module<T> {
  */
 export function baseAndRewritten(
   written: Module<SystemDefinition>,
-  rewritten: Module<RewrittenSystem>,
+  rewritten: Module<RewrittenSystem | undefined>,
   partitions: readonly number[],
 ): readonly Contender[] {
   const { system, path: modulePath } = written;
@@ -32,7 +32,7 @@ export function baseAndRewritten(
   const launch = { ...base, rewritten: rewritten.system, rewrittenPath: rewritten.path };
   const planned: Contender = { name: "rewritten", partitions: 1, system, launch };
   const original: Contender = { name: "as written", partitions: 0, system, launch: base };
-  if (Object.keys(rewritten.system.components).length === 0) return [original];
+  if (Object.keys(rewritten.system?.components ?? {}).length === 0) return [original];
   return [
     original,
     ...(partitions.length === 0 ? [planned] : []),

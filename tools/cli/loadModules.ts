@@ -55,34 +55,50 @@ export function modulesOf(folder: string, rewritten: RewrittenSystem | undefined
 }
 
 /** A system and its rewrite. `rewritten` is undefined when the system is to run as written. */
-export interface LoadedSystem<Rewritten = RewrittenSystem | undefined> {
+export interface LoadedSystem {
   readonly system: SystemDefinition;
-  readonly rewritten: Rewritten;
+  readonly rewritten: RewrittenSystem | undefined;
 }
 
 /**
  * Loads the system of `run.ts`, or generates one without that file. A protocol without a plan runs as written.
  *
  * @param asWritten Skips the rewrite.
+ * @param workload The module of a system that is to be measured. It gets generated clients unless it has a driver.
  * @throws UsageError when the types of a role cannot be read, or the rewrite is missing or out of date.
  */
-export async function loadSystem(folder: string, io: Io, asWritten = false): Promise<LoadedSystem> {
-  const { system, compiled } = await loadSystemFrom(systemFile(folder), io);
-  requireTypes(system, compiled, folder, io);
+export async function loadSystem(folder: string, io: Io, asWritten = false, workload?: string): Promise<LoadedSystem> {
+  const file = workload ?? systemFile(folder);
+  const { declared, source, compiled, modules } = await loadOriginal(file, io);
+  if (declared !== undefined) requireSameClasses(declared, modules, displayPath(file, io.cwd));
+  let system = { ...declared, ...(source && { schema: source.spec.schema }) } as SystemDefinition;
+  const lacksClients = declared === undefined || (workload !== undefined && declared.clients === undefined);
+  if (lacksClients && source !== undefined) {
+    const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load", declared));
+    system = withModules(generated, declared === undefined ? source.modules : [...source.modules, file]);
+  }
+  // A `bench.ts` may run the roles of another folder, and keeps no data.
+  if (file === systemFile(folder)) requireTypes(system, compiled, folder, io);
+
   const isUnplanned = findModule(folder, PLAN_FILE) === undefined && !isHandWritten(folder);
-  return {
-    system,
-    rewritten: asWritten || isUnplanned ? undefined : await loadCurrentRewrite(folder, compiled, io),
-  };
+  if (asWritten || isUnplanned) return { system, rewritten: undefined };
+  const staleness = findStaleness(folder, compiled, io);
+  if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
+  return { system, rewritten: await loadRewritten(folder, io) };
 }
 
-/** @throws UsageError when the system has nothing that generates load. */
-export function requireDriver({ name, clients }: SystemDefinition): void {
-  if (clients !== undefined) return;
-  throw new UsageError(
-    `The system ${name} has no load driver, so it cannot be measured.`,
-    "Add clients: { driver: … } to it. See docs/reference/system.md.",
-  );
+/** Loads the system of a module, and the roles of its folder. At least one of the two exists. */
+async function loadOriginal(file: string, io: Io) {
+  const folder = dirname(file);
+  const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
+  const { source, compiled } = readSource(folder, io) ?? {};
+  if (declared === undefined && source === undefined) {
+    throw new UsageError(
+      `There is no ${displayPath(file, io.cwd)}, and no protocol from which to generate a system.`,
+      `Run riven check ${displayPath(folder, io.cwd)} to see why.`,
+    );
+  }
+  return { declared, source, compiled, modules: await importAll(source?.modules ?? [], io) };
 }
 
 /** Without a role's types, its input would go unvalidated and its stored data could be misread. */
@@ -99,13 +115,6 @@ function requireTypes(system: SystemDefinition, compiled: CompileResult | undefi
     `The role ${unread} is not declared in ${path}, so Riven cannot check its input or its stored data.`,
     `Move the class to a module in ${path} other than run.ts, or move run.ts to the folder that declares it.`,
   );
-}
-
-/** Loads the system of `bench.ts`, or else that of {@link loadSystem}, with its rewrite. */
-export async function loadBenchSystem(folder: string, io: Io): Promise<LoadedSystem<RewrittenSystem>> {
-  const { system, compiled } = await loadSystemFrom(benchFile(folder), io);
-  requireDriver(system);
-  return { system, rewritten: await loadCurrentRewrite(folder, compiled, io) };
 }
 
 /** The information needed to generate a system from a protocol's source. */
@@ -126,16 +135,13 @@ export interface LoadedWorkloads {
 
 /** @param selected Restricts the result to one workload. */
 export async function loadWorkloads(folder: string, io: Io, selected?: WorkloadName): Promise<LoadedWorkloads> {
-  const file = systemFile(folder);
-  const declared = existsSync(file) ? await loadDeclared(file, io) : undefined;
-  const { source, compiled } = (declared === undefined ? requireSource(file, io) : readSource(folder, io)) ?? {};
-  const modules = source === undefined ? [] : await importAll(source.modules, io);
+  const { declared, source, compiled, modules } = await loadOriginal(systemFile(folder), io);
   const all: readonly Workload[] =
     source === undefined
       ? [{ name: "declared", system: declared as SystemDefinition }]
       : (await withUsageErrors(() => workloadsOf(source.spec, modules, declared))).map(({ name, system }) => ({
           name,
-          system: withModules(system, source),
+          system: withModules(system, source.modules),
         }));
   const [first, ...others] = all.filter(({ name }) => selected === undefined || name === selected);
   if (first !== undefined) {
@@ -163,7 +169,7 @@ export async function loadProbedWorkloads(folder: string, io: Io, selected?: Wor
     );
     const [first, ...others] = program.workloads
       .filter(({ name }) => selected === undefined || name === selected)
-      .map(({ name, system }) => ({ name, system: withModules(system, source) }));
+      .map(({ name, system }) => ({ name, system: withModules(system, source.modules) }));
     if (first === undefined) return loaded;
     return {
       workloads: [first, ...others],
@@ -177,25 +183,6 @@ export async function loadProbedWorkloads(folder: string, io: Io, selected?: Wor
   } finally {
     directory.release();
   }
-}
-
-async function loadSystemFrom(
-  file: string,
-  io: Io,
-): Promise<Omit<LoadedSystem, "rewritten"> & { readonly compiled: CompileResult | undefined }> {
-  if (existsSync(file)) {
-    const declared = await loadDeclared(file, io);
-    const { source, compiled } = readSource(dirname(file), io) ?? {};
-    requireSameClasses(declared, await importAll(source?.modules ?? [], io), displayPath(file, io.cwd));
-    return {
-      system: source === undefined ? declared : { ...declared, schema: source.spec.schema },
-      compiled,
-    };
-  }
-  const { source, compiled } = requireSource(file, io);
-  const modules = await importAll(source.modules, io);
-  const generated = await withUsageErrors(() => generateSystem(source.spec, modules, "load"));
-  return { system: withModules(generated, source), compiled };
 }
 
 /**
@@ -217,16 +204,6 @@ function requireSameClasses(system: SystemDefinition, modules: readonly object[]
 interface OpenedSource {
   readonly source: ProtocolSource;
   readonly compiled: CompileResult;
-}
-
-async function loadCurrentRewrite(
-  folder: string,
-  compiled: CompileResult | undefined,
-  io: Io,
-): Promise<RewrittenSystem> {
-  const staleness = findStaleness(folder, compiled, io);
-  if (staleness !== undefined) throw new UsageError(staleness.message, staleness.help);
-  return loadRewritten(folder, io);
 }
 
 /**
@@ -255,7 +232,7 @@ function isHandWritten(folder: string): boolean {
 }
 
 /** Records where a generated system's roles are, for child processes and saved tests. */
-function withModules(system: SystemDefinition, { modules }: ProtocolSource): SystemDefinition {
+function withModules(system: SystemDefinition, modules: readonly string[]): SystemDefinition {
   return system.generated === undefined ? system : { ...system, generated: { ...system.generated, modules } };
 }
 
@@ -292,15 +269,6 @@ function unreadableProtocol(path: string, { code, message }: Diagnostic): UsageE
   return new UsageError(
     `The protocol in ${path} cannot be read: ${message} (${code}).`,
     `Run riven check ${path} for details.`,
-  );
-}
-
-function requireSource(file: string, io: Io): OpenedSource {
-  const source = readSource(dirname(file), io);
-  if (source !== undefined) return source;
-  throw new UsageError(
-    `There is no ${displayPath(file, io.cwd)}, and no protocol from which to generate a system.`,
-    `Run riven check ${displayPath(dirname(file), io.cwd)} to see why.`,
   );
 }
 

@@ -62,7 +62,9 @@ export async function withMeasuringProgram<T>(
     const modules = [...(workload.generated?.modules ?? []), workload.systemModule, rewritten?.module].filter(
       (path) => path !== undefined,
     );
-    const imports = modules.map((path) => `${JSON.stringify(path)}: () => import(${JSON.stringify(path)})`);
+    const imports = [...new Set(modules)].map(
+      (path) => `${JSON.stringify(path)}: () => import(${JSON.stringify(path)})`,
+    );
     const entry = `import { runMeasurement } from ${JSON.stringify(MAIN)};
       const modules = { ${imports.join(", ")} };
       void runMeasurement((path) => modules[path]());`;

@@ -134,6 +134,19 @@ it("passes in build and verify alike if only generated clients reach a second pa
   expect(out).toMatch(/^verified pages[^]*no run of the declared workload exercised[^]*under faults/);
 });
 
+it("measures the nodes of a run.ts without a driver under generated clients", async () => {
+  const { root, run } = project(RIGHT);
+  writeFileSync(
+    join(root, "run.ts"),
+    `import { instances, system } from "riven/runtime";
+    import { Pages } from "./protocol.ts";
+    export default system({ name: "pages", roles: [instances(Pages, 2)] });`,
+  );
+  const { out, exitCode } = await run(..."run --base --transport tcp --seconds 0.5 --warm-up 0.1".split(" "));
+  expect(out).toMatch(/Pages.main x 2[^]*clients were generated/);
+  expect(exitCode).toBe(0);
+});
+
 it("verifies and runs without a run.ts", async () => {
   const { run } = project(RIGHT);
   await run("build", "--no-verify");

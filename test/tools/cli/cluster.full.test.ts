@@ -166,7 +166,6 @@ it.each([
     "does not exist; riven cluster plan writes one",
   ],
   [["deploy", "kubernetes", "--out", "unwritten"], "Run riven cluster plan --for kubernetes --force"],
-  [["run", sample], "has no load driver"],
 ])("answers %j with one usage error", async (argv, message) => {
   expect(await run(...argv)).toMatchObject({ exitCode: 2, out: "", err: expect.stringContaining(message) as unknown });
   expect(existsSync(join(cwd, "unwritten"))).toBe(false);

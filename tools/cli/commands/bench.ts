@@ -11,7 +11,7 @@ import { baseAndRewritten } from "../../bench/contenders.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";
-import { benchFile, loadBenchSystem } from "../loadModules.ts";
+import { benchFile, loadSystem } from "../loadModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { MAX_PARTITIONS, seconds, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
@@ -72,7 +72,7 @@ export function declare(command: RivenCommand): void {
 async function measure(folder: string, options: BenchOptions, context: Context): Promise<Outcome> {
   const { io, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten } = await loadBenchSystem(path, io);
+  const { system, rewritten } = await loadSystem(path, io, false, benchFile(path));
   const directory = resolve(io.cwd, options.out ?? join("riven-bench", system.name));
   const data =
     options.data === undefined ? undefined : existingFolder(options.data, io.cwd, "Create the folder for --data.");

@@ -6,7 +6,7 @@ import { launch } from "../../cluster/supervisor/launch.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadSystem, requireDriver, modulesOf } from "../loadModules.ts";
+import { loadSystem, modulesOf, systemFile } from "../loadModules.ts";
 import { seconds, wholeNumber } from "../numbers.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";
@@ -29,14 +29,14 @@ interface RunCommandOptions {
 const GENERATED_TIMEOUT = 0.1;
 
 const GENERATED_NOTE =
-  "There is no run.ts, so the clients were generated from the payload types, and any reply completed an operation.\n" +
-  "Write a run.ts to measure a real workload.";
+  "No run.ts has a driver, so the clients were generated from the payload types, and any reply completed an operation.\n" +
+  "Write a driver to measure a real workload.";
 
 export function declare(command: RivenCommand): void {
   command
     .description(
       "Runs the system that run.ts describes under closed-loop clients, and reports throughput, latency and CPU " +
-        "time. Uses the code in rewritten/, or the original protocol if there is no plan. Without a run.ts, Riven " +
+        "time. Uses the code in rewritten/, or the original protocol if there is no plan. Without a driver, Riven " +
         "generates clients from the payload types. Over TCP, each instance is a separate process that exits with " +
         "the command.",
     )
@@ -63,8 +63,7 @@ export function declare(command: RivenCommand): void {
 async function runSystem(folder: string, options: RunCommandOptions, context: Context): Promise<Outcome> {
   const { io, colours, progress } = context;
   const path = existingFolder(folder, io.cwd);
-  const { system, rewritten } = await loadSystem(path, io, options.base);
-  requireDriver(system);
+  const { system, rewritten } = await loadSystem(path, io, options.base, systemFile(path));
   const { clients, inflight, partitions } = options;
   const log = (line: string): void => io.err(`${line}\n`);
   const common = {

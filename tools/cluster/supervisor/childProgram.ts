@@ -210,7 +210,9 @@ async function loadSystem(
     return { ...(defaultOf(await importModule(modulePath)) as SystemDefinition), schema };
   const modules: object[] = [];
   for (const path of generated.modules) modules.push(await importModule(path));
-  return generateSystem(generated.spec, modules, generated.style);
+  // A `run.ts` without a driver is among the modules, and supplies the nodes.
+  const run = modules[generated.modules.indexOf(modulePath)];
+  return generateSystem(generated.spec, modules, generated.style, run && (defaultOf(run) as SystemDefinition));
 }
 
 /** Returns a module's default export, unwrapping the extra layer of an imported CommonJS module. */

@@ -27,7 +27,7 @@ export interface RunPlan {
   readonly rewrittenPath: string | undefined;
   /** The supervisor's schema, which the module at `modulePath` need not contain. */
   readonly schema: ProtocolSchema | undefined;
-  /** Present when there is no module at `modulePath`, and each process generates the system. */
+  /** Present when `modulePath` supplies no driver, and each process generates the system. */
   readonly generated?: SystemDefinition["generated"];
   readonly clients: number;
   readonly inflight: number;

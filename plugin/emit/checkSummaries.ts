@@ -4,7 +4,7 @@
  * No method changes what a forward has carried.
  */
 import { posix } from "node:path";
-import { ts, type ClassDeclaration } from "ts-morph";
+import type { ClassDeclaration } from "ts-morph";
 import type { OpenProject } from "../frontend/project/project.ts";
 import { analyseClasses, type Subject } from "../frontend/read/analyseRoles.ts";
 import { handlerMethods } from "../frontend/read/readHandlers.ts";
@@ -17,6 +17,7 @@ import type { Span } from "../model/span.ts";
 import { spanOf } from "../frontend/syntax/source/spanOf.ts";
 import type { OutputClass } from "./outputClasses.ts";
 import { fieldsOf, workOf, type Work } from "../analysis/slicing/work.ts";
+import { isStatic } from "./source/exposure.ts";
 
 export interface GeneratedClass {
   readonly output: OutputClass;
@@ -82,8 +83,6 @@ function isCopy(node: ClassDeclaration, { role, rewritten }: GeneratedClass, ope
 }
 
 function membersOf(node: ClassDeclaration): string {
-  const isStatic = (member: ts.ClassElement): boolean =>
-    (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
   const textsIn = ({ compilerNode }: ClassDeclaration): readonly string[] =>
     compilerNode.members.filter((member) => !isStatic(member)).map((member) => member.getText());
   return JSON.stringify(lineageOf(node).classes.map(textsIn));

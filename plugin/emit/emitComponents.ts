@@ -54,6 +54,7 @@ export function emitComponents(
   const classes = outputClasses(protocol, rewrite, folder);
   const sources = new Sources(open);
   const analysis = analyseProject(open);
+  const context = { folder, ending, viaPackage, sources, loading: analysis.loading };
   const graph = new ModuleGraph(
     sources,
     classRoles(protocol).map((role) => sources.classOf(role)),
@@ -73,14 +74,12 @@ export function emitComponents(
       return { role, component, identities, selected };
     });
   });
-  const components = selections.map((selection) =>
-    emitComponent({ ...selection, sources, graph, folder, ending, viaPackage, classes }),
-  );
+  const components = selections.map((selection) => emitComponent({ ...selection, ...context, graph, classes }));
   const fronts = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     const front = rewritten.components.find(({ ahead }) => ahead !== undefined);
     const output = classes.find((one) => one.role === role?.name && one.component === front?.name);
-    return role && front && output ? [emitFront(role, front, output, { folder, ending, viaPackage })] : [];
+    return role && front && output ? [emitFront(role, front, output, context)] : [];
   });
   // A role that is not rewritten has all of its fields.
   const membersOf = (role: Role, component: Component): ReadonlySet<string> =>
@@ -97,30 +96,9 @@ export function emitComponents(
   return [
     ...fronts,
     ...components.flatMap(({ files }) => files),
-    ...(constants.length === 0
-      ? []
-      : [
-          emitConstants(protocol, constants, components, {
-            folder,
-            ending,
-            sources,
-            viaPackage,
-            loading: analysis.loading,
-          }),
-        ]),
-    emitRouting(
-      protocol,
-      rewrite,
-      { ...options, folder, ending, viaPackage, sources, keyCode: keyCodeOf(open, protocol) },
-      membersOf,
-    ),
+    ...(constants.length === 0 ? [] : [emitConstants(protocol, constants, components, context)]),
+    emitRouting(protocol, rewrite, { ...options, ...context, keyCode: keyCodeOf(open, protocol) }, membersOf),
     ...(options.schema === undefined ? [] : [emitSchema(protocol, options.schema, folder)]),
-    emitIndex(protocol, rewrite, classes, {
-      folder,
-      ending,
-      sources,
-      tables,
-      digests: printSources(open, protocol, folder),
-    }),
+    emitIndex(protocol, rewrite, classes, { ...context, tables, digests: printSources(open, protocol, folder) }),
   ].sort((a, b) => (a.path < b.path ? -1 : 1));
 }

@@ -1,28 +1,20 @@
 import { ts } from "ts-morph";
+import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Loading } from "../core/declarations.ts";
 import type { UsedConstant } from "../frontend/read/readTopLevel.ts";
 import type { Protocol } from "../model/protocol.ts";
 import { contains } from "../model/span.ts";
 import type { EmittedComponent } from "./component/emitComponent.ts";
-import { filesOf, outputExtension } from "./outputClasses.ts";
-import type { ViaPackage } from "./packageImports.ts";
-import type { Sources } from "./source/sources.ts";
+import { filesOf, outputExtension, type OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
-import { freshName } from "./text/names.ts";
 import { findNodes, rangeOf } from "./text/ranges.ts";
-import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
+import { specifierOf } from "./text/specifiers.ts";
 
 const SYSTEM = { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true };
 const TYPE = 'RewrittenSystem["constants"]';
 
-interface Context {
-  readonly folder: string;
-  readonly ending: ImportEnding;
-  readonly sources: Sources;
-  readonly loading: Loading;
-  readonly viaPackage: ViaPackage;
-}
+type Context = OutputContext & { readonly loading: Loading };
 
 /** A constant in the author's module, or its copy in that of a component. */
 type Entry = UsedConstant & { readonly file: string };
@@ -41,7 +33,8 @@ export function emitConstants(
     const key = `${specifier} ${name}`;
     const taken = new Set(["constants", "default", ...[...imports.values()].map(({ local }) => local)]);
     const imported =
-      imports.get(key) ?? viaPackage({ specifier, name, local: freshName(localName, taken), typeOnly: false });
+      imports.get(key) ??
+      viaPackage({ specifier, name, local: freshName([localName, `${localName}Component`], taken), typeOnly: false });
     imports.set(key, imported);
     return imported.local;
   };

@@ -3,17 +3,10 @@ import { freshName } from "../analysis/slicing/freshNames.ts";
 import type { Component } from "../model/component.ts";
 import { linesFor, type Line, type TopLevelName } from "../model/predictor.ts";
 import type { Role } from "../model/protocol.ts";
-import type { OutputClass } from "./outputClasses.ts";
-import type { ViaPackage } from "./packageImports.ts";
+import type { OutputClass, OutputContext } from "./outputClasses.ts";
 import { printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
-import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
-
-interface Context {
-  readonly folder: string;
-  readonly ending: ImportEnding;
-  readonly viaPackage: ViaPackage;
-}
+import { specifierOf } from "./text/specifiers.ts";
 
 /** The top-level names of the file. */
 class Declarations {
@@ -24,7 +17,7 @@ class Declarations {
 
   constructor(
     className: string,
-    private readonly context: Context,
+    private readonly context: OutputContext,
   ) {
     this.taken = new Set([className, "default", "unexported"]);
   }
@@ -51,7 +44,12 @@ class Declarations {
   }
 }
 
-export function emitFront(role: Role, { name, ahead }: Component, output: OutputClass, context: Context): EmittedFile {
+export function emitFront(
+  role: Role,
+  { name, ahead }: Component,
+  output: OutputClass,
+  context: OutputContext,
+): EmittedFile {
   const { functions = [] } = ahead ?? {};
   const declarations = new Declarations(output.name, context);
   const predictors = (role.predictions?.predictors ?? [])

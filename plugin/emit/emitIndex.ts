@@ -6,61 +6,46 @@ import { classRoles, findRole, type Protocol } from "../model/protocol.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "./text/emittedFile.ts";
 import { printImports, type ImportedName } from "./text/imports.ts";
 import { printTableKey } from "./text/names.ts";
-import { filesOf, originalRole, outputExtension, type OutputClass } from "./outputClasses.ts";
+import {
+  filesOf,
+  importFrom,
+  originalRole,
+  outputExtension,
+  type OutputClass,
+  type OutputContext,
+} from "./outputClasses.ts";
 import type { Sources } from "./source/sources.ts";
-import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
+import { printStrings } from "./text/objects.ts";
+import { specifierOf } from "./text/specifiers.ts";
 
 /**
  * Emits `index.ts`, which exports the component classes together with the generated tables.
  *
- * @param options.tables The names of the tables, each of which a file of that name exports.
- * @param options.digests The lines that identify the sources.
+ * @param context.tables The names of the tables, each of which a file of that name exports.
+ * @param context.digests The lines that identify the sources.
  */
 export function emitIndex(
   protocol: Protocol,
   rewrite: Rewrite,
   classes: readonly OutputClass[],
-  {
-    folder,
-    ending,
-    tables,
-    sources,
-    digests,
-  }: {
-    readonly folder: string;
-    readonly ending: ImportEnding;
-    readonly tables: readonly string[];
-    readonly sources: Sources;
-    readonly digests: readonly string[];
-  },
+  context: OutputContext & { readonly tables: readonly string[]; readonly digests: readonly string[] },
 ): EmittedFile {
+  const { folder, ending, tables, sources, digests } = context;
   const imports: ImportedName[] = [
     { specifier: "riven/runtime", name: "RewrittenSystem", local: "RewrittenSystem", typeOnly: true },
-    ...tables.map((name) => ({
-      specifier: specifierOf(`${folder}/${name}${outputExtension(protocol)}`, folder, ending),
-      name,
-      local: name,
-      typeOnly: false,
-    })),
+    ...tables.map((name) => importFrom(`${folder}/${name}${outputExtension(protocol)}`, name, context)),
   ];
   // Without a plan, nothing is proven, and a role need not be exported.
   const roles = (rewrite.roles.length === 0 ? [] : protocol.roles)
     .filter(({ external }) => !external)
-    .map((role) => originalRole(sources, role, folder, ending));
+    .map((role) => originalRole(role, context));
   const lines = rewrite.roles.flatMap((rewritten) => {
     const role = findRole(protocol, rewritten.role);
     if (role === undefined || role.external) return [];
     const entries = rewritten.components.map(({ name }) => {
       const output = classes.find((candidate) => candidate.role === role.name && candidate.component === name);
       const imported =
-        output === undefined
-          ? originalRole(sources, role, folder, ending)
-          : {
-              specifier: specifierOf(output.path, folder, ending),
-              name: output.name,
-              local: output.name,
-              typeOnly: false,
-            };
+        output === undefined ? originalRole(role, context) : importFrom(output.path, output.name, context);
       imports.push(imported);
       return name === imported.local && printTableKey(name) === name
         ? name
@@ -82,7 +67,7 @@ export function emitIndex(
     ...lines,
     "  },",
     `  roles: [${roles.map(({ local }) => local).join(", ")}],`,
-    ...(uses.length === 0 ? [] : [`  uses: [${uses.map((use) => JSON.stringify(use)).join(", ")}],`]),
+    ...(uses.length === 0 ? [] : [`  uses: ${printStrings(uses)},`]),
     ...tables.map((name) => `  ${name},`),
     ...digests,
     "};",

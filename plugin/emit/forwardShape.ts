@@ -3,6 +3,7 @@
  * captures the values that the moved statement uses, narrowed to the columns used, and the columns of its routing key.
  */
 import { columnsOf, type Component, type Forward, type RoutingKey } from "../model/component.ts";
+import { beginsWith } from "../model/lists.ts";
 import { findColumn, findHandler, seesPayload, type Handler, type Role, type Variant } from "../model/protocol.ts";
 import { regionsIn, type LocalUse, type Region } from "../model/effect.ts";
 import { lookUp } from "../model/lookUp.ts";
@@ -160,10 +161,6 @@ function carries({ path: prefix, columns }: CapturedValue, path: readonly string
   if (prefix === undefined || !beginsWith(path, prefix)) return false;
   if (columns === undefined) return true;
   return columns.some(({ name }) => name === path[prefix.length]);
-}
-
-function beginsWith(path: readonly string[], prefix: readonly string[]): boolean {
-  return prefix.every((segment, i) => segment === path[i]);
 }
 
 /** Returns the path of a payload column within the forwarded object, such as `["m", "id"]`. */

@@ -1,11 +1,27 @@
 /** Decides which classes are generated and how they are named. */
+import { freshName } from "../analysis/slicing/freshNames.ts";
 import { isRewritten, type Rewrite } from "../model/component.ts";
 import { findRole, type Protocol, type Role } from "../model/protocol.ts";
 import { EmissionError } from "./emissionError.ts";
+import type { ViaPackage } from "./packageImports.ts";
 import type { Sources } from "./source/sources.ts";
 import type { ImportedName } from "./text/imports.ts";
-import { componentClass, componentFile, freshName } from "./text/names.ts";
+import { componentClass, componentFile } from "./text/names.ts";
 import { specifierOf, type ImportEnding } from "./text/specifiers.ts";
+
+/** The place of the generated files, and the way in which they import the author's code. */
+export interface OutputContext {
+  /** The output folder, relative to the project root. */
+  readonly folder: string;
+  readonly ending: ImportEnding;
+  readonly viaPackage: ViaPackage;
+  readonly sources: Sources;
+}
+
+/** Returns the import of a value from a file of the project, under its own name. */
+export function importFrom(file: string, name: string, { folder, ending }: OutputContext): ImportedName {
+  return { specifier: specifierOf(file, folder, ending), name, local: name, typeOnly: false };
+}
 
 /** The generated class of a component. */
 export interface OutputClass {
@@ -26,7 +42,8 @@ export function outputClasses(protocol: Protocol, rewrite: Rewrite, folder: stri
       components
         .filter(({ ahead }) => ahead !== undefined || isRewritten({ role, components }))
         .map(({ name: component }) => {
-          const name = freshName(componentClass(role, component), taken);
+          const preferred = componentClass(role, component);
+          const name = freshName([preferred, `${preferred}Component`], taken);
           taken.add(name);
           return {
             role,
@@ -48,7 +65,8 @@ export function outputExtension({ roles }: Protocol): ".ts" | ".mts" {
  *
  * @throws EmissionError when the class is not exported.
  */
-export function originalRole(sources: Sources, role: Role, folder: string, ending: ImportEnding): ImportedName {
+export function originalRole(role: Role, context: OutputContext): ImportedName {
+  const { sources } = context;
   const node = sources.classOf(role);
   const symbol = sources.checker.getTypeAtLocation(node).getSymbol();
   const name = symbol && sources.exportName(symbol, node.getSourceFile());
@@ -58,7 +76,7 @@ export function originalRole(sources: Sources, role: Role, folder: string, endin
       help: `export \`${role.name}\`.`,
     });
   }
-  return { specifier: specifierOf(role.file, folder, ending), name, local: role.name, typeOnly: false };
+  return { ...importFrom(role.file, name, context), local: role.name };
 }
 
 /** Lists the source files of a protocol, for headers. */

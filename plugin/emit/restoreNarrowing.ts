@@ -12,6 +12,7 @@ import { FORMAT } from "../frontend/regions/types.ts";
 import { isAssigned, isWrapper } from "../frontend/syntax/references.ts";
 import { isScalar } from "../frontend/types/typeKinds.ts";
 import type { EmittedError } from "./checkEmitted.ts";
+import { isNonPublic } from "./source/exposure.ts";
 import type { EmittedFile } from "./text/emittedFile.ts";
 import { largestNodes } from "./text/ranges.ts";
 import { parseType, rewriteType } from "./text/typeSyntax.ts";
@@ -111,11 +112,7 @@ function narrowKeyArguments(
 }
 
 function isHidden(name: ts.MemberName, checker: ts.TypeChecker): boolean {
-  const declaration = checker.getSymbolAtLocation(name)?.valueDeclaration;
-  return (
-    declaration !== undefined &&
-    (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0
-  );
+  return isNonPublic(checker.getSymbolAtLocation(name)?.valueDeclaration);
 }
 
 /** Finds the narrowed references in the members that contain the errors. */

@@ -29,7 +29,7 @@
  * as its first `ofLoop` guard. In a comparison, the first argument has the smaller loop numbers. A comparison that
  * mentions the variable of an enclosing loop mentions at least two variables of its own, or is opaque.
  */
-import type { Term } from "./term.ts";
+import { argumentsOf, termsWithin, type Term } from "./term.ts";
 
 export type LoopVariable = Extract<Term, { readonly kind: "element" }>;
 
@@ -56,7 +56,7 @@ export function comprehensionOf(term: Term): Comprehension | undefined {
 }
 
 function itemOf(term: Term): Item {
-  const [element = term, ...rest] = argumentsOf(term, "when") ?? [];
+  const [element = term, ...rest] = argumentsOf(term, "when");
   return {
     element,
     loops: rest.flatMap((one) => loopOf(one) ?? []),
@@ -73,7 +73,7 @@ export function isSingle({ loops, conditions, sorted }: Item): boolean {
 /** Returns the elements of a list of known length, or the key and value of an `entry`. */
 export function tupleOf(term: Term): readonly Term[] | undefined {
   const list = comprehensionOf(term);
-  if (list?.kind !== "array") return argumentsOf(term, "entry");
+  if (list?.kind !== "array") return term.kind === "pure" && term.name === "entry" ? term.args : undefined;
   return list.items.every(isSingle) ? list.items.map(({ element }) => element) : undefined;
 }
 
@@ -82,18 +82,19 @@ export function tupleOf(term: Term): readonly Term[] | undefined {
  * denotes one element.
  */
 export function loopOf(term: Term): LoopVariable | undefined {
-  const [variable] = argumentsOf(term, "each") ?? [];
+  const [variable] = argumentsOf(term, "each");
   return variable?.kind === "element" ? variable : undefined;
 }
 
 export function sortOf(term: Term): { readonly list: Term; readonly comparison: Term | undefined } | undefined {
-  const [list, comparison] = argumentsOf(term, ".toSorted") ?? [];
+  const [list, comparison] = argumentsOf(term, ".toSorted");
   return list === undefined ? undefined : { list, comparison };
-}
-
-function argumentsOf(term: Term, name: string): readonly Term[] | undefined {
-  return term.kind === "pure" && term.name === name ? term.args : undefined;
 }
 
 /** The name of the function that adds a list of sizes. They are integers, so their order does not matter. */
 export const TOTAL_SIZE = "sum of sizes";
+
+/** Lists the numbers of the loops whose variables a term uses. */
+export function loopsIn(term: Term): readonly number[] {
+  return [...new Set(termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : [])))];
+}

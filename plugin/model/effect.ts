@@ -438,6 +438,13 @@ export function regionsIn(region: Region, span: Span): readonly Region[] {
   return contains(span, region.span) ? [region] : region.children.flatMap((child) => regionsIn(child, span));
 }
 
+/** Tests whether the text of a loop encloses a span. */
+export function isInsideLoop(region: Region | undefined, span: Span): boolean {
+  if (region === undefined || contains(span, region.span)) return false;
+  const isHere = region.kind === "loop" && contains(region.span, span);
+  return isHere || region.children.some((child) => isInsideLoop(child, span));
+}
+
 /** Lists the answers of a statement and of its branches, each of which runs at most once when the statement does. */
 export function answersIn({ kind, answer, children }: Region): readonly Answer[] {
   if (kind !== "block" && kind !== "branch") return answer === undefined ? [] : [answer];

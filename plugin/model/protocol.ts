@@ -1,6 +1,7 @@
 /** A protocol as the compiler sees it: plain data, no syntax trees. */
 import type { Omitted } from "../../decorators/schema.ts";
-import { regionsIn, type HandlerBody } from "./effect.ts";
+import { regionsIn, type Effect, type HandlerBody, type SendEffect, type WriteEffect } from "./effect.ts";
+import { beginsWith } from "./lists.ts";
 import type { Reason } from "./reason.ts";
 import { contains, type Span } from "./span.ts";
 import { memoise, type Primitive, type Term } from "./term.ts";
@@ -323,6 +324,11 @@ export function findStateField(role: Role, cellField: string): Field | undefined
   return { ...timer.field, name: cellField, initial, is: { kind: "state", shape }, type: "Map<string, boolean>" };
 }
 
+export function shapeOf(role: Role, field: string): Shape | undefined {
+  const declared = findStateField(role, field);
+  return declared?.is.kind === "state" ? declared.is.shape : undefined;
+}
+
 /** Tests whether the field of a cell provably starts as an empty collection. */
 export function startsEmpty(role: Role, cellField: string): boolean {
   const initial = findStateField(role, cellField)?.initial;
@@ -337,6 +343,31 @@ export function hasInitialEntries(role: Role, cellField: string): boolean {
 
 export function findHandler(role: Role, name: string): Handler | undefined {
   return role.handlers.find((handler) => handler.name === name);
+}
+
+export function effectsIn(handler: Handler | undefined): readonly Effect[] {
+  return handler?.body?.effects ?? [];
+}
+
+export function sendsIn(handler: Handler | undefined): readonly SendEffect[] {
+  return effectsIn(handler).filter((effect) => effect.kind === "send");
+}
+
+export function writesIn(handler: Handler | undefined): readonly WriteEffect[] {
+  return effectsIn(handler).filter((effect) => effect.kind === "write");
+}
+
+export function writesTo(handler: Handler, field: string): readonly WriteEffect[] {
+  return writesIn(handler).filter(({ cell }) => cell.field === field);
+}
+
+/** Resolves the ids of the effects that a forward or a fragment takes from its handler. */
+export function movedEffects(role: Role, moved: { handler: string; effects: readonly number[] }): readonly Effect[] {
+  return effectsIn(findHandler(role, moved.handler)).filter(({ id }) => moved.effects.includes(id));
+}
+
+export function isFifo(handler: Handler | undefined): boolean {
+  return handler?.trigger.kind === "message" && handler.trigger.fifo;
 }
 
 /** Tests whether the payload parameter names the message, as it arrived, at the first statement of a slice. */
@@ -365,6 +396,11 @@ export function findColumn(handler: Handler | undefined, path: readonly string[]
   const element = isIndex || isEntry ? collection.value : undefined;
   const gives = element?.kind === "scalar" && element.orNull !== true ? element.gives : undefined;
   return gives && { path, type: gives, keyable: true, gives, optional: true };
+}
+
+/** Lists the columns that are properties of the object at a path. */
+export function columnsAt({ payload }: Handler, path: readonly string[]): readonly Column[] {
+  return (payload?.columns ?? []).filter((one) => one.path.length === path.length + 1 && beginsWith(one.path, path));
 }
 
 /** Tests whether a message may lack a column, because the column or one of its ancestors is optional. */

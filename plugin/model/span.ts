@@ -32,3 +32,8 @@ export function isSameSpan(a: Span, b: Span): boolean {
 export function overlap(a: Span, b: Span): boolean {
   return contains(a, b) || contains(b, a);
 }
+
+/** Identifies the range of a span. */
+export function keyOf({ file, start, end }: Span): string {
+  return `${String(start)}:${String(end)}:${file}`;
+}

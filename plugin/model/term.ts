@@ -2,6 +2,8 @@
  * Terms say where a value comes from. They are the counterpart of the attributes and functions in the paper's rules:
  * equal terms in one activation denote equal values, which is all that the rules may rely on.
  */
+import { samePath } from "./lists.ts";
+import { cached } from "./lookUp.ts";
 import type { Reason } from "./reason.ts";
 import type { Span } from "./span.ts";
 
@@ -99,6 +101,21 @@ export type Term =
       readonly input?: Input;
     };
 
+export type PureTerm = Extract<Term, { readonly kind: "pure" }>;
+
+export function pure(name: string, ...args: readonly Term[]): PureTerm {
+  return { kind: "pure", name, args, injective: false };
+}
+
+export function literal(value: LiteralValue): Term {
+  return { kind: "literal", value };
+}
+
+/** Returns the arguments of a term if it applies one of these functions, and otherwise none. */
+export function argumentsOf(term: Term | undefined, ...names: readonly string[]): readonly Term[] {
+  return term?.kind === "pure" && names.includes(term.name) ? term.args : [];
+}
+
 /** A value that an activation takes from its host, which records it for replays. */
 export interface Input {
   /** All readings of the clock in one activation agree. Each draw is a new value. */
@@ -167,12 +184,8 @@ export function sameTerm(a: Term, b: Term): boolean {
   }
 }
 
-function sameTerms(a: readonly Term[], b: readonly Term[]): boolean {
+export function sameTerms(a: readonly Term[], b: readonly Term[]): boolean {
   return a.length === b.length && a.every((term, i) => sameTerm(term, b[i] as Term));
-}
-
-function samePath(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((segment, i) => segment === b[i]);
 }
 
 type LiteralValue = Extract<Term, { kind: "literal" }>["value"];
@@ -186,6 +199,15 @@ function sameLiteral(a: LiteralValue, b: LiteralValue): boolean {
 export function writtenKey(key: Term): string | undefined {
   if (key.kind !== "literal") return undefined;
   return typeof key.value === "object" && key.value !== null ? key.value.bigint : String(key.value);
+}
+
+/** Tests whether two cells may be the same, or one may enclose the other. Only literal keys are known to differ. */
+export function mayOverlap(a: Cell, b: Cell): boolean {
+  const differs = (key: Term, i: number): boolean => {
+    const [name, other] = [key, b.keys[i] ?? key].map(writtenKey);
+    return name !== undefined && other !== undefined && name !== other;
+  };
+  return a.field === b.field && !a.keys.some(differs);
 }
 
 /** Returns the direct subterms. */
@@ -278,6 +300,11 @@ export const dependsOnAnything = memoise((term) =>
   termsWithin(term).some((one) => one.kind === "opaque" && one.inputs === undefined),
 );
 
+/** Tests whether a term may have several values within one activation. */
+export function mayVary(term: Term): boolean {
+  return termsWithin(term).some(({ kind }) => kind === "read" || kind === "opaque" || kind === "element");
+}
+
 const serials = new WeakMap<Term, number>();
 let nextSerial = 0;
 
@@ -286,7 +313,5 @@ let nextSerial = 0;
  * handlers.
  */
 export function serialOf(term: Term): number {
-  const serial = serials.get(term) ?? nextSerial++;
-  serials.set(term, serial);
-  return serial;
+  return cached(serials, term, () => nextSerial++);
 }

@@ -26,12 +26,8 @@ function decide(step: DecouplingStep, obligation: Obligation): Decided {
   const refused: Refused[] = [];
   for (const rule of decouplingRules.filter((one) => one.obligation === obligation && one.concerns(step))) {
     const verdict = rule.decide(step);
-    switch (verdict.kind) {
-      case "proved":
-        return { ...verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
-      case "refused":
-        refused.push(verdict);
-    }
+    if (verdict.kind === "proved") return { ...verdict.outcome, proofs: [verdict.proof], diagnostics: [] };
+    refused.push(verdict);
   }
   return { slices: [], parks: {}, proofs: [], diagnostics: selectRefusals(refused) };
 }

@@ -6,7 +6,7 @@ import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import { overlap } from "../model/span.ts";
 import { movesState, type DecouplingStep, type HandlerSlice, type MovedFragment } from "../rules/rule.ts";
-import { headline } from "../rules/wording.ts";
+import { headline, relatedAt } from "../rules/wording.ts";
 import { decideStep, type Decided } from "./decideStep.ts";
 import { nameForwards, toOtherComponent, type Draft } from "./draft.ts";
 import { forceStep } from "./forceSteps.ts";
@@ -178,10 +178,7 @@ function decide(role: Role, { step, emptied }: Candidate): Decided {
     handler?.nameSpan ?? role.nameSpan,
     {
       label: `every effect of this handler depends on \`${emptied.field}\``,
-      related:
-        emptied.request === undefined
-          ? []
-          : [{ message: `this takes \`${emptied.field}\` with it`, span: emptied.request }],
+      related: relatedAt(emptied.request, `this takes \`${emptied.field}\` with it`),
       scenario: [
         `\`${emptied.handler}\` would only relay its messages to \`${component}\`. That may be safe, but the plan does not request it.`,
       ],

@@ -1,9 +1,9 @@
 /** Summarizes what each component runs of each handler, in the terms in which a profile counts work. */
 import { inferEffectFootprint, termsOf } from "../analysis/footprints/inferFootprints.ts";
 import type { Component, Forward } from "../model/component.ts";
-import type { Effect, Region } from "../model/effect.ts";
+import { isInsideLoop, type Effect } from "../model/effect.ts";
 import { findHandler, type Handler, type Role } from "../model/protocol.ts";
-import { contains, type Span } from "../model/span.ts";
+import { contains } from "../model/span.ts";
 import { termsWithin, type Term } from "../model/term.ts";
 
 export interface Fragment {
@@ -53,7 +53,7 @@ export function describeFragments(role: Role, components: readonly Component[]):
         component: one.component,
         handler: handlerName,
         forward: one.forward,
-        isRepeated: one.forward !== undefined && isInLoop(handler.body?.root, one.forward.region),
+        isRepeated: one.forward !== undefined && isInsideLoop(handler.body?.root, one.forward.region),
         ...summarize(role, handler, one.effects),
         functions: functions.length === 0 ? undefined : one.functions.length / functions.length,
       }));
@@ -96,10 +96,4 @@ function functionsOf(terms: readonly Term[]): readonly string[] {
     .flatMap((term) => termsWithin(term))
     .flatMap((term) => (term.kind === "pure" && term.args.length > 0 && term.name.includes("#") ? [term.name] : []));
   return [...new Set(names)];
-}
-
-function isInLoop(region: Region | undefined, slice: Span): boolean {
-  if (region === undefined || contains(slice, region.span)) return false;
-  const isHere = region.kind === "loop" && contains(region.span, slice);
-  return isHere || region.children.some((child) => isInLoop(child, slice));
 }

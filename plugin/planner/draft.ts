@@ -77,27 +77,11 @@ export function nameForwards(
   const taken = new Set(reservedNames(role));
   return drafts.map((draft) => ({
     draft,
-    forwards: draft.forwarded.map(({ handler, slice, channel, above, wakes }): Forward => {
+    forwards: draft.forwarded.map(({ handler, slice, to: _to, ...delivery }): Forward => {
       const name = forwardName(role, handler, slice.effects, taken);
       taken.add(name);
-      const { region, effects, live, references, hoisted, copied, probe, yields } = slice;
-      return {
-        name,
-        handler,
-        from: entryOf(drafts, handler),
-        region: region.span,
-        effects,
-        live,
-        hoisted,
-        ...(slice.handOff && { handOff: slice.handOff }),
-        ...(copied && { copied }),
-        ...(probe && { probe }),
-        ...(yields && { yields }),
-        ...(references.length === 0 ? {} : { references }),
-        ...(channel === undefined ? {} : { channel }),
-        ...(above === undefined ? {} : { above }),
-        ...(wakes === undefined ? {} : { wakes }),
-      };
+      const { region, whole: _whole, encodingReads: _reads, ...carried } = slice;
+      return { name, handler, from: entryOf(drafts, handler), region: region.span, ...carried, ...delivery };
     }),
   }));
 }

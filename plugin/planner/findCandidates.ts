@@ -2,12 +2,13 @@
  * The optimizer's second pass: finds the sets of moves that could each become a component. Only code and state that
  * most commands use can be worth moving, so the search starts from those.
  */
-import { inferEffectFootprint } from "../analysis/footprints/inferFootprints.ts";
+import { inferEffectFootprint, usedFields } from "../analysis/footprints/inferFootprints.ts";
 import { inferMessageFlow, sendersOf } from "../analysis/footprints/inferMessageFlow.ts";
 import type { SendEffect } from "../model/effect.ts";
-import type { Handler, Protocol, Role } from "../model/protocol.ts";
-import { distinctDivisions, isLegal } from "./trial.ts";
-import { handlerSets, moveOf, sendsOf, StepTrials, usedFields, type Move, type Step, type TriedStep } from "./steps.ts";
+import { distinctBy } from "../model/lists.ts";
+import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
+import { divisionOf, isLegal } from "./trial.ts";
+import { handlerSets, moveOf, sendsOf, StepTrials, type Move, type Step, type TriedStep } from "./steps.ts";
 
 /** Tells which code is hot: used often enough that moving it could matter. */
 export interface Heat {
@@ -43,7 +44,7 @@ export function findCandidates(protocol: Protocol, role: Role, heat: Heat, onTri
   const legal = candidates
     .filter((candidate) => isLegal(candidate) && candidate.components.length > 1)
     .sort((a, b) => movesEntry(a) - movesEntry(b));
-  return { legal: distinctDivisions(legal), refused: candidates.filter((candidate) => !isLegal(candidate)) };
+  return { legal: distinctBy(legal, divisionOf), refused: candidates.filter((candidate) => !isLegal(candidate)) };
 }
 
 /** Handlers come before fields, because a plan that names handlers is easier to read. */
@@ -74,7 +75,7 @@ export function calledByClients(protocol: Protocol, role: Role): readonly string
  * all of the state.
  */
 function downstreamOf(role: Role, field: string): readonly (readonly string[])[] {
-  const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []).map(inferEffectFootprint);
+  const effects = role.handlers.flatMap(effectsIn).map(inferEffectFootprint);
   const fields = new Set([field]);
   for (const known of fields) {
     for (const { reads, writes } of effects)

@@ -2,15 +2,15 @@
  * Builds refused steps as a naive compiler would: code runs where the plan puts it, with a private replica of every
  * field that it uses. Only tests use this, to show that the verifier catches the rewrites that the rules refuse.
  */
+import { capture } from "../analysis/slicing/captures.ts";
 import { lookUp } from "../model/lookUp.ts";
 import type { Exact } from "../model/exact.ts";
 import { inferSlices, smallestStatements, type Slice, type Slices } from "../analysis/slicing/inferSlices.ts";
-import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, stateFields, writeOf } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, toKeySegment } from "../analysis/keys/keyTerms.ts";
-import { captureOf } from "../analysis/slicing/captures.ts";
 import type { Partitioning, RoutingKey } from "../model/component.ts";
 import type { Region } from "../model/effect.ts";
-import { findHandler, type Protocol, type Handler, type Role } from "../model/protocol.ts";
+import { findHandler, movedEffects, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import { forceBorrowing } from "../rules/partitioning/borrowing.ts";
 import { cutFragments } from "../rules/decoupling/handOff.ts";
 import { tryBroadcasts } from "../rules/partitioning/broadcasts.ts";
@@ -66,9 +66,7 @@ export function forceSlices(
   const assumed = handler as Exact<Handler>;
   const infer = (ids: readonly number[], fields: readonly string[]): Slices =>
     inferSlices(protocol, role, assumed, ids, fields);
-  const changed = effects.flatMap((effect) =>
-    fragment.effects.includes(effect.id) ? (inferEffectFootprint(effect).writes?.field ?? []) : [],
-  );
+  const changed = movedEffects(role, fragment).flatMap((effect) => writeOf(effect)?.cell.field ?? []);
   const proper = infer(fragment.effects, [...owned, ...changed]);
   const unsafe = proper.refused.flatMap(({ blocker }) => (blocker.kind === "late-throw" ? [blocker.slice] : []));
   if (unsafe.length === proper.refused.length)
@@ -99,19 +97,8 @@ function declares({ name, region }: { readonly name: string; readonly region: Re
 
 /** Returns a slice that captures all locals of a statement and hoists nothing. */
 function sliceVerbatim(region: Region): Slice {
-  const uses = region.uses
-    .filter(({ binding }) => binding !== "sender")
-    .map((use) => ({ use, capture: captureOf(use) }));
-  return {
-    region,
-    whole: false,
-    effects: region.effects,
-    live: uses.filter(({ capture }) => capture.kind === "value").map(({ use }) => use),
-    references: uses.flatMap(({ use, capture }) =>
-      capture.kind === "reference" ? [{ name: use.name, field: capture.field }] : [],
-    ),
-    hoisted: [],
-  };
+  const uses = region.uses.filter(({ binding }) => binding !== "sender");
+  return { region, whole: false, effects: region.effects, ...capture(uses), hoisted: [] };
 }
 
 /**

@@ -52,11 +52,6 @@ function hintsFor(role: Role, rewritten: RewrittenRole, { name, body }: Handler)
 /** Tests whether a read lies within an entry that its handler also uses, and that its partition therefore owns. */
 function isUnderUsedKey({ cell }: Access, { reads, effects }: HandlerBody): boolean {
   const [key] = cell.keys;
-  return [...reads, ...effects.flatMap((effect) => (effect.kind === "write" ? [effect] : []))].some(
-    ({
-      cell: {
-        keys: [used],
-      },
-    }) => key !== undefined && used !== undefined && sameTerm(key, used),
-  );
+  const used = [...reads, ...effects.filter((one) => one.kind === "write")].flatMap((one) => one.cell.keys.slice(0, 1));
+  return key !== undefined && used.some((other) => sameTerm(key, other));
 }

@@ -2,11 +2,13 @@
  * Explores the rewrites of each role without a plan, for `riven explain` and the viewer. It submits each possible move
  * and key to the rules, and records the proof or the refusal.
  */
+import { usedFields } from "../analysis/footprints/inferFootprints.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { distinctBy } from "../model/lists.ts";
 import { lookUp } from "../model/lookUp.ts";
 import type { Partitioning, Proof } from "../model/component.ts";
 import { printKeySegment } from "../model/printKeySegment.ts";
-import { findHandler, type Protocol, type Role } from "../model/protocol.ts";
+import { findHandler, movedEffects, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep, Separation, PartitioningStep, Verdict } from "../rules/rule.ts";
@@ -15,9 +17,9 @@ import { accessedKeys } from "./legalKeys.ts";
 import { inferKeys } from "../analysis/keys/inferKeys.ts";
 import { keyScopeOf } from "../analysis/dependencies/keyScope.ts";
 import { isRouteTerm, printKey, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
-import { aheadSteps, handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usedFields, usersOf } from "./steps.ts";
+import { aheadSteps, handlerSets, moveOf, sendsOf, StepTrials, TRIAL_NAME, usersOf } from "./steps.ts";
 import type { Move, Send, TriedStep } from "./steps.ts";
-import { distinctDivisions, isLegal } from "./trial.ts";
+import { divisionOf, isLegal } from "./trial.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 
 /** The rewrites that a plan could request for one role. */
@@ -129,7 +131,7 @@ function inferRewritesOf(protocol: Protocol, role: Role): RoleRewrites {
       ({ step, component }) => component?.proofs.map((proof) => ({ name: step.ahead.join(), proof })) ?? [],
     ),
     handlers: tryEach(sharing).flatMap((tried) => describeHandler(role, tried) ?? []),
-    sets: distinctDivisions(tryAll(sets).filter(isLegal)).flatMap(({ step: { moves }, component }) => {
+    sets: distinctBy(tryAll(sets).filter(isLegal), divisionOf).flatMap(({ step: { moves }, component }) => {
       const proof = component?.proofs[0];
       const isGroup = groups.some(({ handlers }) => handlers.toSorted().join() === moves.toSorted().join());
       return proof === undefined || isGroup ? [] : [{ handlers: moves, proof }];
@@ -174,7 +176,7 @@ function survey(
   const nothing = { handlers: [], left: [], fragments: [], returned: [], owned: [], hold: undefined };
   const others = rest.length === 0 ? [] : [{ name: "main", handlers: rest, left: [], forwarded: [] }];
   const step = { protocol, role, component: TRIAL_NAME, others, ...nothing, ...moved };
-  return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step, "survey"));
+  return decouplingRules.filter((rule) => rule.concerns(step)).map((rule) => rule.decide(step));
 }
 
 function inferSend(protocol: Protocol, role: Role, { name, handler, effect }: Send): SendOption {
@@ -189,11 +191,8 @@ function describeHandler(role: Role, tried: TriedStep<Move>): HandlerOption | un
   const proof = tried.component?.proofs[0];
   if (proof === undefined) return undefined;
   const backForwards = tried.components.flatMap(({ forwards }) => forwards.filter(({ from }) => from === TRIAL_NAME));
-  const returned = backForwards.flatMap((forward) =>
-    (findHandler(role, forward.handler)?.body?.effects ?? []).flatMap((effect) =>
-      effect.kind === "write" && forward.effects.includes(effect.id) ? [effect.cell.field] : [],
-    ),
-  );
+  const effects = backForwards.flatMap((forward) => movedEffects(role, forward));
+  const returned = effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field : []));
   return { handler: tried.step.subject, split: splitBy(tried), returned: [...new Set(returned)], proof };
 }
 

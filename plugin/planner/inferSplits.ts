@@ -3,22 +3,18 @@
  * either to the new component, which then receives the effects on it as forwards, or to the remaining components, to
  * which those effects are returned.
  */
-import { inferEffectFootprint, inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import { inferEffectFootprint, inferFootprint, usedFields } from "../analysis/footprints/inferFootprints.ts";
 import { projectComponent, type PlacedSlice } from "../analysis/slicing/projectComponent.ts";
 import { allAnswers } from "../analysis/slicing/sliceReplies.ts";
 import type { Effect } from "../model/effect.ts";
-import type { Handler, Protocol, Role } from "../model/protocol.ts";
+import { effectsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep, MovedHandler, MovedFragment, OtherComponent } from "../rules/rule.ts";
+import type { ResolvedComponent } from "./resolveMoves.ts";
 
 /** The plan's request for a component, with its names resolved. */
-export interface RequestedSplit {
+export interface RequestedSplit extends Omit<ResolvedComponent, "request"> {
   readonly component: string;
-  readonly handlers: readonly MovedHandler[];
-  /** Handlers that move whole because all their effects concern the named fields. */
-  readonly taken: readonly MovedHandler[];
-  readonly sends: readonly MovedFragment[];
-  readonly fields: readonly { readonly name: string; readonly request: Span | undefined }[];
   readonly hold: Span | undefined;
   readonly others: readonly OtherComponent[];
   /** Slices that earlier steps moved out of the role's handlers. */
@@ -41,8 +37,9 @@ export interface Candidates {
 export function inferSplits(protocol: Protocol, role: Role, move: RequestedSplit): Candidates {
   const whole = [...move.handlers, ...move.taken];
   const relayed = move.taken.length === 0 ? [] : [move.handlers];
-  const all = [whole, ...relayed].flatMap((handlers) => candidatesWith(protocol, role, move, handlers));
-  const plain: Candidate = { step: plainStep(protocol, role, move, whole), emptied: undefined };
+  const stepWith = (handlers: readonly MovedHandler[]): DecouplingStep => plainStep(protocol, role, move, handlers);
+  const all = [whole, ...relayed].flatMap((handlers) => candidatesOf(stepWith(handlers), move.fields));
+  const plain: Candidate = { step: stepWith(whole), emptied: undefined };
   // A plan that names the fields of the new component leaves the shared ones behind on purpose.
   // A reply can lead to any direct input, so its state usually moves only behind the sequence.
   const sequenced = all.find(
@@ -66,51 +63,26 @@ function plainStep(
   move: RequestedSplit,
   handlers: readonly MovedHandler[],
 ): DecouplingStep {
-  const { component, sends, hold, others } = move;
-  return {
-    protocol,
-    role,
-    component,
-    handlers,
-    left: leftOf(move, handlers),
-    fragments: sends,
-    returned: [],
-    owned: [],
-    hold,
-    others: without(others, handlers),
-  };
+  const { component, sends, hold } = move;
+  const isMoved = (name: string): boolean => handlers.some(({ handler }) => handler === name);
+  const left = move.left.filter(({ handler }) => isMoved(handler));
+  const others = move.others.map((one) => ({ ...one, handlers: one.handlers.filter((name) => !isMoved(name)) }));
+  return { protocol, role, component, handlers, left, fragments: sends, returned: [], owned: [], hold, others };
 }
 
-function candidatesWith(
-  protocol: Protocol,
-  role: Role,
-  move: RequestedSplit,
-  handlers: readonly MovedHandler[],
-): readonly Candidate[] {
+function candidatesOf(plain: DecouplingStep, fields: RequestedSplit["fields"]): readonly Candidate[] {
+  const { role, handlers, left, others } = plain;
   const names = handlers.map(({ handler }) => handler);
-  const others = without(move.others, handlers);
   const staying = others.flatMap((other) => projectComponent(role, other).handlers);
-  const moved = projectComponent(role, { handlers: names, left: move.left, forwarded: [] }).handlers;
+  const moved = projectComponent(role, { handlers: names, left, forwarded: [] }).handlers;
   const shared = sharedFields(role, moved, staying);
-  const exclusive = fieldsOf(role, moved).filter((field) => !fieldsOf(role, staying).includes(field));
-  const named = move.fields.map(({ name }) => name);
-  const context = { protocol, role, move, handlers, others, moved, staying };
-  const owning = withState(context, [...new Set([...named, ...shared, ...exclusive])], named);
+  const exclusive = usedFields(role, moved).filter((field) => !usedFields(role, staying).includes(field));
+  const named = fields.map(({ name }) => name);
+  const owning = withState({ ...plain, owned: [...new Set([...named, ...shared, ...exclusive])] }, staying, fields);
   const found = owning === undefined ? [] : [owning];
-  if (shared.length === 0 || named.some((field) => fieldsOf(role, staying).includes(field))) return found;
-  const returning = withReturns(context, exclusive, shared);
+  if (shared.length === 0 || named.some((field) => usedFields(role, staying).includes(field))) return found;
+  const returning = withReturns({ ...plain, owned: exclusive }, moved, shared);
   return returning === undefined ? found : [...found, returning];
-}
-
-interface SplitContext {
-  readonly protocol: Protocol;
-  readonly role: Role;
-  readonly move: RequestedSplit;
-  readonly handlers: readonly MovedHandler[];
-  readonly others: readonly OtherComponent[];
-  /** The moved and the remaining handlers, without the slices that earlier steps took. */
-  readonly moved: readonly Handler[];
-  readonly staying: readonly Handler[];
 }
 
 /**
@@ -118,97 +90,52 @@ interface SplitContext {
  * shares them.
  */
 function withState(
-  { protocol, role, move, handlers, others, staying }: SplitContext,
-  owned: readonly string[],
-  named: readonly string[],
+  step: DecouplingStep,
+  staying: readonly Handler[],
+  fields: RequestedSplit["fields"],
 ): Candidate | undefined {
-  const { component, sends, hold } = move;
-  const left = leftOf(move, handlers);
-  const fragments = staying.flatMap((handler) => {
+  const { owned, handlers } = step;
+  const named = fields.map(({ name }) => name);
+  const stateful = staying.flatMap((handler) => {
     const effects = effectsAbout(handler, owned);
     const field = fieldOf(handler, effects, owned, named) ?? repliedField(handler, named);
     if (field === undefined) return [];
-    const request = move.fields.find(({ name }) => name === field)?.request ?? handlers[0]?.request;
-    return [{ handler, effects, field, request: request ?? move.fields[0]?.request }];
+    const request = fields.find(({ name }) => name === field)?.request ?? handlers[0]?.request ?? fields[0]?.request;
+    const isEmptied = !named.includes(field) && effects.length === effectsIn(handler).length;
+    return [{ handler: handler.name, effects, field, request, isEmptied }];
   });
-  const isEmptied = ({ handler, effects, field }: (typeof fragments)[number]): boolean =>
-    !named.includes(field) && effects.length === (handler.body?.effects.length ?? 0);
-  const emptied = fragments.find(isEmptied);
-  if (fragments.length > 0 && fragments.every(isEmptied)) return undefined;
-  const sliced = new Set(
-    fragments.flatMap(({ handler, effects }) => effects.map((id) => `${handler.name} ${String(id)}`)),
-  );
-  const rest = sends.flatMap((fragment): readonly MovedFragment[] => {
-    const effects = fragment.effects.filter((id) => !sliced.has(`${fragment.handler} ${String(id)}`));
+  if (stateful.length > 0 && stateful.every(({ isEmptied }) => isEmptied)) return undefined;
+  const sends = step.fragments.flatMap((fragment) => {
+    const sliced = stateful.flatMap(({ handler, effects }) => (handler === fragment.handler ? effects : []));
+    const effects = fragment.effects.filter((id) => !sliced.includes(id));
     return effects.length === 0 ? [] : [{ ...fragment, effects }];
   });
-  const stateful = fragments.map(({ handler, effects, field, request }): MovedFragment => ({
-    handler: handler.name,
-    effects,
-    field,
-    request,
-  }));
-  return {
-    step: {
-      protocol,
-      role,
-      component,
-      handlers,
-      left,
-      fragments: [...stateful, ...rest],
-      returned: [],
-      owned,
-      hold,
-      others,
-    },
-    emptied:
-      emptied === undefined
-        ? undefined
-        : { handler: emptied.handler.name, field: emptied.field, request: emptied.request },
-  };
+  return { step: { ...step, fragments: [...stateful, ...sends] }, emptied: stateful.find((one) => one.isEmptied) };
 }
 
 /** Returns the candidate in which the shared fields stay behind, or undefined if that empties a moved handler. */
 function withReturns(
-  { protocol, role, move, handlers, others, moved }: SplitContext,
-  owned: readonly string[],
+  step: DecouplingStep,
+  moved: readonly Handler[],
   shared: readonly string[],
 ): Candidate | undefined {
-  const { component, sends, hold } = move;
-  const left = leftOf(move, handlers);
-  const returned = handlers.flatMap(({ handler, request }) => {
-    const found = moved.find(({ name }) => name === handler);
-    const effects = found === undefined ? [] : effectsAbout(found, shared);
-    const [field] = found === undefined ? [] : fieldsOf(role, [found]).filter((one) => shared.includes(one));
-    return found === undefined || field === undefined
-      ? []
-      : [{ found, fragment: { handler, request, effects, field } }];
-  });
-  const isEmptied = returned.some(
-    ({ found, fragment }) => fragment.effects.length === (found.body?.effects.length ?? 0),
-  );
-  if (isEmptied || returned.every(({ fragment }) => fragment.effects.length === 0)) return undefined;
-  const back = returned.map(({ fragment }): MovedFragment => fragment).filter(({ effects }) => effects.length > 0);
-  return {
-    step: { protocol, role, component, handlers, left, fragments: sends, returned: back, owned, hold, others },
-    emptied: undefined,
-  };
-}
-
-function leftOf({ left }: RequestedSplit, handlers: readonly MovedHandler[]): readonly PlacedSlice[] {
-  return left.filter((slice) => handlers.some(({ handler }) => handler === slice.handler));
-}
-
-function without(others: readonly OtherComponent[], handlers: readonly MovedHandler[]): readonly OtherComponent[] {
-  const names = handlers.map(({ handler }) => handler);
-  return others.map((other) => ({ ...other, handlers: other.handlers.filter((name) => !names.includes(name)) }));
+  const returned: MovedFragment[] = [];
+  for (const { handler, request } of step.handlers) {
+    const code = moved.find(({ name }) => name === handler);
+    const field = code && usedFields(step.role, [code]).find((one) => shared.includes(one));
+    if (code === undefined || field === undefined) continue;
+    const effects = effectsAbout(code, shared);
+    if (effects.length === effectsIn(code).length) return undefined;
+    if (effects.length > 0) returned.push({ handler, request, effects, field });
+  }
+  return returned.length === 0 ? undefined : { step: { ...step, returned }, emptied: undefined };
 }
 
 /** Returns the fields that both sides use and at least one writes. */
 function sharedFields(role: Role, moved: readonly Handler[], staying: readonly Handler[]): readonly string[] {
   const accesses = [...moved, ...staying].flatMap((handler) => inferFootprint(role, handler).accesses);
-  const stayingFields = fieldsOf(role, staying);
-  return fieldsOf(role, moved).filter(
+  const stayingFields = usedFields(role, staying);
+  return usedFields(role, moved).filter(
     (field) =>
       stayingFields.includes(field) && accesses.some(({ cell, write }) => cell.field === field && write !== undefined),
   );
@@ -248,8 +175,4 @@ function repliedField({ body }: Handler, fields: readonly string[]): string | un
   if (body === undefined || (body.sequence?.reply === undefined && allAnswers(body.root).length === 0))
     return undefined;
   return fields.find((field) => body.reads.some(({ cell }) => cell.field === field));
-}
-
-function fieldsOf(role: Role, handlers: readonly Handler[]): readonly string[] {
-  return [...new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))))];
 }

@@ -6,6 +6,8 @@ import { inferFootprint } from "../analysis/footprints/inferFootprints.ts";
 import { findRoutingProblem, isKeyTerm, isRouteTerm, routableKeys, type RouteTerm } from "../analysis/keys/keyTerms.ts";
 import { catalog } from "../diagnostics/catalog.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { distinct } from "../model/lists.ts";
+import { cached } from "../model/lookUp.ts";
 import { findRole, mayBeMissing, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedPlan } from "../model/requestedPlan.ts";
 import { contains } from "../model/span.ts";
@@ -38,10 +40,7 @@ function pointsAt(diagnostic: Diagnostic, { span: whole }: RequestedComponent): 
 }
 
 export function findLegalKeys(protocol: Protocol, plan: RequestedPlan, component: RequestedComponent): Alternatives {
-  const known = cacheOf(protocol);
-  const found = known.get(component) ?? search(protocol, plan, component);
-  known.set(component, found);
-  return found;
+  return cached(cacheOf(protocol), component, () => search(protocol, plan, component));
 }
 
 const cacheOf = memoise((_: Protocol) => new WeakMap<RequestedComponent, Alternatives>());
@@ -66,7 +65,7 @@ function candidatesIn(role: Role): readonly RouteTerm[] {
     ...role.handlers.flatMap((handler) => accessedKeys(role, handler).filter((key) => hasPlainPaths(handler, key))),
     ...role.handlers.flatMap(routableKeys),
   ];
-  return all.filter((key, i) => all.findIndex((other) => sameTerm(key, other)) === i).slice(0, MAX_TRIED);
+  return distinct(all, sameTerm).slice(0, MAX_TRIED);
 }
 
 /** A term does not record `?.`, so a plan that quoted a column of an optional object would have a type error. */

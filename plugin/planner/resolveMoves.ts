@@ -6,12 +6,12 @@ import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
 import { printReason } from "../model/reason.ts";
-import { printSend, type SendEffect } from "../model/effect.ts";
-import { findHandler, type Field, type Handler, type Role } from "../model/protocol.ts";
+import { printSend } from "../model/effect.ts";
+import { findHandler, sendsIn, type Field, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedMove } from "../model/requestedPlan.ts";
 import type { Span } from "../model/span.ts";
 import type { MovedHandler, MovedFragment } from "../rules/rule.ts";
-import { headline } from "../rules/wording.ts";
+import { headline, relatedAt } from "../rules/wording.ts";
 import { handlersNamed } from "../model/variants.ts";
 
 export interface ResolvedComponent {
@@ -151,14 +151,14 @@ function resolveSend(
   const handler = findHandler(role, from);
   if (handler === undefined) return { diagnostic: unknownMove(role, move, from === "" ? move.text : from) };
   const receivers = roles.split("|").map((name) => name.trim());
-  const found = sendsOf(handler).find(
+  const found = sendsIn(handler).find(
     (send) =>
       send.message === message &&
       send.ordinal === Number(ordinal) &&
       receivers.every((name) => send.roles.includes(name)),
   );
   if (found !== undefined) return { targets: [{ kind: "send", handler: from, effect: found.id, move }] };
-  const known = sendsOf(handler).map((send) => printSend(handler.name, send));
+  const known = sendsIn(handler).map((send) => printSend(handler.name, send));
   const suggestion = nearestName(move.text.trim(), known);
   // The cause of opaque code is reported in only one of the handlers that reach it.
   const [unknown] = [handler, ...role.handlers].flatMap((one) => inferFootprint(role, one).opaque);
@@ -183,7 +183,7 @@ function resolveSend(
             : [`the analysis may miss sends, because it does not follow ${printReason(unknown.why)}.`],
         related: [
           { message: `\`${from}\` is declared here`, span: handler.nameSpan },
-          ...(unknown === undefined ? [] : [{ message: "this code is opaque", span: unknown.span }]),
+          ...relatedAt(unknown?.span, "this code is opaque"),
         ],
       },
     ),
@@ -310,8 +310,4 @@ function overlaps(
   if (earlier.kind === "handler" && later.kind === "handler") return true;
   if (earlier.kind === "send" && later.kind === "send") return earlier.effect === later.effect;
   return sameComponent;
-}
-
-function sendsOf({ body }: Handler): readonly SendEffect[] {
-  return (body?.effects ?? []).filter((effect): effect is SendEffect => effect.kind === "send");
 }

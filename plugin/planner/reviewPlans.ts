@@ -4,9 +4,10 @@ import { list, names } from "../analysis/quote.ts";
 import type { Code } from "../diagnostics/catalog.ts";
 import { helpOf, type Diagnostic, type Related } from "../diagnostics/diagnostic.ts";
 import type { Region } from "../model/effect.ts";
+import { distinctBy } from "../model/lists.ts";
 import { findRole, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
-import { contains, isSameSpan, type Span } from "../model/span.ts";
+import { contains, isSameSpan, keyOf, type Span } from "../model/span.ts";
 import { isQuotable, quoteByOption } from "../rules/partitioning/refusals/refusal.ts";
 import { warnOfUselessSteps } from "../rules/warnOfUselessSteps.ts";
 import { addHold } from "../rules/wording.ts";
@@ -21,17 +22,10 @@ export function reviewPlans(
   plans: readonly RequestedPlan[],
   { rewrite, diagnostics }: ReturnType<typeof applyPlans>,
 ): readonly Diagnostic[] {
-  const isRepeated = (one: Diagnostic, i: number): boolean =>
-    diagnostics
-      .slice(0, i)
-      .some(
-        (other) =>
-          other.code === one.code &&
-          isSameSpan(other.span, one.span) &&
-          (other.label ?? other.message) === (one.label ?? one.message),
-      );
-  const reviewed = diagnostics
-    .filter((one, i) => !isRepeated(one, i))
+  const reviewed = distinctBy(
+    diagnostics,
+    ({ code, span, label, message }) => `${code} ${keyOf(span)} ${label ?? message}`,
+  )
     .map((one) => withLegalKeys(protocol, plans, { ...one, related: [...callSiteOf(protocol, one), ...one.related] }))
     .map((one) => withTriedHold(protocol, plans, one));
   const isRefused = diagnostics.some(({ severity }) => severity === "error");

@@ -2,13 +2,13 @@
  * Lists the steps that could extend a role's plan, and lets the rules decide them one at a time. `riven explain`, the
  * optimizer and the editor differ in which steps they want, and in how many results they wait for.
  */
-import { inferFootprint, stateFields } from "../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, usedFields } from "../analysis/footprints/inferFootprints.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Component } from "../model/component.ts";
 import { printSend, type SendEffect } from "../model/effect.ts";
-import type { Handler, Protocol, Role } from "../model/protocol.ts";
+import { sendsIn, type Handler, type Protocol, type Role } from "../model/protocol.ts";
 import type { RequestedPlan } from "../model/requestedPlan.ts";
-import { contains, type Span } from "../model/span.ts";
+import { contains, overlap, type Span } from "../model/span.ts";
 import { decidePlan, toRequestedPlan, type Decision } from "./trial.ts";
 import { predictedFunctions } from "../model/predictor.ts";
 
@@ -150,15 +150,9 @@ export interface Send {
 }
 
 export function sendsOf(handlers: readonly Handler[]): readonly Send[] {
-  return handlers.flatMap(({ name: handler, body }) =>
-    (body?.effects ?? [])
-      .filter((effect) => effect.kind === "send")
-      .map((effect) => ({ name: printSend(handler, effect), handler, effect })),
+  return handlers.flatMap((handler) =>
+    sendsIn(handler).map((effect) => ({ name: printSend(handler.name, effect), handler: handler.name, effect })),
   );
-}
-
-export function usedFields(role: Role, handlers: readonly Handler[]): readonly string[] {
-  return [...new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))))];
 }
 
 export function usersOf(role: Role, fields: readonly string[]): readonly Handler[] {
@@ -202,6 +196,5 @@ function fieldsAt(role: Role, span: Span): readonly string[] {
 }
 
 function accessesAt(role: Role, handler: Handler, span: Span) {
-  const { accesses } = inferFootprint(role, handler);
-  return accesses.filter((access) => contains(span, access.span) || contains(access.span, span));
+  return inferFootprint(role, handler).accesses.filter((access) => overlap(span, access.span));
 }

@@ -82,12 +82,6 @@ export function codeOf({ name, handlers, forwards }: Component, all: readonly Co
   return JSON.stringify([handlers, print(forwards), print(left)]);
 }
 
-/** Keeps the first of the trials that divide the role's code in the same way. */
-export function distinctDivisions<T extends Decision>(trials: readonly T[]): readonly T[] {
-  const divisions = trials.map(divisionOf);
-  return trials.filter((trial, i) => divisions.indexOf(divisionOf(trial)) === i);
-}
-
 /** Identifies the way in which a trial divides the role's code. */
 export function divisionOf({ components }: Decision): string {
   return JSON.stringify(components.map((component) => codeOf(component, components)).sort());

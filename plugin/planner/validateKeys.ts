@@ -4,6 +4,7 @@ import { names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { nearestName } from "../diagnostics/nearestName.ts";
+import { distinct } from "../model/lists.ts";
 import { findColumn, findHandler, type Handler, type Role } from "../model/protocol.ts";
 import type { Forward } from "../model/component.ts";
 import type { RequestedComponent, RequestedKey } from "../model/requestedPlan.ts";
@@ -75,9 +76,7 @@ function validateColumns(
   const all = handlers.flatMap(({ payload }) => payload?.columns ?? []);
   const columns = [...new Set(all.map(({ path }) => path.join(".")))];
   const keyable = [...new Set(all.filter((one) => one.keyable).map(({ path }) => path.join(".")))];
-  const leaves = key.flatMap(leavesOf);
-  const distinct = leaves.filter((leaf, i) => leaves.findIndex((other) => sameTerm(leaf, other)) === i);
-  return distinct.flatMap((segment) => {
+  return distinct(key.flatMap(leavesOf), sameTerm).flatMap((segment) => {
     if (segment.kind !== "payload" || handlers.some((handler) => findColumn(handler, segment.path) !== undefined))
       return [];
     // A function may test which member of a union a column holds. The rules say why senders cannot evaluate it.

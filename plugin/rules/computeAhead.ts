@@ -26,7 +26,7 @@ import {
 } from "../model/component.ts";
 import { lookUp } from "../model/lookUp.ts";
 import { predictedFunctions } from "../model/predictor.ts";
-import { findColumn, type Handler, type Role } from "../model/protocol.ts";
+import { findColumn, isFifo, type Handler, type Role } from "../model/protocol.ts";
 import type { RequestedComponent, RequestedKey, RequestedMove } from "../model/requestedPlan.ts";
 import { messageOf } from "../model/variants.ts";
 import { headline } from "./wording.ts";
@@ -71,10 +71,6 @@ export function computeAhead(step: Step): { readonly front: Component; readonly 
     proofs: refusals.length === 0 ? [proof] : [],
   };
   return { front, refusals };
-}
-
-function isFifo({ trigger }: Handler): boolean {
-  return trigger.kind === "message" && trigger.fifo;
 }
 
 function refuseFunction({ role, roles }: Step, { text, span }: RequestedMove): readonly Diagnostic[] {

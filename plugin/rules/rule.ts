@@ -25,17 +25,10 @@ export type Verdict<Outcome> =
 
 export interface Rule<Step, Outcome> {
   readonly name: string;
-  /** One sentence that describes the generated code. */
-  readonly mechanism: string;
   /** Tests whether the rule is relevant to the step. */
   concerns(step: Step): boolean;
-  /**
-   * Checks the rule's precondition.
-   *
-   * @param purpose A survey only lists options, and applies none. The rule may then skip checks that merely confirm its
-   * proof.
-   */
-  decide(step: Step, purpose?: "survey"): Verdict<Outcome>;
+  /** Checks the rule's precondition. */
+  decide(step: Step): Verdict<Outcome>;
 }
 
 /** A step that moves code to a new component. */
@@ -105,15 +98,11 @@ export interface Separation {
 }
 
 /** Statements that move out of their handler. */
-export interface HandlerSlice {
+export interface HandlerSlice extends Pick<Forward, "channel" | "above" | "wakes"> {
   readonly handler: string;
   readonly slice: Slice;
   /** @defaultValue The step's new component. */
   readonly to?: string;
-  /** @defaultValue "once" */
-  readonly channel?: Channel;
-  readonly above?: Forward["above"];
-  readonly wakes?: readonly AwaitedEntry[];
 }
 
 export interface DecouplingRule extends Rule<DecouplingStep, Separation> {
@@ -183,8 +172,6 @@ export interface Composition {
  */
 export interface CompositionRule {
   readonly name: string;
-  /** The condition in one sentence. The rule's file has the argument. */
-  readonly precondition: string;
   /** If true, the rule is skipped once the plan has an error, because its refusal could be a mere consequence. */
   readonly needsValidPlan: boolean;
   /** Returns the violations of the precondition. */

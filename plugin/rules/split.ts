@@ -8,8 +8,6 @@ import type { MovedFragment } from "./rule.ts";
 export interface SplitSlice extends ForwardedSlice {
   readonly slice: Slice;
   readonly fragment: MovedFragment;
-  /** True if the slice is its entire handler. */
-  readonly whole: boolean;
 }
 
 /** The new component is either the receiver or the only sender, depending on the rule. */

@@ -4,11 +4,18 @@ import { list, names } from "../analysis/quote.ts";
 import { createDiagnostic } from "../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { columnsOf, type Component, type Rewrite } from "../model/component.ts";
-import type { Region } from "../model/effect.ts";
-import { findColumn, findHandler, findRole, type Protocol, type Role, type Handler } from "../model/protocol.ts";
+import { isInsideLoop } from "../model/effect.ts";
+import {
+  effectsIn,
+  findColumn,
+  findHandler,
+  findRole,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../model/protocol.ts";
 import { printLoan } from "../model/printLoan.ts";
 import { mayPause, type RequestedComponent, type RequestedPlan } from "../model/requestedPlan.ts";
-import { contains, type Span } from "../model/span.ts";
 import { headline, requestedAt } from "./wording.ts";
 import { sameTerm, termsWithin } from "../model/term.ts";
 import { termsOf } from "../analysis/footprints/inferFootprints.ts";
@@ -53,7 +60,7 @@ function warnOfRelay({ role, request, component, components }: Step): readonly D
       ({ id }) => !forwards.some(({ handler, effects }) => handler === name && effects.includes(id)),
     ),
   );
-  const all = role.handlers.flatMap(({ body }) => body?.effects ?? []);
+  const all = role.handlers.flatMap(effectsIn);
   if (
     !relay.handlers.every(isForwarded) ||
     kept.some(({ kind }) => kind === "send") ||
@@ -77,9 +84,8 @@ function warnOfRelay({ role, request, component, components }: Step): readonly D
 
 function warnOfForwardsPerReceiver({ role, request, component }: Step): readonly Diagnostic[] {
   return component.forwards.flatMap(({ handler, region, effects, references = [], channel }) => {
-    const body = findHandler(role, handler)?.body;
-    const loop = body && loopAround(body.root, region);
-    if (loop === undefined || channel !== undefined || references.length === 0 || effects.length > 1) return [];
+    const isRepeated = isInsideLoop(findHandler(role, handler)?.body?.root, region);
+    if (!isRepeated || channel !== undefined || references.length === 0 || effects.length > 1) return [];
     const message = headline(
       `\`${handler}\` forwards once per receiver, so it saves no message`,
       "the move saves no message",
@@ -91,12 +97,6 @@ function warnOfForwardsPerReceiver({ role, request, component }: Step): readonly
       help: "give the sends a loop of their own, and compute their values before it, so that the whole loop moves.",
     });
   });
-}
-
-function loopAround(region: Region, span: Span): Region | undefined {
-  if (contains(span, region.span)) return undefined;
-  if (region.kind === "loop" && contains(region.span, span)) return region;
-  return region.children.flatMap((child) => loopAround(child, span) ?? [])[0];
 }
 
 /** A round takes two trips to the coordinator, so a shorter period than this leaves the partitions little time. */

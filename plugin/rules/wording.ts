@@ -3,6 +3,7 @@ import type { StateAccess } from "../analysis/footprints/inferFootprints.ts";
 import { names } from "../analysis/quote.ts";
 import type { Slice } from "../analysis/slicing/inferSlices.ts";
 import type { Related } from "../diagnostics/diagnostic.ts";
+import { distinct } from "../model/lists.ts";
 import type { Handler } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { DecouplingStep } from "./rule.ts";
@@ -35,6 +36,11 @@ export function cannotSlice(handler: string, component: string, reason: string):
   return headline(`${refusal}: ${reason}`, refusal, `cannot move code from \`${handler}\``);
 }
 
+export function neededInBoth(field: string, one: string, other: string): string {
+  const brief = `two components would need \`${field}\``;
+  return headline(`\`${field}\` would be needed in both \`${one}\` and \`${other}\``, brief);
+}
+
 /** Phrases the help that corresponds to the `hold: true` fix. */
 export function addHold(component: string): string {
   return `add \`hold: true\` to \`${component}\` in the plan`;
@@ -61,12 +67,17 @@ export function printColumn(handler: Handler | undefined, term: Term): string {
 /** Returns the distinct columns that a value is computed from. */
 export function columnsBehind(term: Term): readonly Term[] {
   const found = termsWithin(term).filter(({ kind }) => kind === "payload" || kind === "sender");
-  return found.filter((one, i) => found.findIndex((other) => sameTerm(one, other)) === i);
+  return distinct(found, sameTerm);
 }
 
 /** Returns a related span that points at the plan's request, or none in a search without a plan. */
 export function requestedAt(request: Span | undefined, what: string): readonly Related[] {
-  return request === undefined ? [] : [{ message: `the plan requests ${what} here`, span: request }];
+  return relatedAt(request, `the plan requests ${what} here`);
+}
+
+/** Returns a related span, or none if the place is unknown. */
+export function relatedAt(span: Span | undefined, message: string): readonly Related[] {
+  return span === undefined ? [] : [{ message, span }];
 }
 
 /**

@@ -2,6 +2,7 @@
  * Guesses which handlers have a routing key, and which fields those keys partition, when some accesses fit no key. The
  * guess decides only what is tried: `partitionByKeys` proves the accesses that are taken to fit.
  */
+import { distinct } from "../../model/lists.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
 import { sameTerm } from "../../model/term.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
@@ -43,9 +44,7 @@ export function firstKeys(problem: KeyProblem, handler: Handler, fields?: Readon
     .filter(({ cell }) => hasKeysAt(findStateField(problem.role, cell.field), cell.keys, 0))
     .flatMap(({ cell }) => cell.keys.slice(0, 1))
     .filter(isKeyTerm);
-  return keys
-    .filter((key, i) => keys.findIndex((other) => sameTerm(key, other)) === i)
-    .filter((key) => findRoutingProblem(handler, key) === undefined);
+  return distinct(keys, sameTerm).filter((key) => findRoutingProblem(handler, key) === undefined);
 }
 
 /** Tests whether an access stays within the partitioned entries of its own message. */

@@ -1,9 +1,9 @@
 /** Decides, for given routes, where each field is kept, and which accesses no partition can make alone. */
 import type { Borrowing } from "../../model/component.ts";
-import { findTimer, type Handler } from "../../model/protocol.ts";
-import { inferFootprint, stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
+import { findTimer, writesTo, type Handler } from "../../model/protocol.ts";
+import { inferFootprint, usedFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { isOwn, type Routing } from "./assignRoutes.ts";
-import { findMerges, writesTo } from "./mergedNumbers.ts";
+import { findMerges } from "./mergedNumbers.ts";
 import { hasGroups, usesAsIndex } from "./secondIndex.ts";
 
 export interface Classification extends Routing {
@@ -21,7 +21,7 @@ export function classifyState(routing: Routing, handlers: readonly Handler[]): C
   const { problem, routes, partitioned } = routing;
   const { role } = problem;
   const accessesOf = (handler: Handler): readonly StateAccess[] => inferFootprint(role, handler).accesses;
-  const fields = new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))));
+  const fields = new Set(usedFields(role, handlers));
   const others = [...fields].filter((field) => !partitioned.has(field) && findTimer(role, field) === undefined);
   const keyed = handlers.filter((handler) => accessesOf(handler).some((access) => isOwn(routing, access)));
   const merges = new Map(

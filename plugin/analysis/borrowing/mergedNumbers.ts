@@ -2,9 +2,17 @@
 import type { Borrowing, Merge } from "../../model/component.ts";
 import type { Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
-import { findColumn, findStateField, type Handler, type Role, type Shape } from "../../model/protocol.ts";
+import {
+  findColumn,
+  findStateField,
+  shapeOf,
+  writesTo,
+  type Handler,
+  type Role,
+  type Shape,
+} from "../../model/protocol.ts";
 import { cellsRead, writtenKey, type Cell, type Term } from "../../model/term.ts";
-import { hasOnlyOwnWrites, shapeOf } from "../replication/partitionedState.ts";
+import { hasOnlyOwnWrites } from "../replication/partitionedState.ts";
 
 /**
  * Returns the one way in which these handlers update a number, or each number in a record such as `stats`, by its path.
@@ -77,10 +85,6 @@ function mergeOf(shape: Shape | undefined, initial: Term | undefined, updates: r
   // From below zero, `if (x > this.high)` keeps the first of 0 and -0.
   if (update === "if greater") return startsAt((value) => value > 0 || Object.is(value, 0)) ? "max" : undefined;
   return update;
-}
-
-export function writesTo({ body }: Handler, field: string): readonly WriteEffect[] {
-  return (body?.effects ?? []).filter((one) => one.kind === "write").filter(({ cell }) => cell.field === field);
 }
 
 /** Tests for a read other than the only one in a statement that does nothing but write the field once. */

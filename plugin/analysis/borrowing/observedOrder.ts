@@ -2,14 +2,23 @@
 import { comprehensionOf, loopOf, sortOf, TOTAL_SIZE, tupleOf, type Item } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
-import type { Handler } from "../../model/protocol.ts";
-import { cellsRead, memoise, sameTerm, subterms, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { writesTo, type Handler } from "../../model/protocol.ts";
+import {
+  argumentsOf,
+  cellsRead,
+  memoise,
+  sameTerm,
+  subterms,
+  writtenKey,
+  type Cell,
+  type PureTerm,
+  type Term,
+} from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import { isElementOf, isOwnKey } from "../replication/entryLists.ts";
 import { columnOf, isEmpty, type PartitionedState } from "../replication/partitionedState.ts";
 import { isText, sortOrder } from "../replication/totalOrder.ts";
-import { writesTo } from "./mergedNumbers.ts";
 
 /** The collections whose order is in question: those `depth` keys below a field. */
 export interface Scanned {
@@ -92,13 +101,9 @@ function commutes({ reads, effects }: HandlerBody, effect: Effect, source: Term,
 
 function isKeyIn(term: Term, source: Term, scanned: Scanned): boolean {
   const { state } = scanned;
-  const name = argumentOf(argumentOf(term, "String"), "Number");
+  const [name] = argumentsOf(argumentsOf(term, "String")[0], "Number");
   if (name !== undefined) return isKeyIn(name, source, scanned) && isNamedByNumbers(scanned);
   return isElementOf(term, source) || isOwnKey(term, source, state);
-}
-
-function argumentOf(term: Term | undefined, name: string): Term | undefined {
-  return term?.kind === "pure" && term.name === name ? term.args[0] : undefined;
 }
 
 /**
@@ -111,7 +116,7 @@ function isNamedByNumbers({ field, depth, state: { role } }: Scanned, column?: s
     writesTo(handler, field).every(({ cell: { keys }, value }) => {
       if (keys[1] !== undefined) return depth === 0 && (!column || ![undefined, column].includes(writtenKey(keys[1])));
       if (value === undefined || (keys.length === 0 && isEmpty(value))) return true;
-      const number = argumentOf(keys[0], "String");
+      const [number] = argumentsOf(keys[0], "String");
       if (number === undefined || primitiveOfTerm(handler, number) !== "number") return false;
       return column === undefined || sameTerm(number, columnOf(value, column) ?? value);
     }),
@@ -132,7 +137,7 @@ function dependenceOn(scanned: Scanned): (term: Term) => boolean {
     return built?.kind === "array" ? built.items.some(inItem) : sees(list);
   };
   const isInSortedOrder = ({ sorted, loops }: Item): boolean => sorted.length === 1 && loops.length === 1;
-  const inFunction = (term: Extract<Term, { readonly kind: "pure" }>): boolean => {
+  const inFunction = (term: PureTerm): boolean => {
     const { name, args } = term;
     const [first, second] = args;
     if (first === undefined) return false;

@@ -6,11 +6,18 @@
 import { comprehensionOf, isSingle, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import type { Condition, Effect, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { sequentially } from "../../model/exact.ts";
-import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
-import { cellsRead, mapSubterms, memoise, sameTerm, subterms, type Cell, type Term } from "../../model/term.ts";
+import { findStateField, shapeOf, writesTo, type Handler, type Role } from "../../model/protocol.ts";
+import {
+  cellsRead,
+  literal,
+  mapSubterms,
+  memoise,
+  sameTerm,
+  subterms,
+  type Cell,
+  type Term,
+} from "../../model/term.ts";
 import { inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
-import { shapeOf } from "../replication/partitionedState.ts";
-import { writesTo } from "./mergedNumbers.ts";
 
 export function hasGroups(role: Role, field: string): boolean {
   const shape = shapeOf(role, field);
@@ -77,7 +84,6 @@ function findsEmpty({ term, negated }: Pick<Condition, "term" | "negated">, fiel
 
 type Evaluate = (term: Term) => Term;
 
-const literal = (value: string | number | boolean | undefined): Term => ({ kind: "literal", value });
 const apply = (name: string, args: readonly Term[]): Term => ({ kind: "pure", name, args, injective: false });
 const GROUP = apply("the group", []);
 const NO_MEMBERS = apply("the members of the empty group", []);

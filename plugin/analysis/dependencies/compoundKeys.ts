@@ -25,7 +25,7 @@
 import { tupleOf } from "../../model/comprehension.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { escapeTemplate, pureForm, unescapeTemplate } from "../../model/pureForm.ts";
-import { sameTerm, type Term } from "../../model/term.ts";
+import { argumentsOf, literal, pure, sameTerm, writtenKey, type Term } from "../../model/term.ts";
 import { primitiveOfTerm, type Primitive } from "./primitives.ts";
 
 export interface Compound {
@@ -198,7 +198,7 @@ function appendHole(handler: Handler | undefined, { texts, values }: Pieces, val
     return { texts: [...texts.slice(0, -1), ...joined], values: [...values, ...inner.values] };
   }
   if (value.kind !== "literal") return { texts: [...texts, text], values: [...values, value] };
-  const written = typeof value.value === "object" && value.value !== null ? value.value.bigint : String(value.value);
+  const written = writtenKey(value) ?? "";
   return { texts: [...texts.slice(0, -1), `${texts.at(-1) ?? ""}${written}${text}`], values };
 }
 
@@ -247,8 +247,6 @@ function tagsOf(texts: readonly string[]): {
 type Spelling = Primitive | "day";
 
 function spellingOf({ term, type }: Pick<CompoundSegment, "term" | "type">): Spelling {
-  const argumentsOf = (of: Term | undefined, ...names: readonly string[]): readonly Term[] =>
-    of?.kind === "pure" && names.includes(of.name) ? of.args : [];
   const valueOf = (of: Term | undefined): unknown => (of?.kind === "literal" ? of.value : undefined);
   const [sliced, from, to] = argumentsOf(term, ".slice", ".substring");
   const [split, separator, limit] = argumentsOf(argumentsOf(term, ".0")[0], ".split");
@@ -278,12 +276,7 @@ function findAmbiguity(texts: readonly string[], types: readonly Spelling[], ind
   const free = types.flatMap((type, i) => (alphabetOf(type) === undefined ? [i] : []));
   if (types[index] === "unknown" || types[index] === "day") return "type";
   if (free.length > 1) return "two-strings";
-  return pivotOf(texts, types) === undefined ? "no-separator" : undefined;
-}
-
-/** Returns the first pivot, if there is one. */
-function pivotOf(texts: readonly string[], types: readonly Spelling[]): number | undefined {
-  return pivotsOf(texts, types)[0];
+  return pivotsOf(texts, types).length === 0 ? "no-separator" : undefined;
 }
 
 /**
@@ -364,12 +357,4 @@ function parseAs(text: Term, type: Primitive | undefined): Term {
     case undefined:
       return text;
   }
-}
-
-function pure(name: string, ...args: readonly Term[]): Term {
-  return { kind: "pure", name, args, injective: false };
-}
-
-function literal(value: string | number): Term {
-  return { kind: "literal", value };
 }

@@ -9,7 +9,7 @@
  */
 import { pureForm } from "../../model/pureForm.ts";
 import type { Handler } from "../../model/protocol.ts";
-import { sameTerm, type Term } from "../../model/term.ts";
+import { mapSubterms, pure, sameTerm, type PureTerm, type Term } from "../../model/term.ts";
 import { compoundOf, endsBeforeSeparator, segmentReaders, type Compound } from "./compoundKeys.ts";
 import { KEY, replaceTerm } from "./equations.ts";
 import { isFunction } from "./inferDependencies.ts";
@@ -27,9 +27,8 @@ export function decompose(handler: Handler | undefined, term: Term): Term {
 /** @param numbers Receives each number that replaces the parse of its own text. */
 function simplify(handler: Handler | undefined, term: Term, numbers: Term[]): Term {
   if (term.kind !== "pure") return term;
-  const args = term.args.map((arg) => simplify(handler, arg, numbers));
-  const whole = args.every((arg, i) => arg === term.args[i]) ? term : { ...term, args };
-  const [first] = args;
+  const whole = mapSubterms(term, (arg) => simplify(handler, arg, numbers)) as PureTerm;
+  const [first] = whole.args;
   if (whole.name === "??" && first !== undefined && primitiveOfTerm(handler, first) !== "unknown") return first;
   const number = cancelRoundTrip(handler, whole);
   if (number !== undefined) numbers.push(number);
@@ -44,7 +43,7 @@ function simplify(handler: Handler | undefined, term: Term, numbers: Term[]): Te
 }
 
 /** Inlines a module function if its body then simplifies. */
-function expandDefinition(handler: Handler | undefined, { args, means }: Applied, numbers: Term[]): Term | undefined {
+function expandDefinition(handler: Handler | undefined, { args, means }: PureTerm, numbers: Term[]): Term | undefined {
   const [argument] = args;
   if (means === undefined || argument === undefined) return undefined;
   const written = replaceTerm(means, KEY, argument);
@@ -60,14 +59,12 @@ function abstractOver(term: Term, whole: Term): Term {
   return term.kind === "pure" ? { ...term, args: term.args.map((arg) => abstractOver(arg, whole)) } : term;
 }
 
-type Applied = Extract<Term, { readonly kind: "pure" }>;
-
 interface Whole {
   readonly term: Term;
   readonly of: Compound;
 }
 
-function compoundsIn(handler: Handler | undefined, { args }: Applied): readonly Whole[] {
+function compoundsIn(handler: Handler | undefined, { args }: PureTerm): readonly Whole[] {
   return args.flatMap((term) => {
     if (term.kind !== "pure") return [];
     const of = compoundOf(handler, term);
@@ -113,14 +110,10 @@ function isSplitOff(term: Term, of: Compound, index: number): boolean {
 }
 
 /** Simplifies `Number(String(n))` to `n`. */
-function cancelRoundTrip(handler: Handler | undefined, { name, args }: Applied): Term | undefined {
+function cancelRoundTrip(handler: Handler | undefined, { name, args }: PureTerm): Term | undefined {
   const [text] = args;
   const isNumber = args.length === 1 && (name === "Number" || name === "+");
   if (!isNumber || text?.kind !== "pure" || text.name !== "String") return undefined;
   const [value] = text.args;
   return value !== undefined && primitiveOfTerm(handler, value) === "number" ? value : undefined;
-}
-
-function pure(name: string, ...args: readonly Term[]): Term {
-  return { kind: "pure", name, args, injective: false };
 }

@@ -2,7 +2,7 @@
  * Equations that hold between the columns of every message to a handler. They are the functional dependencies of Chu et
  * al., section 4.2, but they also record the function, so that terms can be compared.
  */
-import { sameTerm, type Term } from "../../model/term.ts";
+import { mapSubterms, sameTerm, type Term } from "../../model/term.ts";
 
 /** The column (or the sender) `of` is always equal to `is`, a term of other columns, the sender and literals. */
 export interface Equation {
@@ -40,9 +40,7 @@ export function areEqual(a: Term, b: Term, equations: readonly Equation[]): bool
 /** Replaces `target` wherever it is the whole term or a nested function argument. */
 export function replaceTerm(term: Term, target: Term, by: Term): Term {
   if (sameTerm(term, target)) return by;
-  if (term.kind !== "pure") return term;
-  const args = term.args.map((arg) => replaceTerm(arg, target, by));
-  return args.every((arg, i) => arg === term.args[i]) ? term : { ...term, args };
+  return term.kind === "pure" ? mapSubterms(term, (arg) => replaceTerm(arg, target, by)) : term;
 }
 
 /** Returns the non-literal leaves of a pure term. */

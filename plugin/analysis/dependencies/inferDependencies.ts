@@ -10,9 +10,9 @@
  * External roles and opaque handlers justify nothing. A value read from state equals nothing, because other messages
  * wrote it. Functions are compared by their module-qualified names.
  */
+import { distinct } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import type { SendEffect } from "../../model/effect.ts";
-import { findHandler, findRole, type Handler, type Protocol } from "../../model/protocol.ts";
+import { findHandler, findRole, sendsIn, type Handler, type Protocol } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 import { inferMessageFlow, sendersOf, type Sender } from "../footprints/inferMessageFlow.ts";
@@ -50,7 +50,7 @@ export function inferDependencies(protocol: Protocol): Dependencies {
     for (const [name, { handler, sends }] of sites) {
       const before = known.get(name) ?? [];
       const suggested = sends.flatMap((site) => suggestedBy(handler, site, equationsAt(known, site)));
-      const more = distinct([...before, ...suggested]).slice(0, MAX_EQUATIONS);
+      const more = distinct([...before, ...suggested], isSameEquation).slice(0, MAX_EQUATIONS);
       if (more.length === before.length) continue;
       known.set(name, more);
       grown = true;
@@ -106,9 +106,7 @@ function siteOf(protocol: Protocol, by: Sender): SendSite {
   if (by.kind !== "send") return { by, from: undefined, payload: undefined };
   const role = findRole(protocol, by.role);
   const from = role === undefined ? undefined : findHandler(role, by.handler);
-  const send = from?.body?.effects.find(
-    (effect): effect is SendEffect => effect.kind === "send" && effect.id === by.effect,
-  );
+  const send = sendsIn(from).find(({ id }) => id === by.effect);
   return { by, from, payload: send?.payload };
 }
 
@@ -186,7 +184,7 @@ function valueAt(payload: Term | undefined, path: readonly string[]): Term | und
     case "payload":
       return { kind: "payload", path: [...payload.path, ...path] };
     case "record": {
-      const field = Object.hasOwn(payload.fields, name) ? lookUp(payload.fields, name) : undefined;
+      const field = lookUp(payload.fields, name);
       if (field !== undefined) return valueAt(field, rest);
       const [spread, ...others] = payload.spreads;
       return others.length === 0 ? valueAt(spread, path) : undefined;
@@ -201,8 +199,6 @@ export function isFunction(term: Term): boolean {
   return term.kind !== "pure" || (pureForm(term.name, term.args.length) !== undefined && term.args.every(isFunction));
 }
 
-function distinct(equations: readonly Equation[]): readonly Equation[] {
-  return equations.filter(
-    ({ of, is }, i) => equations.findIndex((other) => sameTerm(other.of, of) && sameTerm(other.is, is)) === i,
-  );
+function isSameEquation(a: Equation, b: Equation): boolean {
+  return sameTerm(a.of, b.of) && sameTerm(a.is, b.is);
 }

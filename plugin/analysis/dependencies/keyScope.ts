@@ -1,7 +1,8 @@
-import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findHandler } from "../../model/protocol.ts";
+import { memoise } from "../../model/term.ts";
 import type { Hop, Sender } from "../footprints/inferMessageFlow.ts";
-import { declaredDependencies, findStateDependentPath } from "./declaredDependencies.ts";
-import { inferDependencies, messageName, type Dependencies } from "./inferDependencies.ts";
+import { declaredDependencies, findStateDependentPath, type ComponentSends } from "./declaredDependencies.ts";
+import { inferDependencies, messageName } from "./inferDependencies.ts";
 import type { Equation } from "./equations.ts";
 
 /**
@@ -22,12 +23,7 @@ export interface UnreliableEquation extends Equation {
     | { readonly kind: "circular"; readonly from: string; readonly to: string; readonly path: readonly Hop[] };
 }
 
-export interface KeyedComponent {
-  readonly protocol: Protocol;
-  /** The role, projected onto the component. */
-  readonly role: Role;
-  readonly original: Role;
-  readonly handlers: readonly string[];
+export interface KeyedComponent extends ComponentSends {
   /** The `handlers` that are fragments of handlers whose messages enter at another component. */
   readonly fragments: readonly { readonly name: string; readonly handler: string }[];
 }
@@ -41,30 +37,14 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
     if (handler?.trigger.kind !== "message") return { name, established: [], unreliable: [] };
     const inferred = dependencies.get(messageName(original.name, handler.name)) ?? { established: [], refuted: [] };
     const declared = declaredDependencies(handler);
-    const path =
-      declared.length === 0
-        ? undefined
-        : findStateDependentPath(
-            component,
-            declared.flatMap((one) => one.handlers),
-          );
-    return {
-      name,
-      established: [...inferred.established, ...(path === undefined ? declared : [])],
-      unreliable: [
-        ...inferred.refuted.map(({ by, ...equation }): UnreliableEquation => ({
-          ...equation,
-          why: { kind: "sender", by },
-        })),
-        ...(path === undefined
-          ? []
-          : declared.map(({ from, to, of, is }): UnreliableEquation => ({
-              of,
-              is,
-              why: { kind: "circular", from, to, path },
-            }))),
-      ],
-    };
+    const targets = declared.flatMap((one) => one.handlers);
+    const path = declared.length === 0 ? undefined : findStateDependentPath(component, targets);
+    const refuted = inferred.refuted.map(({ of, is, by }) => ({ of, is, why: { kind: "sender", by } }) as const);
+    if (path === undefined) return { name, established: [...inferred.established, ...declared], unreliable: refuted };
+    const circular = declared.map(
+      ({ from, to, of, is }) => ({ of, is, why: { kind: "circular", from, to, path } }) as const,
+    );
+    return { name, established: inferred.established, unreliable: [...refuted, ...circular] };
   });
   return {
     equations: new Map(known.map(({ name, established }) => [name, established])),
@@ -72,11 +52,5 @@ export function keyScopeOf(component: KeyedComponent): KeyScope {
   };
 }
 
-const inferred = new WeakMap<Protocol, Dependencies>();
-
 /** Caches the analysis, because a search for rewrites queries the same immutable protocol many times. */
-function dependenciesOf(protocol: Protocol): Dependencies {
-  const found = inferred.get(protocol) ?? inferDependencies(protocol);
-  inferred.set(protocol, found);
-  return found;
-}
+const dependenciesOf = memoise(inferDependencies);

@@ -3,7 +3,7 @@
  * or a function of the key or of its segments. An entry has one key, so it has one partition under any ownership. The
  * rules must show that every handler that accesses the entry is routed by the value of this function.
  */
-import type { KeySegment } from "../../model/component.ts";
+import { distinct } from "../../model/lists.ts";
 import type { Handler } from "../../model/protocol.ts";
 import { termsWithin, sameTerm, type Term } from "../../model/term.ts";
 import { termSignature } from "../../model/printTerm.ts";
@@ -56,7 +56,7 @@ export function ownershipsFor(
       return isZeroSafe(handler, term, image) ? [{ segments, image }] : [];
     }),
   );
-  return found.filter((one, i) => found.findIndex((other) => isSameOwnership(one, other)) === i);
+  return distinct(found, isSameOwnership);
 }
 
 function isOfKeyAlone(image: Term): boolean {
@@ -156,17 +156,12 @@ export function applyOwnership(
     const owner = parts.reduce((one, { of, is }) => replaceTerm(one, is, of), applied);
     return formsOf(owner, equations);
   });
-  return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))]);
-}
-
-function distinct(terms: readonly Term[]): readonly Term[] {
-  return terms.filter((term, i) => terms.findIndex((other) => sameTerm(term, other)) === i);
+  return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))], sameTerm);
 }
 
 /**
- * Returns the ownership as a key segment over the entry key at `position`, so that repartitioning tools can evaluate
- * it. Returns undefined if they cannot: they can neither invert an injective function nor evaluate a declared
- * dependency.
+ * Returns the ownership as a term over the entry key at `position`, so that repartitioning tools can evaluate
+ * it. Returns undefined if they would have to invert an injective function.
  *
  * @param handler A handler that stores entries under `key`.
  */
@@ -176,8 +171,7 @@ export function toOwner(
   handler: Handler | undefined,
   key: Term,
   equations: readonly Equation[],
-  toKeySegment: (term: Term) => KeySegment | undefined,
-): KeySegment | undefined {
+): Term | undefined {
   const column: Term = { kind: "payload", path: [String(position)] };
   let whole: Term = column;
   let terms: readonly Term[] = formsOf(key, equations);
@@ -188,5 +182,5 @@ export function toOwner(
     whole = segment;
     terms = formsOf(compound.segments[index]?.term ?? key, equations);
   }
-  return toKeySegment(replaceTerm(image, KEY, whole));
+  return replaceTerm(image, KEY, whole);
 }

@@ -1,6 +1,13 @@
 import { findColumn, type Handler, mayBeMissing, type Shape } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import { type Primitive as KnownPrimitive, type Term, mapSubterms, memoise } from "../../model/term.ts";
+import {
+  mapSubterms,
+  memoise,
+  pure,
+  type Primitive as KnownPrimitive,
+  type PureTerm,
+  type Term,
+} from "../../model/term.ts";
 import { lookUp } from "../../model/lookUp.ts";
 
 export type Primitive = KnownPrimitive | "unknown";
@@ -83,7 +90,7 @@ const NUMBER_FORMATS: ReadonlySet<string> = new Set(["toString", "toFixed", "toP
 const COMPARISONS: ReadonlySet<string> = new Set(["===", "!==", "==", "!=", "<", ">", "<=", ">="]);
 const ARITHMETIC: ReadonlySet<string> = new Set(["-", "*", "/", "%", "|", "&", "^", "<<", ">>", ">>>"]);
 
-function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { kind: "pure" }>): Primitive {
+function primitiveOfResult(handler: Handler | undefined, term: PureTerm): Primitive {
   const { name, args } = term;
   const form = pureForm(name, args.length);
   const types = args.map((arg) => primitiveOfTerm(handler, arg));
@@ -129,10 +136,7 @@ function primitiveOfResult(handler: Handler | undefined, term: Extract<Term, { k
  * Tests for `JSON.stringify(list)` or `list.join("/")`, if every message has that list of strings, numbers or booleans.
  * The result then depends only on values that serialization preserves.
  */
-export function isTextOfList(
-  handler: Handler | undefined,
-  { name, args: [list, ...rest] }: Extract<Term, { kind: "pure" }>,
-): boolean {
+export function isTextOfList(handler: Handler | undefined, { name, args: [list, ...rest] }: PureTerm): boolean {
   const isConversion =
     name === ".join" ? rest.every(({ kind }) => kind === "literal") : name === "JSON.stringify" && rest.length === 0;
   if (!isConversion || list?.kind !== "payload" || mayBeMissing(handler, list.path)) return false;
@@ -160,5 +164,5 @@ function common(one: Primitive | undefined, other: Primitive | undefined): Primi
 export const withNumericReads = memoise((term): Term => {
   if (term.kind === "pure") return mapSubterms(term, withNumericReads);
   const isNumber = term.kind === "read" && term.gives === "number";
-  return isNumber ? { kind: "pure", name: "Number", args: [term], injective: false } : term;
+  return isNumber ? pure("Number", term) : term;
 });

@@ -3,7 +3,7 @@
  * in external messages, so the columns of an object describe all of it only if every server that sends it lists its
  * properties.
  */
-import { findHandler, findRole, type Column, type Handler, type Protocol } from "../../model/protocol.ts";
+import { columnsAt, findHandler, findRole, type Column, type Handler, type Protocol } from "../../model/protocol.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { isSameSpan } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
@@ -63,13 +63,6 @@ export function withUndeclaredProperties(
     });
     return { ...handler, payload: { ...payload, columns } };
   });
-}
-
-/** Lists the columns that are properties of the object at a path. */
-function columnsAt({ payload }: Handler, path: Path): readonly Column[] {
-  return (payload?.columns ?? []).filter(
-    (column) => column.path.length === path.length + 1 && path.every((name, i) => name === column.path[i]),
-  );
 }
 
 function nameOf({ path }: Column): string {

@@ -70,9 +70,7 @@ function remainder({ effects, reads }: Accesses, inert: readonly InertStatement[
 }
 
 function fieldsOf({ effects, reads }: Accesses): readonly string[] {
-  return [...effects.flatMap((effect) => (effect.kind === "write" ? [effect] : [])), ...reads].map(
-    ({ cell }) => cell.field,
-  );
+  return [...effects.filter((effect) => effect.kind === "write"), ...reads].map(({ cell }) => cell.field);
 }
 
 function without(body: HandlerBody, inert: readonly InertStatement[]): HandlerBody {

@@ -9,8 +9,15 @@ import {
   type TimerEffect,
   type WriteOperation,
 } from "../../model/effect.ts";
-import { findStateField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, type Cell, type Term } from "../../model/term.ts";
+import {
+  effectsIn,
+  findHandler,
+  findStateField,
+  type Handler,
+  type Protocol,
+  type Role,
+} from "../../model/protocol.ts";
+import { cellsRead, memoise, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { isSameSpan, type Span } from "../../model/span.ts";
 
 export interface StateAccess {
@@ -51,18 +58,25 @@ export function inferFootprints(protocol: Protocol): readonly Footprint[] {
     .flatMap((role) => role.handlers.map((handler) => inferFootprint(role, handler)));
 }
 
-const known = new WeakMap<Role, Map<Handler, Footprint>>();
+const footprintsOf = memoise((role: Role) => memoise((handler: Handler) => makeFootprint(role, handler)));
 
 /**
  * Infers the footprint of a handler, including its helpers. The result is cached, because rules request it thousands of
  * times.
  */
 export function inferFootprint(role: Role, handler: Handler): Footprint {
-  const ofRole = known.get(role) ?? new Map<Handler, Footprint>();
-  known.set(role, ofRole);
-  const footprint = ofRole.get(handler) ?? makeFootprint(role, handler);
-  ofRole.set(handler, footprint);
-  return footprint;
+  return footprintsOf(role)(handler);
+}
+
+/** Lists the accesses of the handler with this name. */
+export function accessesBy(role: Role, name: string): readonly StateAccess[] {
+  const handler = findHandler(role, name);
+  return handler === undefined ? [] : inferFootprint(role, handler).accesses;
+}
+
+/** Lists the mutable fields that any of these handlers touches. */
+export function usedFields(role: Role, handlers: readonly Handler[]): readonly string[] {
+  return [...new Set(handlers.flatMap((handler) => stateFields(inferFootprint(role, handler))))];
 }
 
 function makeFootprint(role: Role, handler: Handler): Footprint {
@@ -113,24 +127,16 @@ function makeFootprint(role: Role, handler: Handler): Footprint {
   };
 }
 
-const ofEffects = new WeakMap<Effect, EffectFootprint>();
-
 /**
  * Infers the cells that an effect reads and writes, including reads in its terms for which lowering recorded no access.
  */
-export function inferEffectFootprint(effect: Effect): EffectFootprint {
-  const footprint = ofEffects.get(effect) ?? makeEffectFootprint(effect);
-  ofEffects.set(effect, footprint);
-  return footprint;
-}
-
-function makeEffectFootprint(effect: Effect): EffectFootprint {
+export const inferEffectFootprint = memoise((effect: Effect): EffectFootprint => {
   const named = new Set(effect.reads.map(({ cell }) => cell.field));
   const unnamed = [...new Set(termsOf(effect).flatMap(cellsRead))]
     .filter((cell) => !named.has(cell.field))
     .map((cell) => ({ cell, span: effect.span }));
   return { reads: [...effect.reads, ...unnamed], writes: writeOf(effect)?.cell };
-}
+});
 
 interface Write {
   readonly cell: Cell;
@@ -140,7 +146,7 @@ interface Write {
 /**
  * Returns the write that an effect makes to shared state. Handlers cannot read a journal, so an append is not a write.
  */
-function writeOf(effect: Effect): Write | undefined {
+export function writeOf(effect: Effect): Write | undefined {
   switch (effect.kind) {
     case "write":
       return { cell: effect.cell, operation: effect.operation };
@@ -163,7 +169,7 @@ function firings(role: Role, { trigger, nameSpan }: Handler): readonly (Write & 
   if (trigger.kind !== "after") return [];
   const { timer } = trigger;
   const uses = role.handlers
-    .flatMap(({ body }) => body?.effects ?? [])
+    .flatMap(effectsIn)
     .filter((effect): effect is TimerEffect => effect.kind === "timer" && effect.timer === timer);
   const key: Term | undefined = isArmedByKey(uses) ? { kind: "timerKey" } : undefined;
   const fields = role.fields.filter(({ is }) => is.kind === "timers" && is.names.includes(timer));

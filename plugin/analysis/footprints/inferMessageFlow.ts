@@ -7,7 +7,9 @@ import {
   classRoles,
   findHandler,
   findRole,
+  isFifo,
   opaqueDecorators,
+  sendsIn,
   type Handler,
   type Protocol,
   type Role,
@@ -89,42 +91,12 @@ export function sendersOf(flow: MessageFlow, role: string, handler: string): rea
   return flow.edges.filter(({ to }) => to.role === role && to.handler === handler).map(({ from }) => from);
 }
 
-/**
- * Tests whether a message that `cause` sends can lead, through any nodes, to an activation of `effect`. Any input of a
- * node can lead to any of its outputs, because its behaviour may depend on everything that it has received.
- */
-export function canLeadTo(
-  flow: MessageFlow,
-  cause: { readonly role: string; readonly handler: string },
-  effect: { readonly role: string; readonly handler: string },
-): boolean {
-  const OUTSIDE = "";
-  const node = (role: string): string => (flow.externals.includes(role) ? OUTSIDE : role);
-  const direct = flow.hops.filter(
-    ({ from }) => from.kind !== "external" && from.role === cause.role && from.handler === cause.handler,
-  );
-  const reached = new Set<string>();
-  const pending = [...direct];
-  for (let edge = pending.pop(); edge !== undefined; edge = pending.pop()) {
-    if (edge.to.role === effect.role && edge.to.handler === effect.handler) return true;
-    const next = node(edge.to.role);
-    if (reached.has(next)) continue;
-    reached.add(next);
-    pending.push(...flow.hops.filter(({ from }) => node(from.role) === next));
-  }
-  return false;
-}
-
 /** Lists the `@Fifo` handlers that a send may reach. */
 export function fifoTargets(protocol: Protocol, send: SendEffect): readonly Handler[] {
   // The variants of a handler share its order, so the first stands for all.
   return receiversOf(protocol, undefined, send)
     .filter((handler) => mayBeFifo(protocol, handler))
     .filter((handler, i, all) => all.findIndex(({ role }) => role === handler.role) === i);
-}
-
-export function isFifo(handler: Handler): boolean {
-  return handler.trigger.kind === "message" && handler.trigger.fifo;
 }
 
 /** Tests whether a handler may rely on order. An opaque decorator of its role could apply `@Fifo` to it. */
@@ -153,15 +125,12 @@ function isReachable(handler: Handler): boolean {
 }
 
 function sendEdges(protocol: Protocol, role: Role, handler: Handler): readonly FlowEdge[] {
-  const effects = handler.body?.effects ?? [];
-  return effects
-    .filter((effect): effect is SendEffect => effect.kind === "send")
-    .flatMap((send) =>
-      receiversOf(protocol, handler, send).map((receiver) => ({
-        from: { kind: "send", role: role.name, handler: handler.name, effect: send.id, span: send.span } as const,
-        to: { role: receiver.role, handler: receiver.name },
-      })),
-    );
+  return sendsIn(handler).flatMap((send) =>
+    receiversOf(protocol, handler, send).map((receiver) => ({
+      from: { kind: "send", role: role.name, handler: handler.name, effect: send.id, span: send.span } as const,
+      to: { role: receiver.role, handler: receiver.name },
+    })),
+  );
 }
 
 /** Tests whether an external role may call a handler. A handler that declares no sender accepts every role. */

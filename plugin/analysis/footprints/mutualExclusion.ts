@@ -4,7 +4,7 @@
  */
 import type { Condition } from "../../model/effect.ts";
 import { contains } from "../../model/span.ts";
-import { sameTerm, type Term } from "../../model/term.ts";
+import { argumentsOf, sameTerm, type Term } from "../../model/term.ts";
 
 /** Tests whether two guards exclude each other. Both effects must be outside loops. */
 export function areMutuallyExclusive(one: readonly Condition[], other: readonly Condition[]): boolean {
@@ -54,6 +54,6 @@ function caseOf({ term, negated }: Condition): { readonly of: Term; readonly is:
 /** Tests whether the first condition is a `default` clause that excludes `clause`. */
 function isDefault({ term, negated }: Condition, clause: Condition): boolean {
   if (negated || clause.negated) return false;
-  const [cases] = term.kind === "pure" && term.name === "!" ? term.args : [];
+  const [cases] = argumentsOf(term, "!");
   return cases?.kind === "pure" && cases.name === "||" && cases.args.some((one) => sameTerm(one, clause.term));
 }

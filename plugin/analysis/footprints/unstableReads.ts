@@ -44,6 +44,6 @@ function observes({ trigger }: Handler, { write }: StateAccess): boolean {
 }
 
 /** Tests whether a handler consumes no input, so that the original cannot skip it. */
-export function runsAtStartup({ trigger: { kind } }: Handler): boolean {
-  return kind === "start" || kind === "recover";
+export function runsAtStartup(handler: Handler | undefined): boolean {
+  return handler?.trigger.kind === "start" || handler?.trigger.kind === "recover";
 }

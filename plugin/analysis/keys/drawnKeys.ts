@@ -7,13 +7,13 @@ import type { Draw } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Term } from "../../model/term.ts";
+import { literal, pure, type Term } from "../../model/term.ts";
 import { leavesOf, replaceTerm } from "../dependencies/equations.ts";
 import { applyOwnership, IDENTITY } from "../dependencies/ownership.ts";
 import { isPrintable } from "../dependencies/printableKey.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyPolicy } from "./inferKeys.ts";
-import type { KeyProblem } from "./keyProblem.ts";
+import { allAccesses, type KeyProblem } from "./keyProblem.ts";
 import { hasKeysAt, keySegmentOf } from "./keyTerms.ts";
 
 /**
@@ -50,7 +50,7 @@ export interface PlacedDraws {
 export function placeDraws(problem: KeyProblem, policies: readonly (readonly KeyPolicy[])[]): PlacedDraws {
   const draws = new Map<string, Omit<Draw, "rotates">>();
   const positions = new Map<string, number>();
-  const others = [...problem.footprints.values()].flatMap(({ accesses }) => accesses);
+  const others = allAccesses(problem);
 
   function place(access: StateAccess): DrawBlocker["reason"] | undefined {
     const { field, keys } = access.cell;
@@ -106,12 +106,7 @@ function withId(key: Term): { readonly key: Term; readonly source: Pick<Draw, "e
     term === draw ? by : term.kind === "pure" ? { ...term, args: term.args.map((arg) => replace(arg, by)) } : term;
   if (draw.input.name === "randomUUID") return { key: replace(key, ID), source: {} };
   const encoded = (draw.input.name === "randomBytes" ? ENCODINGS : []).map((encoding) => {
-    const text: Term = {
-      kind: "pure",
-      name: ".toString",
-      args: [bytes, { kind: "literal", value: encoding }],
-      injective: false,
-    };
+    const text = pure(".toString", bytes, literal(encoding));
     return { key: replaceTerm(replace(key, bytes), text, ID), source: { encoding } };
   });
   return encoded.find((one) => leavesOf(one.key).includes(ID));

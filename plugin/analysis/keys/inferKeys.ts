@@ -7,12 +7,13 @@
  * that position to the handler's routing key. The condition applies to each segment of a tuple separately, so the
  * search considers only single segments.
  */
+import { distinct } from "../../model/lists.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import type { OpaqueConstruct } from "../../model/effect.ts";
 import { stateFields, type StateAccess } from "../footprints/inferFootprints.ts";
 import { findRoutingProblem, printKey, routableKeys, type KeyTerm } from "./keyTerms.ts";
-import { keyProblem, type KeyProblem } from "./keyProblem.ts";
+import { allAccesses, keyProblem, type KeyProblem } from "./keyProblem.ts";
 import { explainMismatch, keylessBlocker, severalKeysBlocker, type KeyBlocker } from "./keyBlockers.ts";
 import { functionKeys, isSamePlace, matches, placesFor, routesFor, type KeyPlace } from "./keyPlaces.ts";
 import type { KeyScope } from "../dependencies/keyScope.ts";
@@ -111,7 +112,7 @@ export function solveKeys(
     const reason = handler === undefined ? undefined : findRoutingProblem(handler, key);
     if (reason !== undefined) {
       const accesses = problem.footprints.get(name)?.accesses ?? [];
-      const elsewhere = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
+      const elsewhere = allAccesses(problem);
       // Adding the column would not help a handler that accesses a whole collection, or several of its entries.
       const blocker =
         reason.kind === "missing" ? (keylessBlocker(accesses, elsewhere) ?? severalKeysBlocker(accesses)) : undefined;
@@ -183,7 +184,7 @@ function candidatesFor(
     const key = keys.get(name);
     return accesses.length === 0 || key === undefined ? [] : placesFor(problem, accesses, key);
   });
-  return places.filter((place, i) => places.findIndex((other) => isSamePlace(place, other)) === i);
+  return distinct(places, isSamePlace);
 }
 
 function policyOf(keys: ReadonlyMap<string, KeyTerm>, places: ReadonlyMap<string, KeyPlace>): KeyPolicy {

@@ -7,10 +7,10 @@ import { memoise, sameTerm, subterms, termsWithin, type Term } from "../../model
 import { compoundOf, type Ambiguity } from "../dependencies/compoundKeys.ts";
 import { areEqual } from "../dependencies/equations.ts";
 import type { UnreliableEquation } from "../dependencies/keyScope.ts";
-import { isIdentity } from "../dependencies/ownership.ts";
+import { IDENTITY, isIdentity } from "../dependencies/ownership.ts";
 import type { StateAccess } from "../footprints/inferFootprints.ts";
 import type { KeyProblem } from "./keyProblem.ts";
-import { equationsOf, matches, placeAt, placesFor, type KeyPlace } from "./keyPlaces.ts";
+import { equationsOf, matches, placesFor, type KeyPlace } from "./keyPlaces.ts";
 import { isColumn, isKeyTerm, type RoutingProblem, type KeyTerm } from "./keyTerms.ts";
 
 export type KeyBlocker =
@@ -139,6 +139,7 @@ export function explainMismatch(problem: KeyProblem, mismatch: Mismatch): KeyBlo
 
 /** Returns the place at which the most accesses use the key, or position 0 if none does. */
 function likelyPlace(problem: KeyProblem, accesses: readonly StateAccess[], key: KeyTerm | undefined): KeyPlace {
+  const placeAt = (position: number): KeyPlace => ({ position, ownership: IDENTITY });
   if (key === undefined) return placeAt(0);
   const depth = Math.max(1, ...accesses.map(({ cell }) => cell.keys.length));
   const places = [

@@ -1,4 +1,5 @@
 /** A place locates the routing key in a field's cells: a key position, and the function applied to the key there. */
+import { distinct } from "../../model/lists.ts";
 import { sameTerm, termsWithin, type Term } from "../../model/term.ts";
 import { findColumn, findStateField, type Handler } from "../../model/protocol.ts";
 import { formsOf, type Equation } from "../dependencies/equations.ts";
@@ -93,14 +94,9 @@ export function functionKeys(problem: KeyProblem, handler: Handler): readonly Ke
     .filter((term) =>
       term.kind === "payload" ? isElement(term.path) : term.kind === "pure" && !findRoutingProblem(handler, term),
     );
-  return keys.filter((key, i) => keys.findIndex((other) => sameTerm(key, other)) === i);
+  return distinct(keys, sameTerm);
 }
 
 export function equationsOf({ scope }: KeyProblem, handler: string): readonly Equation[] {
   return scope?.equations.get(handler) ?? [];
-}
-
-/** Returns the place that uses the key at a position unchanged. */
-export function placeAt(position: number): KeyPlace {
-  return { position, ownership: IDENTITY };
 }

@@ -33,6 +33,10 @@ export function keyProblem(role: Role, handlers: readonly string[], scope?: KeyS
   };
 }
 
+export function allAccesses({ footprints }: KeyProblem): readonly StateAccess[] {
+  return [...footprints.values()].flatMap(({ accesses }) => accesses);
+}
+
 /** Tests whether the first variable key of an access is random, and owes nothing to the message or the state. */
 function isDrawn({ cell }: StateAccess): boolean {
   const key = cell.keys.find(({ kind }) => kind !== "literal");

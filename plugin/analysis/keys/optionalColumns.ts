@@ -1,7 +1,7 @@
 /** Decides which columns of a computed key may be missing from a message. */
 import { findColumn, type Handler } from "../../model/protocol.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import type { Term } from "../../model/term.ts";
+import { pure, type PureTerm, type Term } from "../../model/term.ts";
 import { replaceTerm } from "../dependencies/equations.ts";
 
 /**
@@ -41,7 +41,7 @@ export function withoutOptionalColumns(term: Term): Term {
   return { ...term, args: term.args.filter(isRequired).map(withoutOptionalColumns) };
 }
 
-function withArguments(handler: Handler, term: Extract<Term, { readonly kind: "pure" }>): Term {
+function withArguments(handler: Handler, term: PureTerm): Term {
   return { ...term, args: term.args.map((arg) => withFallbacks(handler, arg)) };
 }
 
@@ -63,8 +63,4 @@ function testsAbsence(handler: Handler, term: Term): boolean {
 
 function isUndefined(term: Term): boolean {
   return term.kind === "literal" && term.value === undefined;
-}
-
-function pure(name: string, ...args: readonly Term[]): Term {
-  return { kind: "pure", name, args, injective: false };
 }

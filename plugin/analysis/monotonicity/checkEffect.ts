@@ -3,13 +3,12 @@ import { sortOf } from "../../model/comprehension.ts";
 import { cellsRead, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { printCell } from "../../model/printTerm.ts";
 import { cellsTouched, type ComponentView } from "./component.ts";
-import { termsIn } from "./terms/formula.ts";
+import { absentCell, termsIn } from "./terms/formula.ts";
 import { isInside, locationOf } from "./terms/locations.ts";
 import { isFixed, isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { cellsOfRule, findUntestedWrite, findUndetermined, type Rule } from "./rules.ts";
-import { absentCell } from "./marks.ts";
 import { isDead, placeOf } from "./controlDependence.ts";
 import { isWrite, type Guard } from "./views.ts";
 

@@ -2,12 +2,11 @@
 import { lookUp } from "../../model/lookUp.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
-import { cellsRead, type Cell, type Term, sameTerm } from "../../model/term.ts";
+import { cellsRead, mayOverlap, sameTerm, type Cell, type Term } from "../../model/term.ts";
 import { classifyWrite, elementsOf, isContainerTerm, type ClassifiedWrite } from "./joins.ts";
 import { monotoneStateOf } from "./monotoneState.ts";
 import { isInside, locationOf, meaningOf, sameLocation, shapeAt } from "./terms/locations.ts";
 import type { Parking } from "./orderBlocker.ts";
-import { writtenKey } from "../../model/term.ts";
 import { cellsTested, type MonotoneState } from "./monotoneGuards.ts";
 import { isWrite, viewHandler, type EffectView, type Guard, type HandlerView, isAmong } from "./views.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
@@ -76,7 +75,7 @@ export function mayChange(component: ComponentView, write: ClassifiedWrite, test
   if (update.kind === "nothing" || update.kind === "delete") return false;
   const at = locationOf(component.role, write.effect.cell);
   const here = locationOf(component.role, tested);
-  if (!mayBeSame(write.effect.cell.keys, tested.keys)) return false;
+  if (!mayOverlap(write.effect.cell, tested)) return false;
   const isCreatedWith = (path: readonly string[]): boolean =>
     (update.kind === "create" || update.kind === "value") &&
     at.length < path.length &&
@@ -110,15 +109,6 @@ function hasInside(value: Term, [name, ...rest]: readonly string[]): boolean {
 function isTally(role: Role, { field, keys }: Cell): boolean {
   const around = shapeAt(role, { field, keys: keys.slice(0, -1) });
   return around?.kind === "map" && around.lattice === "Tally";
-}
-
-/** Tests whether two key lists may alias. Only literal keys are known to differ. */
-function mayBeSame(a: readonly Term[], b: readonly Term[]): boolean {
-  return a.every((key, i) => {
-    const other = b[i];
-    const [left, right] = [writtenKey(key), other === undefined ? undefined : writtenKey(other)];
-    return left === undefined || right === undefined || left === right;
-  });
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { WriteEffect } from "../../model/effect.ts";
 import { findStateField } from "../../model/protocol.ts";
-import { subterms, type Term } from "../../model/term.ts";
+import { mayVary, type Term } from "../../model/term.ts";
 import { mayChange, type ComponentView } from "./component.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { initialValuesAt } from "./terms/initialValues.ts";
@@ -88,23 +88,7 @@ function isAboveInitialSize({ role }: ComponentView, elements: readonly string[]
 
 /** Tests whether an element is the same in every iteration that adds it. */
 function isLoopInvariant(element: Term | undefined): boolean {
-  if (element === undefined) return false;
-  switch (element.kind) {
-    case "literal":
-    case "payload":
-    case "sender":
-    case "timerKey":
-    case "self":
-    case "configuration":
-      return true;
-    case "pure":
-    case "record":
-      return subterms(element).every(isLoopInvariant);
-    case "element":
-    case "read":
-    case "opaque":
-      return false;
-  }
+  return element !== undefined && !mayVary(element);
 }
 
 function isCountOfOne({ update }: ClassifiedWrite): boolean {

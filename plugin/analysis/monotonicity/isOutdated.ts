@@ -1,5 +1,5 @@
 import type { WriteEffect } from "../../model/effect.ts";
-import { writtenKey, type Cell } from "../../model/term.ts";
+import { mayOverlap, type Cell } from "../../model/term.ts";
 import { areMutuallyExclusive } from "../footprints/mutualExclusion.ts";
 import type { HandlerView } from "./views.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
@@ -19,21 +19,10 @@ export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: W
       effect.kind === "write" &&
       effect.id < write.id &&
       effect.id >= after(read) &&
-      mayEnclose(effect.cell, seen) &&
+      effect.cell.keys.length <= seen.keys.length &&
+      mayOverlap(effect.cell, seen) &&
       !addsEmptyContainer(effect, seen) &&
       !areMutuallyExclusive(effect.guard, write.guard),
-  );
-}
-
-/** Tests whether `written` may be the cell or enclose it. Only literal keys are known to differ. */
-function mayEnclose(written: Cell, seen: Cell): boolean {
-  return (
-    written.field === seen.field &&
-    written.keys.length <= seen.keys.length &&
-    written.keys.every((key, i) => {
-      const [one, other] = [writtenKey(key), writtenKey(seen.keys[i] ?? key)];
-      return one === undefined || other === undefined || one === other;
-    })
   );
 }
 

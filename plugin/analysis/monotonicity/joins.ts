@@ -2,9 +2,9 @@
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { Exact } from "../../model/exact.ts";
 import type { WriteEffect } from "../../model/effect.ts";
-import type { Handler, Role } from "../../model/protocol.ts";
+import { writesIn, type Role } from "../../model/protocol.ts";
 import { cellsRead, sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { conjuncts, type CellMeaning, type Formula } from "./terms/formula.ts";
+import { conjuncts, isAbsenceOf, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import { inheritsEntries } from "./terms/initialValues.ts";
 import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt, valuesAt } from "./terms/locations.ts";
@@ -161,15 +161,6 @@ function usesStaleRead({ handler, effect }: WriteView, update: Update): boolean 
     .some((cell) => isOutdated(handler, cell, effect));
 }
 
-function isAbsenceOf(formula: Formula, cell: Cell): boolean {
-  return (
-    formula.kind === "test" &&
-    formula.test.kind === "present" &&
-    formula.test.negated &&
-    isSamePlace(formula.test.cell, cell)
-  );
-}
-
 /** Tests whether a condition must hold while the cell is absent. */
 function holdsWhileAbsent(formula: Formula, cell: Cell): boolean {
   if (formula.kind === "test") return isAbsenceOf(formula, cell);
@@ -249,7 +240,7 @@ function addedTo(value: Term, cell: Cell): Term | undefined {
 
 function hasNestedWrites(role: Role, cell: Cell): boolean {
   const whole = locationOf(role, cell);
-  return writesOf(role).some(({ effect }) => {
+  return role.handlers.flatMap(writesIn).some((effect) => {
     const at = locationOf(role, effect.cell);
     return at.length > whole.length && isInside(at, whole);
   });
@@ -258,7 +249,7 @@ function hasNestedWrites(role: Role, cell: Cell): boolean {
 /** Tests whether the write of an enclosing object may give the cell a value. */
 function isWrittenWithEnclosing(role: Role, cell: Cell): boolean {
   const here = locationOf(role, cell);
-  return writesOf(role).some(({ effect }) => {
+  return role.handlers.flatMap(writesIn).some((effect) => {
     const at = locationOf(role, effect.cell);
     if (at.length >= here.length || !isInside(here, at)) return false;
     return !valuesAt(effect.value && simplify(effect.value), here.slice(at.length)).every(isUndefined);
@@ -267,14 +258,8 @@ function isWrittenWithEnclosing(role: Role, cell: Cell): boolean {
 
 function otherWrite(role: Role, effect: WriteEffect): OrderBlocker["other"] {
   const here = locationOf(role, effect.cell);
-  const others = writesOf(role).filter((one) => one.effect !== effect);
-  return others.find((one) => sameLocation(locationOf(role, one.effect.cell), here))?.effect.span;
-}
-
-function writesOf(role: Role): readonly { readonly handler: Handler; readonly effect: WriteEffect }[] {
-  return role.handlers.flatMap((handler) =>
-    (handler.body?.effects ?? []).flatMap((effect) => (effect.kind === "write" ? [{ handler, effect }] : [])),
-  );
+  const others = role.handlers.flatMap(writesIn).filter((one) => one !== effect);
+  return others.find(({ cell }) => sameLocation(locationOf(role, cell), here))?.span;
 }
 
 /**

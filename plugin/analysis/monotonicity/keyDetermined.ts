@@ -1,5 +1,5 @@
 import { comprehensionOf } from "../../model/comprehension.ts";
-import { mayBeMissing, type Handler } from "../../model/protocol.ts";
+import { columnsAt, mayBeMissing, type Handler } from "../../model/protocol.ts";
 import { sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isForwardedValue } from "../footprints/forwardedValue.ts";
 import { nameTerm, type Binding } from "./terms/normaliseTerms.ts";
@@ -137,14 +137,11 @@ function isDetermined(
   find: (term: Term) => Term | undefined,
   ignoresOrder: boolean,
 ): boolean {
-  const columns = handler.payload?.columns ?? [];
   const assumptions = (handler.determines ?? []).filter(({ to }) =>
     sameTerm(requestedColumn(to), { kind: "payload", path }),
   );
   if (assumptions.some(({ from }) => from.every((column) => find(requestedColumn(column)) === undefined))) return true;
-  const inside = columns.filter(
-    (column) => column.path.length === path.length + 1 && path.every((part, i) => part === column.path[i]),
-  );
+  const inside = columnsAt(handler, path);
   return (
     ignoresOrder &&
     // The columns of an object do not tell whether it is missing, null or has none of them.

@@ -4,7 +4,7 @@
  */
 import { type Cell, type Term, termsWithin } from "../../model/term.ts";
 import { isSharedGuard, writtenGuards, type ComponentView } from "./component.ts";
-import { termsIn, type Formula } from "./terms/formula.ts";
+import { absentCell, isAbsenceOf, termsIn } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import type { ClassifiedWrite } from "./joins.ts";
 import { isSamePlace, readsState } from "./terms/normaliseTerms.ts";
@@ -18,13 +18,6 @@ export interface Once {
   readonly keys: Cell["keys"];
   /** The write that records that the effect has happened. */
   readonly mark: ClassifiedWrite;
-}
-
-/** Returns the cell of an absence test, or undefined for any other formula. */
-export function absentCell(formula: Formula): Cell | undefined {
-  return formula.kind === "test" && formula.test.kind === "present" && formula.test.negated
-    ? formula.test.cell
-    : undefined;
 }
 
 /** Tests whether a write is its own mark: it is guarded by an up-to-date test that its cell is absent. */
@@ -87,8 +80,5 @@ export function isMarkFor(
 
 /** Removes the tests that `absent` is absent. */
 export function withoutTestOf(guards: readonly Guard[], absent: Cell): readonly Guard[] {
-  return guards.filter(({ formula }) => {
-    const cell = absentCell(formula);
-    return cell === undefined || !isSamePlace(cell, absent);
-  });
+  return guards.filter(({ formula }) => !isAbsenceOf(formula, absent));
 }

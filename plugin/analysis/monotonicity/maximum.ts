@@ -5,8 +5,17 @@
  * Authors write this in many ways: `<`, `!(… <= …)`, ballots as tuples or objects, early returns. A comparison observes
  * only the order of its operands, so two tests are equivalent if they agree on all small values.
  */
-import { sameTerm, subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { isUndefined, sameKeys } from "./terms/normaliseTerms.ts";
+import {
+  argumentsOf,
+  literal,
+  sameTerm,
+  sameTerms,
+  subterms,
+  termsWithin,
+  type Cell,
+  type Term,
+} from "../../model/term.ts";
+import { isUndefined } from "./terms/normaliseTerms.ts";
 import type { Comparison, Formula } from "./terms/formula.ts";
 
 /** One scalar of the compared value: the cell that stores it, and the candidate that may replace it. */
@@ -128,7 +137,7 @@ function holds(formula: Formula, components: readonly Component[], assignment: A
       const [stored] = assignment.stored;
       // The test may concern a component or an object that encloses it.
       const own = components.find(({ stored: { field, keys } }) => {
-        return field === test.cell.field && sameKeys(keys.slice(0, test.cell.keys.length), test.cell.keys);
+        return field === test.cell.field && sameTerms(keys.slice(0, test.cell.keys.length), test.cell.keys);
       });
       if (own === undefined) return undefined;
       const isAround = test.cell.keys.length < (own.depth ?? 0);
@@ -188,17 +197,12 @@ export function isStoredValue(term: Term, component: Stored): boolean {
   const { stored } = component;
   const fallback = defaultOf(term, component);
   if (fallback !== undefined) return isConstant(fallback);
-  if (term.kind === "read") return term.cell.field === stored.field && sameKeys(term.cell.keys, stored.keys);
-  if (term.kind !== "pure") return false;
-  const [first, second, third] = term.args;
-  if (term.name === "?:" && first !== undefined && second !== undefined && third !== undefined)
-    return (
-      isEnclosingEntry(first, stored) &&
-      third.kind === "literal" &&
-      third.value === undefined &&
-      isStoredValue(second, { stored })
-    );
-  return false;
+  if (term.kind === "read") return term.cell.field === stored.field && sameTerms(term.cell.keys, stored.keys);
+  const [entry, inside, otherwise] = argumentsOf(term, "?:");
+  if (entry === undefined || inside === undefined || otherwise === undefined) return false;
+  return (
+    isEnclosingEntry(entry, stored) && sameTerm(otherwise, literal(undefined)) && isStoredValue(inside, { stored })
+  );
 }
 
 /**
@@ -208,7 +212,7 @@ export function isStoredValue(term: Term, component: Stored): boolean {
 function isEnclosingEntry(term: Term, stored: Component["stored"]): boolean {
   if (term.kind !== "read" || term.cell.field !== stored.field || term.cell.keys.length >= stored.keys.length)
     return false;
-  return sameKeys(term.cell.keys, stored.keys.slice(0, term.cell.keys.length));
+  return sameTerms(term.cell.keys, stored.keys.slice(0, term.cell.keys.length));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { sameTerm, subterms, type Term } from "../../model/term.ts";
+import { literal, pure, sameTerm, subterms, type Term } from "../../model/term.ts";
 import { isFixed, isUndefined } from "./terms/normaliseTerms.ts";
 import { payloadShapeOf, wholeOf } from "./terms/payloadPaths.ts";
 import type { Guard, WriteView } from "./views.ts";
@@ -21,7 +21,8 @@ export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" 
     if (first === undefined) return true;
     if (term.name === "??" && mayBeIncomparable(view, first, "null")) return true;
     // The second branch of `x === undefined ? 0 : x` is not undefined.
-    const isDefined = (part: Term, i: number): boolean => i === 1 && sameTerm(first, testForUndefined(part));
+    const isDefined = (part: Term, i: number): boolean =>
+      i === 1 && sameTerm(first, pure("===", part, literal(undefined)));
     return others.some((part, i) =>
       mayBeIncomparable(view, part, covered ?? (isDefined(part, i) ? "undefined" : undefined)),
     );
@@ -36,10 +37,6 @@ export function mayBeIncomparable(view: WriteView, term: Term, covered?: "null" 
     const one = payloadShapeOf(columns, part);
     return one.kind !== "opaque" && one.optional === true && lacks(part, one.orNull === true);
   });
-}
-
-function testForUndefined(term: Term): Term {
-  return { kind: "pure", name: "===", args: [term, { kind: "literal", value: undefined }], injective: false };
 }
 
 function accessPath(term: Term): readonly Term[] {

@@ -1,8 +1,9 @@
 /** Recognises monotone guards: conditions that no join can make false once they are true. */
 import { comprehensionOf } from "../../model/comprehension.ts";
+import { cached } from "../../model/lookUp.ts";
 import { cellsRead, memoise, subterms, type Cell, type Term } from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
-import { formulaOf, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
+import { flatten, formulaOf, presentCell, type CellMeaning, type Formula, type Test } from "./terms/formula.ts";
 import { isFixed, isSamePlace, isUndefined, readsState } from "./terms/normaliseTerms.ts";
 import { isRanging } from "./terms/ranges.ts";
 
@@ -118,72 +119,57 @@ export function isMonotoneValue(term: Term, monotoneState: MonotoneState): boole
   const staysOrdered = (operands: readonly Term[]): boolean =>
     !operands.some(mayBeInfinite) ||
     operands.filter((one) => mayBeInfinite(one) || !isBounded(one, monotoneState)).length === 1;
-  switch (term.kind) {
-    case "read":
-      if (term.cell.keys.some(readsState)) return false;
-      return (
-        term.cell.aspect === "size" || (term.cell.aspect === "value" && monotoneState.value(term.cell) !== undefined)
-      );
-    case "pure": {
-      const [first, second, third] = term.args;
-      if (first === undefined) return false;
-      switch (term.name) {
-        case "??":
-          return second !== undefined && isMonotone(first) && isBelow(second, first);
-        case "?:": {
-          if (second === undefined || third === undefined) return false;
-          const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
-          const rises = isMonotoneValue(second, monotoneState);
-          // A default that gives way to a missing value would fall to NaN.
-          const staysAbove = (): boolean =>
-            isBelow(third, second) && !mayBeMissing(second, presentIf(first, monotoneState), monotoneState);
-          return present && readsState(first) && rises && (isUndefined(third) || staysAbove());
-        }
-        case "+":
-          // On strings, `+` concatenates, which does not preserve order.
-          return (
-            second !== undefined &&
-            [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one))) &&
-            (staysOrdered(term.args) || lowerBound(term, monotoneState) >= 0)
-          );
-        case "-":
-          return second !== undefined && isMonotone(first) && isConstant(second) && staysOrdered(term.args);
-        case "/":
-          return second !== undefined && isMonotone(first) && isPositive(second);
-        case "*":
-          return second !== undefined && (isScaled(first, second) || isScaled(second, first));
-        case "sum":
-          return (
-            first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count"
-          );
-        case "Math.max":
-        case "Math.min":
-          return term.args.every((one) => isMonotone(one) || isConstant(one));
-        case "Math.floor":
-        case "Math.ceil":
-          return isMonotone(first);
-        case ".length": {
-          const list = comprehensionOf(first);
-          const staysPresent = (one: Term): boolean =>
-            isMonotoneGuard(formulaOf(one, false, monotoneState.meaning), monotoneState);
-          return (
-            list?.kind === "array" &&
-            list.items.every(({ loops, conditions }) => loops.every(isFixed) && conditions.every(staysPresent))
-          );
-        }
-        default:
-          return false;
-      }
+  if (term.kind === "read") {
+    const { cell } = term;
+    if (cell.keys.some(readsState)) return false;
+    return cell.aspect === "size" || (cell.aspect === "value" && monotoneState.value(cell) !== undefined);
+  }
+  if (term.kind !== "pure") return false;
+  const [first, second, third] = term.args;
+  if (first === undefined) return false;
+  switch (term.name) {
+    case "??":
+      return second !== undefined && isMonotone(first) && isBelow(second, first);
+    case "?:": {
+      if (second === undefined || third === undefined) return false;
+      const present = isMonotoneGuard(formulaOf(first, false, monotoneState.meaning), monotoneState);
+      const rises = isMonotoneValue(second, monotoneState);
+      // A default that gives way to a missing value would fall to NaN.
+      const staysAbove = (): boolean =>
+        isBelow(third, second) && !mayBeMissing(second, presentIf(first, monotoneState), monotoneState);
+      return present && readsState(first) && rises && (isUndefined(third) || staysAbove());
     }
-    case "literal":
-    case "payload":
-    case "sender":
-    case "timerKey":
-    case "self":
-    case "configuration":
-    case "element":
-    case "record":
-    case "opaque":
+    case "+":
+      // On strings, `+` concatenates, which does not preserve order.
+      return (
+        second !== undefined &&
+        [first, second].every((one) => isNumber(one) && (isMonotone(one) || isConstant(one))) &&
+        (staysOrdered(term.args) || lowerBound(term, monotoneState) >= 0)
+      );
+    case "-":
+      return second !== undefined && isMonotone(first) && isConstant(second) && staysOrdered(term.args);
+    case "/":
+      return second !== undefined && isMonotone(first) && isPositive(second);
+    case "*":
+      return second !== undefined && (isScaled(first, second) || isScaled(second, first));
+    case "sum":
+      return first.kind === "read" && first.cell.aspect === "entries" && monotoneState.value(first.cell) === "count";
+    case "Math.max":
+    case "Math.min":
+      return term.args.every((one) => isMonotone(one) || isConstant(one));
+    case "Math.floor":
+    case "Math.ceil":
+      return isMonotone(first);
+    case ".length": {
+      const list = comprehensionOf(first);
+      const staysPresent = (one: Term): boolean =>
+        isMonotoneGuard(formulaOf(one, false, monotoneState.meaning), monotoneState);
+      return (
+        list?.kind === "array" &&
+        list.items.every(({ loops, conditions }) => loops.every(isFixed) && conditions.every(staysPresent))
+      );
+    }
+    default:
       return false;
   }
 }
@@ -204,11 +190,7 @@ function mayBeMissing(term: Term, present: readonly Cell[], state: MonotoneState
 
 /** Lists the cells that are present whenever a condition holds. */
 function presentIf(condition: Term, { meaning }: MonotoneState): readonly Cell[] {
-  const cellsIn = (formula: Formula): readonly Cell[] => {
-    if (formula.kind !== "test") return formula.kind === "and" ? formula.of.flatMap(cellsIn) : [];
-    return formula.test.kind === "present" && !formula.test.negated ? [formula.test.cell] : [];
-  };
-  return cellsIn(formulaOf(condition, false, meaning));
+  return flatten(formulaOf(condition, false, meaning)).flatMap((formula) => presentCell(formula) ?? []);
 }
 
 /** Tests whether a term reads a maximum of inputs, which may be below any default. */
@@ -321,9 +303,7 @@ export function cellsTested(formula: Formula, meaning: CellMeaning): readonly Te
 const known = new WeakMap<CellMeaning, (term: Term) => readonly TestedCell[]>();
 
 function cellsOf(term: Term, meaning: CellMeaning): readonly TestedCell[] {
-  const cached = known.get(meaning) ?? memoise((one) => [...new Set(findCells(one, meaning))]);
-  known.set(meaning, cached);
-  return cached(term);
+  return cached(known, meaning, () => memoise((one) => [...new Set(findCells(one, meaning))]))(term);
 }
 
 function findCells(term: Term, meaning: CellMeaning): readonly TestedCell[] {

@@ -4,6 +4,7 @@
  */
 import type { Exact } from "../../model/exact.ts";
 import type { Role } from "../../model/protocol.ts";
+import { presentCell } from "./terms/formula.ts";
 import { inheritsEntries } from "./terms/initialValues.ts";
 import { viewComponent } from "./component.ts";
 import { initiallyPresent, isInside, isOptional, locationOf, sameLocation } from "./terms/locations.ts";
@@ -19,10 +20,8 @@ export function findParkings(role: Exact<Role>, forwarded: readonly string[]): {
     const [first] = effects;
     if (view.forwarded || handler.trigger.kind !== "message" || first === undefined) return [];
     const candidates = first.guards.flatMap(({ formula, name }): readonly Parking[] => {
-      if (formula.kind !== "test" || formula.test.kind !== "present" || formula.test.negated) return [];
-      const { field, keys } = formula.test.cell;
-      const [key] = keys;
-      if (key === undefined || readsState(key)) return [];
+      const { field, keys: [key] = [] } = presentCell(formula) ?? {};
+      if (field === undefined || key === undefined || readsState(key)) return [];
       return nameOfPresence({ field, key }) === name ? [{ field, key }] : [];
     });
     const parking = candidates.find((candidate) => {

@@ -232,14 +232,8 @@ export function findUndetermined(
 
 /** Returns the leaves of a term, with each read replaced by its keys. */
 function valuesIn(term: Term): readonly Term[] {
-  switch (term.kind) {
-    case "read":
-      return term.cell.keys;
-    case "pure":
-      return term.args.flatMap(valuesIn);
-    default:
-      return [term];
-  }
+  if (term.kind === "read") return term.cell.keys;
+  return term.kind === "pure" ? term.args.flatMap(valuesIn) : [term];
 }
 
 /**

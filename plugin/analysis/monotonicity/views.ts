@@ -1,9 +1,9 @@
 /** The analysis's view of a handler: each effect with the guards that must hold for it. */
 import type { Exact } from "../../model/exact.ts";
 import type { Condition, Effect, WriteEffect } from "../../model/effect.ts";
-import type { Handler } from "../../model/protocol.ts";
+import { writesTo, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
+import { mapSubterms, memoise, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { isSameCondition } from "../footprints/mutualExclusion.ts";
 import { conjuncts, nameFormula, termsIn, type CellMeaning, type Formula } from "./terms/formula.ts";
 import { nameCell, readsState, sourceOf, type Binding } from "./terms/normaliseTerms.ts";
@@ -65,10 +65,7 @@ export function viewHandler(
     cellsTested(formula, meaning)
       .map((cell) => {
         const seen = after(cell.observed ?? cell);
-        const own = handler.body?.effects.filter(
-          (effect) => effect.kind === "write" && effect.cell.field === cell.field,
-        );
-        return own?.filter(({ id }) => id < seen).length ?? 0;
+        return writesTo(handler, cell.field).filter(({ id }) => id < seen).length;
       })
       .join(),
   );
@@ -148,9 +145,7 @@ export function isAmong(condition: Condition, others: readonly Condition[]): boo
 function asStored(term: Term, written: ReadonlyMap<Term, Stored>): Term {
   const stored = written.get(term);
   if (stored !== undefined) return { kind: "read", cell: stored.cell };
-  if (term.kind !== "pure") return term;
-  const args = term.args.map((arg) => asStored(arg, written));
-  return args.some((arg, i) => arg !== term.args[i]) ? { ...term, args } : term;
+  return term.kind === "pure" ? mapSubterms(term, (arg) => asStored(arg, written)) : term;
 }
 
 /** Returns the name of the guard that tests for this entry. */

@@ -1,6 +1,7 @@
 /** Recognises writes that keep a maximum, through a preceding test or `Math.max`. */
+import { distinct } from "../../model/lists.ts";
 import type { Role } from "../../model/protocol.ts";
-import { cellsRead, sameTerm, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import { cellsRead, sameTerm, sameTerms, type Cell, type Primitive, type Term } from "../../model/term.ts";
 import { termsIn } from "./terms/formula.ts";
 import { isOutdated } from "./isOutdated.ts";
 import { mayBeIncomparable } from "./mayBeIncomparable.ts";
@@ -9,7 +10,7 @@ import { leavesOf, type Leaf } from "./terms/leaves.ts";
 import { isOptional, locationOf, shapeAt } from "./terms/locations.ts";
 import { defaultsIn, findMaximum, isStoredValue, type Maximum } from "./maximum.ts";
 import { isNeverNaN } from "./terms/notANumber.ts";
-import { isSamePlace, nameTerm, readsState, sameKeys } from "./terms/normaliseTerms.ts";
+import { isSamePlace, nameTerm, readsState } from "./terms/normaliseTerms.ts";
 import { impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
 
 export interface WrittenMaximum {
@@ -84,7 +85,12 @@ export function writtenMaximum(
   const maximum = findMaximum(parts, formulas);
   if (maximum === undefined) return undefined;
   const ordered = maximum.order.flatMap((i) => parts[i] ?? []);
-  const defaults = ordered.map((part) => distinct(tested.flatMap((term) => defaultsIn(term, [part]))));
+  const defaults = ordered.map((part) =>
+    distinct(
+      tested.flatMap((term) => defaultsIn(term, [part])),
+      sameTerm,
+    ),
+  );
   // With several defaults, the starting value is ambiguous.
   if (defaults.some((terms) => terms.length > 1)) return undefined;
   const rises = ordered[0] !== undefined && isSamePlace(ordered[0].stored, cell);
@@ -105,12 +111,8 @@ function belongTogether(role: Role, parts: readonly Leaf[]): boolean {
   );
   return (
     !parts.some(({ stored }) => isOptional(role, stored)) &&
-    others.every((keys) => first !== undefined && sameKeys(keys, first))
+    others.every((keys) => first !== undefined && sameTerms(keys, first))
   );
-}
-
-function distinct(terms: readonly Term[]): readonly Term[] {
-  return terms.filter((term, i) => terms.findIndex((other) => sameTerm(other, term)) === i);
 }
 
 /** @param defaults The default of each scalar that has one. */

@@ -2,7 +2,7 @@
 import type { SendEffect } from "../../model/effect.ts";
 import type { Handler, Protocol, Role } from "../../model/protocol.ts";
 import { isSameSpan } from "../../model/span.ts";
-import { writtenKey, type Term } from "../../model/term.ts";
+import { mayOverlap, type Term } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
 import { sentAs } from "../dependencies/inferDependencies.ts";
 import { inferFootprint, type StateAccess } from "../footprints/inferFootprints.ts";
@@ -28,9 +28,9 @@ export function* conflictsOf(role: Role, first: Target, second: Target): Generat
   const others = accessesOf(role, second);
   for (const a of accessesOf(role, first)) {
     for (const b of others) {
-      if (a.cell.field !== b.cell.field || (a.write ?? b.write) === undefined) continue;
+      if (!mayOverlap(a.cell, b.cell) || (a.write ?? b.write) === undefined) continue;
       const equalities = a.cell.keys.map((key, i) => [key, b.cell.keys[i]] as const);
-      if (!equalities.some(areDifferentNames)) yield { role, field: a.cell.field, equalities };
+      yield { role, field: a.cell.field, equalities };
     }
   }
   if ([first, second].some(({ handler }) => inferFootprint(role, handler).opaque.length > 0))
@@ -109,11 +109,6 @@ function accessesOf(role: Role, target: Target): readonly StateAccess[] {
   const { effects = [], reads = [] } = target.handler.body ?? {};
   const remaining = [...effects.slice(start), ...reads.filter(({ after = start }) => after >= start)];
   return accesses.filter(({ span }) => remaining.some((one) => isSameSpan(one.span, span)));
-}
-
-function areDifferentNames(keys: Equalities[number]): boolean {
-  const [a, b] = keys.map((key) => key && writtenKey(key));
-  return a !== undefined && b !== undefined && a !== b;
 }
 
 export function productOf<T>(ones: readonly T[], others: readonly T[]): readonly (readonly [T, T])[] {

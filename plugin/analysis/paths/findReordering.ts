@@ -4,7 +4,7 @@
  */
 import type { Component } from "../../model/component.ts";
 import type { SendEffect } from "../../model/effect.ts";
-import { findColumn, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { findColumn, movedEffects, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { sameTerm, type Term } from "../../model/term.ts";
 import { leavesOf } from "../dependencies/equations.ts";
@@ -76,14 +76,9 @@ function findAmongInputs({ role, components, sendersOf }: PlannedRole): Reorderi
 }
 
 /** Lists the fields that forwards write, except repeatable ones, whose rule has proved that they commute. */
-function fieldsWrittenInOrder({ handlers }: Role, components: readonly Component[]): ReadonlySet<string | undefined> {
+function fieldsWrittenInOrder(role: Role, components: readonly Component[]): ReadonlySet<string | undefined> {
   const forwards = components.flatMap((one) => one.forwards).filter(({ channel }) => channel !== "repeatable");
-  const effects = forwards.flatMap(
-    (forward) =>
-      handlers
-        .find(({ name }) => name === forward.handler)
-        ?.body?.effects.filter(({ id }) => forward.effects.includes(id)) ?? [],
-  );
+  const effects = forwards.flatMap((forward) => movedEffects(role, forward));
   return new Set(effects.flatMap((effect) => (effect.kind === "write" ? effect.cell.field : [])));
 }
 

@@ -1,9 +1,9 @@
 /** A division splits a component's state into replicated and partitioned fields, and its handlers accordingly. */
-import type { Handler, Role } from "../../model/protocol.ts";
+import { shapeOf, type Handler, type Role } from "../../model/protocol.ts";
 import { findHandler, findStateField, findTimer } from "../../model/protocol.ts";
-import { inferFootprint, stateFields, type Footprint } from "../footprints/inferFootprints.ts";
+import { accessesBy, usedFields } from "../footprints/inferFootprints.ts";
 import { isKeyed } from "./replicatedHandler.ts";
-import { isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { isWhole, type PartitionedState } from "./partitionedState.ts";
 import { needsRound } from "./recoveryBlockers.ts";
 
 export interface Division {
@@ -24,16 +24,14 @@ const MAX_REPLICATED_CONTAINERS = 3;
  */
 export function divisionsOf(role: Role, handlers: readonly string[]): readonly Division[] {
   const selected = handlers.flatMap((name) => findHandler(role, name) ?? []);
-  const footprints = new Map(selected.map((handler) => [handler.name, inferFootprint(role, handler)]));
-  const fieldsOf = (some: readonly Handler[]): ReadonlySet<string> =>
-    new Set(some.flatMap(({ name }) => fieldsIn(footprints.get(name))));
-  const all = fieldsOf(selected);
-  const byMessages = fieldsOf(selected.filter(({ trigger }) => trigger.kind === "message"));
+  const all = new Set(usedFields(role, selected));
+  const messages = selected.filter(({ trigger }) => trigger.kind === "message");
+  const byMessages = new Set(usedFields(role, messages));
   const keyless = [...all].filter((field) => findTimer(role, field) === undefined && isKeyless(role, field));
   const base = keyless.filter((field) => byMessages.has(field));
   const more = [...all].filter((field) => findTimer(role, field) === undefined && !base.includes(field));
   const sets = subsets(more, MAX_REPLICATED_CONTAINERS).map((extra) => new Set([...base, ...extra]));
-  return sets.flatMap((replicas) => divide(role, selected, footprints, all, replicas) ?? []);
+  return sets.flatMap((replicas) => divide(role, selected, byMessages, all, replicas) ?? []);
 }
 
 export function isKeyless(role: Role, field: string): boolean {
@@ -41,28 +39,21 @@ export function isKeyless(role: Role, field: string): boolean {
   return shape?.kind === "scalar" || shape?.kind === "record";
 }
 
-function fieldsIn(footprint: Footprint | undefined): readonly string[] {
-  return footprint === undefined ? [] : stateFields(footprint);
-}
-
 function divide(
   role: Role,
   handlers: readonly Handler[],
-  footprints: ReadonlyMap<string, Footprint>,
+  byMessages: ReadonlySet<string>,
   all: ReadonlySet<string>,
   replicas: ReadonlySet<string>,
 ): Division | undefined {
   const state: PartitionedState = { role, fields: new Set([...all].filter((field) => !replicas.has(field))) };
-  const byMessages = new Set(
-    handlers.filter(({ trigger }) => trigger.kind === "message").flatMap(({ name }) => fieldsIn(footprints.get(name))),
-  );
   // Only a coordinator with a log knows of a restart. Recovery handlers run in order, so all are rounds if one is.
   const recoversInRounds =
     [...all].some((field) => findStateField(role, field)?.durable === true) &&
     handlers.some((handler) => handler.trigger.kind === "recover" && needsRound(role, handler));
   const runsEverywhere = ({ name, trigger }: Handler): boolean => {
     if (trigger.kind === "recover") return recoversInRounds;
-    const accesses = footprints.get(name)?.accesses ?? [];
+    const accesses = accessesBy(role, name);
     if (accesses.some(({ cell, write }) => write !== undefined && replicas.has(cell.field))) return true;
     if (trigger.kind === "after") return false;
     const cells = accesses

@@ -6,6 +6,7 @@ import {
   findStateField,
   findTimer,
   hasInitialEntries,
+  shapeOf,
   startsEmpty,
   type Field,
   type Handler,
@@ -16,7 +17,6 @@ import { inferEffectFootprint, inferFootprint, stateFields, type StateAccess } f
 import type { Effect } from "../../model/effect.ts";
 import type { Division } from "./divideState.ts";
 import { isAllEntries } from "./entryLists.ts";
-import { shapeOf } from "./partitionedState.ts";
 import { isKeyed } from "./replicatedHandler.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
 import { loopsOverEntries } from "./perEntry.ts";

@@ -4,15 +4,9 @@
  */
 import { comprehensionOf, loopOf, sortOf, tupleOf, type Item } from "../../model/comprehension.ts";
 import type { Condition } from "../../model/effect.ts";
+import { shapeOf } from "../../model/protocol.ts";
 import { sameTerm, subterms, termsWithin, writtenKey, type Term } from "../../model/term.ts";
-import {
-  columnOf,
-  identifyingColumns,
-  isWhole,
-  shapeOf,
-  type PartitionedState,
-  isWallClock,
-} from "./partitionedState.ts";
+import { columnOf, identifyingColumns, isWhole, type PartitionedState, isWallClock } from "./partitionedState.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { asRead, isInEveryEntry } from "./totalOrder.ts";
 

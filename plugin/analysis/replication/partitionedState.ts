@@ -1,16 +1,17 @@
 import { lookUp } from "../../model/lookUp.ts";
 import { comprehensionOf, tupleOf } from "../../model/comprehension.ts";
-import { findStateField, type Role, type Shape } from "../../model/protocol.ts";
+import { findStateField, shapeOf, writesTo, type Role, type Shape } from "../../model/protocol.ts";
 import {
   cellsRead,
   dependsOnAnything,
+  pure,
   sameTerm,
   subterms,
   termsWithin,
   writtenKey,
   type Cell,
-  type Term,
   type Input,
+  type Term,
 } from "../../model/term.ts";
 
 export interface PartitionedState {
@@ -46,11 +47,6 @@ export function isWhole({ keys }: Cell): boolean {
   return keys.length === 0;
 }
 
-export function shapeOf(role: Role, field: string): Shape | undefined {
-  const declared = findStateField(role, field);
-  return declared?.is.kind === "state" ? declared.is.shape : undefined;
-}
-
 /** Tests whether only the writes to a scalar's own path can change it, as an induction over those writes requires. */
 export function hasOnlyOwnWrites(shape: Shape | undefined): boolean {
   return shape?.kind === "scalar" && shape.isAliased !== true;
@@ -81,9 +77,8 @@ function isIdentifying(role: Role, field: string, column: string, isAlwaysPresen
     const [key, name, deeper] = term.cell.keys;
     return key !== undefined && name !== undefined && deeper === undefined && writtenKey(name) === column ? key : term;
   };
-  const effects = role.handlers.flatMap(({ body }) => body?.effects ?? []);
-  return effects.every((effect) => {
-    if (effect.kind !== "write" || effect.cell.field !== field) return true;
+  const writes = role.handlers.flatMap((handler) => writesTo(handler, field));
+  return writes.every((effect) => {
     const [key, inside] = effect.cell.keys;
     if (inside !== undefined) return ![undefined, column].includes(writtenKey(inside));
     // A deletion has no value and stores nothing.
@@ -129,6 +124,6 @@ export function columnOf(value: Term, column: string): Term | undefined {
       return { kind: "read", cell: { ...value.cell, keys } };
     }
     default:
-      return { kind: "pure", name: `.${column}`, args: [value], injective: false };
+      return pure(`.${column}`, value);
   }
 }

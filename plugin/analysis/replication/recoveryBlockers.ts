@@ -8,11 +8,11 @@
 import { printReason, type Reason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { loopOf } from "../../model/comprehension.ts";
-import { exactlyUntilThrow, type Exact } from "../../model/exact.ts";
-import type { Coupling, Effect, HandlerBody, InputSite, Region } from "../../model/effect.ts";
-import { findStateField, type Handler, type Role } from "../../model/protocol.ts";
+import { exactlyUntilThrow } from "../../model/exact.ts";
+import type { Coupling, Effect, HandlerBody, InputSite } from "../../model/effect.ts";
+import { shapeOf, type Handler, type Role } from "../../model/protocol.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
-import { contains, type Span } from "../../model/span.ts";
+import type { Span } from "../../model/span.ts";
 import { inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
 import { isWallClock } from "./partitionedState.ts";
 import { isDurable } from "../footprints/unstableReads.ts";
@@ -56,13 +56,8 @@ export function findRecoveryBlocker(
   handler: Handler,
   positions: KeyPositions,
 ): RecoveryBlocker | undefined {
-  // `checkRecovery` refuses every throw site.
-  const exact = exactlyUntilThrow(handler);
-  const span = handler.body?.continues;
-  if (span !== undefined) return { kind: "recovery", handler: handler.name, span, reason: { kind: "continues" } };
-  return "why" in exact
-    ? { kind: "recovery", handler: handler.name, span: exact.span, reason: { kind: "opaque", why: exact.why } }
-    : checkRecovery(role, exact, positions);
+  const blocker = checkRecovery(role, handler, positions);
+  return blocker && { kind: "recovery", handler: handler.name, ...blocker };
 }
 
 /**
@@ -82,15 +77,18 @@ function findObservedInput({ effects, inputs }: HandlerBody): InputSite | undefi
   return inputs?.find((one) => !isWallClock(one) || used.has(one.term));
 }
 
-function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositions): RecoveryBlocker | undefined {
-  const found = (span: Span, reason: RecoveryProblem): RecoveryBlocker => ({
-    kind: "recovery",
-    handler: handler.name,
-    span,
-    reason,
-  });
+function checkRecovery(
+  role: Role,
+  handler: Handler,
+  positions: KeyPositions,
+): Pick<RecoveryBlocker, "span" | "reason"> | undefined {
+  const found = (span: Span, reason: RecoveryProblem) => ({ span, reason });
   const { body } = handler;
   if (body === undefined) return undefined;
+  if (body.continues !== undefined) return found(body.continues, { kind: "continues" });
+  // Every throw site is refused below.
+  const exact = exactlyUntilThrow(body);
+  if ("why" in exact) return found(exact.span, { kind: "opaque", why: exact.why });
   const [thrown] = body.throws;
   if (thrown !== undefined) return found(thrown.span, { kind: "throws", why: thrown.why });
   const input = findObservedInput(body);
@@ -108,11 +106,7 @@ function checkRecovery(role: Role, handler: Exact<Handler>, positions: KeyPositi
     const reason = checkEffect(effect) ?? (isDurable(role, effect) ? { kind: "writes" as const, effect } : undefined);
     if (reason !== undefined) return found(effect.span, reason);
   }
-  const wholes = body.reads.filter(({ cell }) => isWhole(cell)).map(({ span }) => span);
-  const carried = loopCarried(body.root, wholes);
-  return carried === undefined
-    ? undefined
-    : found(carried.span, { kind: "cross-iteration", why: `\`${carried.name}\` is declared outside the loop` });
+  return undefined;
 }
 
 /** Tests whether a cell is the read that a loop makes of a whole field. */
@@ -122,8 +116,7 @@ function isWhole({ keys, aspect }: Cell): boolean {
 
 /** Tests whether a loop over a field yields routing keys: the keys of a map, or the elements of a set. */
 function isLoopable(role: Role, { field }: Cell, positions: KeyPositions): boolean {
-  const declared = findStateField(role, field);
-  const shape = declared?.is.kind === "state" ? declared.is.shape.kind : undefined;
+  const shape = shapeOf(role, field)?.kind;
   return (shape === "map" || shape === "set") && lookUp(positions, field)?.every((at) => at === 0) === true;
 }
 
@@ -166,7 +159,7 @@ function checkEffect(effect: Effect): RecoveryProblem | undefined {
   return wrong === undefined ? undefined : { kind: "cross-iteration", why: wrong };
 }
 
-/** Describes each dependency of a term on something other than the current entry. */
+/** Describes each dependency of a term beyond the current entry. A value from an earlier iteration is opaque. */
 function crossIterationReasons(term: Term, own: Cell): readonly string[] {
   const inside = (one: Term): readonly Term[] => {
     const loop = loopOf(one);
@@ -177,31 +170,4 @@ function crossIterationReasons(term: Term, own: Cell): readonly string[] {
     if (isOwnKey(one)) return one.of.cell === own ? [] : ["the entry belongs to another loop"];
     return one.kind === "read" && isWhole(one.cell) ? [`it reads all of \`${one.cell.field}\``] : [];
   });
-}
-
-/**
- * Finds a local name through which one iteration of a loop over state could pass a value to the next.
- *
- * @param wholes The reads of whole collections, which identify the headers of such loops.
- */
-function loopCarried(
-  region: Region,
-  wholes: readonly Span[],
-): { readonly name: string; readonly span: Span } | undefined {
-  if (region.effects.length === 0) return undefined;
-  const isCallback = region.kind === "loop" && region.declares.length === 0;
-  const isInHead = (span: Span): boolean =>
-    contains(region.span, span) && !region.children.some((child) => contains(child.span, span));
-  const isOverState = region.kind === "loop" && wholes.some(isInHead);
-  if (isCallback || isOverState) {
-    const shared = region.uses.find(
-      ({ name, value }) => region.assigns.includes(name) || !(value.primitive || value.node !== undefined),
-    );
-    return shared === undefined ? undefined : { name: shared.name, span: region.span };
-  }
-  for (const child of region.children) {
-    const found = loopCarried(child, wholes);
-    if (found !== undefined) return found;
-  }
-  return undefined;
 }

@@ -6,7 +6,7 @@ import type { Reason } from "../../model/reason.ts";
 import { sequentially, type Exact, type Inexact } from "../../model/exact.ts";
 import type { ReplicatedSend } from "../../model/component.ts";
 import type { Effect, HandlerBody, SendEffect, ThrowSite, WriteEffect } from "../../model/effect.ts";
-import { findStateField, type Handler, memberOfField } from "../../model/protocol.ts";
+import { findStateField, isFifo, memberOfField, type Handler } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { termsWithin, type Cell, type Input, type Term } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf, type StateAccess } from "../footprints/inferFootprints.ts";
@@ -73,9 +73,7 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
   if (check.blockers.length === 0 || !isKnown || !loopsOverEntries(handler, state)) return check;
   if (keyedAccess(handler, state) !== undefined) return check;
   const blocked = (span: Span, reason: ReplicationProblem): ReplicationCheck => ({
-    sends: {},
-    sealed: [],
-    blockers: [{ handler: handler.name, span, reason }],
+    ...blockedBy(handler.name, span, reason),
     isPerEntry: true,
   });
   const [blocker] = findEntryBlockers(handler, state);
@@ -89,38 +87,29 @@ export function checkReplicated(handler: Handler, state: PartitionedState): Repl
     : blocked(effect.span, { kind: "journal", effect });
 }
 
+function blockedBy(handler: string, span: Span, reason: ReplicationProblem): ReplicationCheck {
+  return { sends: {}, sealed: [], blockers: [{ handler, span, reason }] };
+}
+
 function checkExact(handler: Handler, state: PartitionedState): ReplicationCheck {
-  const found = (span: Span, reason: ReplicationProblem): ReplicationBlocker => ({
-    handler: handler.name,
-    span,
-    reason,
-  });
-  const blockers: ReplicationBlocker[] = [];
-  if (handler.trigger.kind === "message" && handler.trigger.fifo)
-    blockers.push(found(handler.nameSpan, { kind: "fifo" }));
-  const opaque = inferFootprint(state.role, handler).opaque;
-  if (opaque.length > 0) {
-    return {
-      sends: {},
-      sealed: [],
-      blockers: [...blockers, ...opaque.map(({ why, span }) => found(span, { kind: "opaque", why }))],
-    };
-  }
+  const check = checkCode(handler, state);
+  const ordered: ReplicationBlocker = { handler: handler.name, span: handler.nameSpan, reason: { kind: "fifo" } };
+  return isFifo(handler) ? { ...check, blockers: [ordered, ...check.blockers] } : check;
+}
+
+function checkCode(handler: Handler, state: PartitionedState): ReplicationCheck {
+  const refuse = ({ handler: name, why, span }: Inexact) => blockedBy(name, span, { kind: "opaque", why });
+  const blockers = inferFootprint(state.role, handler).opaque.flatMap(
+    (one) => refuse({ ...one, handler: handler.name }).blockers,
+  );
+  if (blockers.length > 0) return { sends: {}, sealed: [], blockers };
   const keyed = keyedAccess(handler, state);
-  if (keyed !== undefined)
-    return { sends: {}, sealed: [], blockers: [...blockers, found((keyed.write ?? keyed.access).span, keyed)] };
-  const refuse = ({ handler: name, why, span }: Inexact): ReplicationCheck => ({
-    sends: {},
-    sealed: [],
-    blockers: [...blockers, { handler: name, span, reason: { kind: "opaque", why } }],
-  });
+  if (keyed !== undefined) return blockedBy(handler.name, (keyed.write ?? keyed.access).span, keyed);
   // No throw site may depend on the entries, so all partitions stop at the same statement, outside the loops over them.
   const exact = sequentially(handler);
   if ("why" in exact) return refuse(exact);
   const hidden = findHiddenWrite(handler, state);
-  if (hidden !== undefined) return refuse(hidden);
-  const check = checkEffects(exact, state);
-  return { ...check, blockers: [...blockers, ...check.blockers] };
+  return hidden === undefined ? checkEffects(exact, state) : refuse(hidden);
 }
 
 /**

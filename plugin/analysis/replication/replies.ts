@@ -7,10 +7,11 @@ import { comprehensionOf, TOTAL_SIZE } from "../../model/comprehension.ts";
 import type { HandlerBody, Reply } from "../../model/effect.ts";
 import type { Exact } from "../../model/exact.ts";
 import { lookUp } from "../../model/lookUp.ts";
+import { shapeOf } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, type Term } from "../../model/term.ts";
+import { argumentsOf, cellsRead, type Term } from "../../model/term.ts";
 import { entryItems } from "./entryLists.ts";
-import { dependsOnPartitioned, isEmpty, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { dependsOnPartitioned, isEmpty, isWhole, type PartitionedState } from "./partitionedState.ts";
 import { faultyComparator, findSeals, withCurrentOrder, type Seal } from "./seals.ts";
 
 export type ReplyProblem =
@@ -72,7 +73,7 @@ export function checkReply(body: Exact<HandlerBody>, reply: Reply, state: Partit
 
 /** Returns the two values of a choice that no entry decides. */
 function alternativesOf(term: Term, state: PartitionedState): readonly Term[] | undefined {
-  const [condition, ...values] = term.kind === "pure" && term.name === "?:" ? term.args : [];
+  const [condition, ...values] = argumentsOf(term, "?:");
   return condition === undefined || dependsOnPartitioned(condition, state) ? undefined : values;
 }
 

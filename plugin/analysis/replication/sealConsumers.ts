@@ -15,6 +15,7 @@
  * `for (const x of list) { check(x); seen.add(x); }`, however, `seen` shows which elements came before the bad one. An
  * exception outside these loops may follow any effect, because each loop has then run completely or not at all.
  */
+import { samePath } from "../../model/lists.ts";
 import type { Reason } from "../../model/reason.ts";
 import { comprehensionOf, loopOf, sortOf, tupleOf } from "../../model/comprehension.ts";
 import { exactlyUntilThrow, sequentially, type Exact } from "../../model/exact.ts";
@@ -28,9 +29,10 @@ import {
   sameTerm,
   subterms,
   termsWithin,
-  type Term,
   writtenKey,
   type Cell,
+  type PureTerm,
+  type Term,
 } from "../../model/term.ts";
 import { inferEffectFootprint, inferFootprint, termsOf } from "../footprints/inferFootprints.ts";
 import { originOf } from "../footprints/origins.ts";
@@ -452,14 +454,14 @@ function orderOf(role: Role, handler: Handler, source: Source): Order {
 }
 
 function isSource(term: Term, source: Source): boolean {
-  if (term.kind === "payload") return source.kind === "column" && isPath(term.path, source.path);
+  if (term.kind === "payload") return source.kind === "column" && samePath(term.path, source.path);
   if (term.kind !== "read" || source.kind !== "field" || source.isList || term.cell.keys.length !== source.keys.length)
     return false;
   return touches(term, source) && ["order", "entries"].includes(term.cell.aspect);
 }
 
 /** Tests whether an operator uses only the truthiness or the presence of its operand. */
-function isPresenceTest({ name, args }: Extract<Term, { readonly kind: "pure" }>): boolean {
+function isPresenceTest({ name, args }: PureTerm): boolean {
   return name === "!" || (["===", "!==", "==", "!="].includes(name) && args.some(isUndefined));
 }
 
@@ -481,7 +483,7 @@ function touches(term: Term, source: Source): boolean {
   }
   if (term.kind !== "payload") return false;
   const length = Math.min(term.path.length, source.path.length);
-  return isPath(term.path.slice(0, length), source.path.slice(0, length));
+  return samePath(term.path.slice(0, length), source.path.slice(0, length));
 }
 
 /** Tests whether the property at `path` of a value differs for each element of the source. */
@@ -491,8 +493,4 @@ function isUnique(term: Term, path: readonly string[], source: Source): boolean 
   if (term.kind !== "pure") return false;
   const form = pureForm(term.name, term.args.length);
   return form?.kind === "property" && term.args.every((of) => isUnique(of, [form.name, ...path], source));
-}
-
-function isPath(one: readonly string[], other: readonly string[]): boolean {
-  return one.length === other.length && one.every((name, i) => name === other[i]);
 }

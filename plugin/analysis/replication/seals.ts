@@ -5,14 +5,15 @@
 import { comprehensionOf, sortOf } from "../../model/comprehension.ts";
 import type { SealedColumn } from "../../model/component.ts";
 import type { Access, Effect, HandlerBody, SendEffect, WriteEffect } from "../../model/effect.ts";
-import { findStateField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
+import { samePath } from "../../model/lists.ts";
+import { findStateField, sendsIn, shapeOf, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
-import { cellsRead, type Cell, type Term } from "../../model/term.ts";
+import { cellsRead, mayOverlap, type Cell, type Term } from "../../model/term.ts";
 import { receiversOf } from "../../model/variants.ts";
 import { comparatorOf } from "../footprints/origins.ts";
 import { entryItems, isOwnKey, keysIn, type EntryItem, placesIn } from "./entryLists.ts";
-import { columnOf, dependsOnPartitioned, isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
-import { areDifferentNames, asRead, asValue, dateOf, findTotalOrder, isText, sortOrder } from "./totalOrder.ts";
+import { columnOf, dependsOnPartitioned, isWhole, type PartitionedState } from "./partitionedState.ts";
+import { asRead, asValue, dateOf, findTotalOrder, isText, sortOrder } from "./totalOrder.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 
 export interface Seal {
@@ -49,10 +50,7 @@ export function findSeals(
   path: readonly string[] = [],
 ): { readonly seals: readonly Seal[]; readonly others: readonly UnsealableColumn[] } {
   const found = sealsIn(payload, path, state);
-  return {
-    seals: found.flatMap((one) => ("column" in one ? [one] : [])),
-    others: found.flatMap((one) => ("column" in one ? [] : [one])),
-  };
+  return { seals: found.filter((one) => "column" in one), others: found.filter((one) => "path" in one) };
 }
 
 function sealsIn(term: Term, path: readonly string[], state: PartitionedState): readonly (Seal | UnsealableColumn)[] {
@@ -79,7 +77,7 @@ function sealOf(term: Term, path: readonly string[], state: PartitionedState): O
   const items = entryItems(term, state);
   if (items === undefined) return undefined;
   const holdsKey = (item: EntryItem, at: readonly string[]): boolean =>
-    keysIn(item, state).some((key) => key.path.length === at.length && key.path.every((name, i) => name === at[i]));
+    keysIn(item, state).some((key) => samePath(key.path, at));
   const only = onlyItem(items);
   // A map, set or record iterates in the order of the list that it is built from.
   const byKey = only === undefined ? sortOf(term) && "several" : orderOf(term, only, state);
@@ -222,10 +220,6 @@ export function withCurrentOrder(
   return isChanged ? { ...seal, column: { path: column.path }, sortBlocker: "changed" } : seal;
 }
 
-function mayOverlap(a: Cell, b: Cell): boolean {
-  return a.field === b.field && !a.keys.some((key, i) => areDifferentNames(key, b.keys[i]));
-}
-
 /**
  * Finds a send that may seal a collection around a column of a message. Each fragment would have its own value of the
  * column. The result does not depend on the sender's plan.
@@ -243,12 +237,7 @@ export function findSealAround(protocol: Protocol, handler: Handler, path: reado
   const reaches = (send: SendEffect): boolean =>
     receiversOf(protocol, undefined, send).some(({ role, name }) => role === handler.role && name === handler.name);
   return protocol.roles.flatMap((role) =>
-    role.handlers
-      .flatMap(({ body }) => body?.effects ?? [])
-      .filter(
-        (effect): effect is SendEffect =>
-          effect.kind === "send" && sealsAround(role, effect.payload, path) && reaches(effect),
-      ),
+    role.handlers.flatMap(sendsIn).filter((send) => sealsAround(role, send.payload, path) && reaches(send)),
   )[0];
 }
 

@@ -1,7 +1,8 @@
 import type { HandlerBody, ThrowSite } from "../../model/effect.ts";
+import { shapeOf } from "../../model/protocol.ts";
 import type { Term } from "../../model/term.ts";
 import { isAllEntries } from "./entryLists.ts";
-import { isWhole, shapeOf, type PartitionedState } from "./partitionedState.ts";
+import { isWhole, type PartitionedState } from "./partitionedState.ts";
 
 /** Returns the terms that may decide whether an expression throws, or undefined if they are unknown. */
 export function causesOfThrow({ guard, causes }: ThrowSite): readonly Term[] | undefined {

@@ -6,15 +6,24 @@
 import type { Access, HandlerBody, WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { pureForm } from "../../model/pureForm.ts";
-import { findStateField, startsEmpty, type Handler, type Role } from "../../model/protocol.ts";
-import { mapSubterms, termsWithin, writtenKey, type Cell, type Primitive, type Term } from "../../model/term.ts";
+import { findStateField, startsEmpty, writesTo, type Handler, type Role } from "../../model/protocol.ts";
+import {
+  argumentsOf,
+  mapSubterms,
+  mayOverlap,
+  termsWithin,
+  writtenKey,
+  type Cell,
+  type Primitive,
+  type Term,
+} from "../../model/term.ts";
 import { primitiveOfTerm } from "../dependencies/primitives.ts";
 import { isAlwaysOfType } from "../monotonicity/terms/payloadPaths.ts";
 import { hasOnlyOwnWrites, isEmpty, isWallClock, type PartitionedState } from "./partitionedState.ts";
 import { isOptional, locationOf, sameLocation, shapeAt } from "../monotonicity/terms/locations.ts";
 import { nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { holdsNumber, isNeverNaN } from "../monotonicity/terms/notANumber.ts";
-import { comprehensionOf } from "../../model/comprehension.ts";
+import { comprehensionOf, loopsIn } from "../../model/comprehension.ts";
 
 interface SortColumn {
   /** The value of the column in the comparator's first argument. */
@@ -76,10 +85,9 @@ export function findTotalOrder(
   const pairs = termsWithin(comparison, (term) =>
     pairOf(term) === undefined && term.kind === "pure" ? term.args : [],
   );
-  const loops = new Set(termsWithin(comparison).flatMap((one) => (one.kind === "element" ? [one.loop] : [])));
   const found = pairs.flatMap((term) => pairOf(term) ?? []);
   const columns = [...new Map(found.map((pair) => [pair.name, pair.first])).entries()];
-  if (loops.size !== 2 || columns.length > MAX_COLUMNS) return undefined;
+  if (loopsIn(comparison).length !== 2 || columns.length > MAX_COLUMNS) return undefined;
   const names = columns.map(([name]) => name);
   const unique = columns.filter(([, term]) => isUnique(term)).map(([name]) => name);
   const cases = names
@@ -128,10 +136,6 @@ function pairOf(term: Term): Pair | undefined {
   if (a === undefined || b === undefined || a === b || (moreA ?? moreB) !== undefined || name !== nameTerm(right, []))
     return undefined;
   return { operator: term.name, name, first: a < b ? left : right, isSwapped: b < a };
-}
-
-function loopsIn(term: Term): readonly number[] {
-  return [...new Set(termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : [])))];
 }
 
 const OPERATORS: { readonly [operator: string]: (difference: number) => number | boolean } = {
@@ -189,16 +193,9 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
   const isDate = dateOf(column) !== undefined;
   if (read.kind !== "read" || (column.kind === "element" && read.cell.keys.length > 0)) return undefined;
   const { field, keys } = read.cell;
-  const writes = role.handlers.flatMap((handler) =>
-    (handler.body?.effects ?? []).flatMap((effect) =>
-      effect.kind === "write" &&
-      effect.cell.field === field &&
-      effect.operation !== "delete" &&
-      effect.operation !== "clear"
-        ? [{ handler, ...effect }]
-        : [],
-    ),
-  );
+  const writes = role.handlers
+    .flatMap((handler) => writesTo(handler, field).map((write) => ({ handler, ...write })))
+    .filter(({ operation }) => operation !== "delete" && operation !== "clear");
   // The runtime checks that an injected collection is empty only if every partition lists it; see
   // `findStartingEntries`.
   const isChecked = fields.has(field) && findStateField(role, field)?.mayStartEmpty === true;
@@ -207,21 +204,14 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
     const isOwn = (key: Term): boolean => listingOf({ ...read.cell, keys: [key] }) !== undefined;
     const { is } = findStateField(role, field) ?? {};
     const written = ORDERED.find((type) =>
-      writes.every(
-        ({
-          handler,
-          cell: {
-            keys: [key],
-          },
-          value,
-        }) => {
-          if (key === undefined) return value !== undefined && isEmpty(value);
-          // No validation excludes that a forwarded value is missing.
-          if (termsWithin(key).some((one) => one.kind === "payload" && one.forwarded)) return false;
-          const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
-          return isOwn(key) || (isTyped && (type === "string" || (isNeverNaN(key) && holdsNumber(handler, key))));
-        },
-      ),
+      writes.every(({ handler, cell, value }) => {
+        const [key] = cell.keys;
+        if (key === undefined) return value !== undefined && isEmpty(value);
+        // No validation excludes that a forwarded value is missing.
+        if (termsWithin(key).some((one) => one.kind === "payload" && one.forwarded)) return false;
+        const isTyped = primitiveOfTerm(handler, key) === type || isPresentColumn(handler, key, type);
+        return isOwn(key) || (isTyped && (type === "string" || (isNeverNaN(key) && holdsNumber(handler, key))));
+      }),
     );
     return written ?? (is?.kind === "state" && is.hasStringKeys ? "string" : undefined);
   }
@@ -233,13 +223,12 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
     // The clock is finite, which is all that matters here.
     if (isClock(term)) return { kind: "literal", value: 0 };
     if (term.kind === "configuration") return literalOf(role, term) ?? term;
-    const [first, fallback] = term.kind === "pure" && term.name === "??" ? term.args : [];
+    const [first, fallback] = argumentsOf(term, "??");
     const isOwn = first?.kind === "read" && sameLocation(locationOf(role, first.cell), locationOf(role, read.cell));
     return isOwn && fallback !== undefined && isNeverNaN(fallback)
       ? mapSubterms(term, () => assumed(fallback))
       : mapSubterms(term, assumed);
   };
-  const isElsewhere = ({ keys: written }: Cell): boolean => written.some((key, i) => areDifferentNames(key, keys[i]));
   // The heap has shown that the column is present, so a value that lacks it is never the one that is stored.
   const isOrdered = (handler: Handler, given: Term, path: readonly Term[]): boolean => {
     const value = asRead(role, given);
@@ -260,7 +249,7 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
     return value.kind === "pure" && value.name === "new Date" && value.args.length === 1 && value.args.every(isClock);
   };
   const isSafe = writes.every(({ handler, operation, cell, value }) => {
-    if (value === undefined || isElsewhere(cell) || (cell.keys.length === 0 && isEmpty(value))) return true;
+    if (value === undefined || !mayOverlap(cell, read.cell) || (cell.keys.length === 0 && isEmpty(value))) return true;
     if (operation === "increment")
       return !isDate && cell.keys.length > 1 && value.kind === "literal" && Number.isFinite(value.value);
     return isOrdered(handler, value, keys.slice(cell.keys.length));
@@ -270,7 +259,7 @@ function orderedTypeOf({ role, fields }: PartitionedState, column: Term): Primit
 
 /** Returns the stored date of `date.getTime()`. */
 export function dateOf(term: Term): Term | undefined {
-  const [date] = term.kind === "pure" && term.name === ".getTime()" ? term.args : [];
+  const [date] = argumentsOf(term, ".getTime()");
   return date?.kind === "read" ? asValue(date) : undefined;
 }
 
@@ -341,10 +330,6 @@ function readsRemovedEntry({ reads, effects }: HandlerBody, listed: Cell): boole
     (read) =>
       read.cell.keys.length === 1 && listingOf(read.cell) === listed && removals.some((one) => precedes(one, read)),
   );
-}
-
-export function areDifferentNames(a: Term, b: Term | undefined): boolean {
-  return a.kind === "literal" && b?.kind === "literal" && typeof a.value === typeof b.value && a.value !== b.value;
 }
 
 const ORDERED: readonly Primitive[] = ["string", "number"];

@@ -1,18 +1,20 @@
 /** Decides how a forward carries a variable: plain data by value, and a node by its id. */
 import { joinValues, type LocalUse, type ValueFacts } from "../../model/effect.ts";
+import type { Slice } from "./slice.ts";
 
-export type Capture =
-  | { readonly kind: "value" }
-  /** As an id, from which `this.field.at(id)` recovers the node. */
-  | { readonly kind: "reference"; readonly field: string }
-  | { readonly kind: "none" };
+/** Divides variables into those that a forward copies, and the nodes that `this.field.at(id)` recovers. */
+export function capture(uses: readonly LocalUse[]): Pick<Slice, "live" | "references"> {
+  const references = uses.flatMap(({ name, value: { node } }) =>
+    node?.field === undefined ? [] : { name, field: node.field },
+  );
+  return { live: uses.filter(isCopyable), references };
+}
 
-export function captureOf(use: LocalUse): Capture {
+export function isCopyable(use: LocalUse): boolean {
   const { node, unserializable } = use.value;
-  if (node?.field !== undefined) return { kind: "reference", field: node.field };
+  if (node?.field !== undefined) return false;
   // Of an object that the codec would change, the primitive columns can still be sent.
-  const isData = unserializable === undefined && node === undefined;
-  return isData || joinValues(carriedValues(use)).primitive ? { kind: "value" } : { kind: "none" };
+  return (unserializable === undefined && node === undefined) || joinValues(carriedValues(use)).primitive;
 }
 
 /** Lists the values that a forward carries for a variable: its columns, or else the whole variable. */

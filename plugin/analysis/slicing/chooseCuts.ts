@@ -3,6 +3,7 @@ import type { Cut, CutBlocker, HandlerBody, Region } from "../../model/effect.ts
 import { memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../model/span.ts";
 import { cellsRead, termsWithin } from "../../model/term.ts";
+import { capture } from "./captures.ts";
 import { handlersRunning } from "./executions.ts";
 import { nameOperands, visibleNames } from "./freshNames.ts";
 import type { Slice } from "./slice.ts";
@@ -123,9 +124,7 @@ function sliceOf(handler: Handler, body: HandlerBody, cut: Cut, taken: ReadonlyS
     whole: false,
     effects,
     live,
-    references: live.flatMap((use) =>
-      use.value.node?.field === undefined ? [] : [{ name: use.name, field: use.value.node.field }],
-    ),
+    references: capture(live).references,
     hoisted,
     handOff:
       promise === undefined

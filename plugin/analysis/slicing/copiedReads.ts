@@ -15,7 +15,7 @@ import {
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead, writtenKey, type Cell } from "../../model/term.ts";
 import { spansOf } from "../footprints/regionReads.ts";
-import { captureOf } from "./captures.ts";
+import { isCopyable } from "./captures.ts";
 import { freshName } from "./freshNames.ts";
 import type { Slice, SliceContext } from "./slice.ts";
 
@@ -97,7 +97,7 @@ function locateReads({ live, hoisted }: Slice, reads: ReadonlySet<Access>): read
 }
 
 function entryOfVariable(use: LocalUse): Cell | undefined {
-  return use.term?.kind === "read" && captureOf(use).kind === "value" ? use.term.cell : undefined;
+  return use.term?.kind === "read" && isCopyable(use) ? use.term.cell : undefined;
 }
 
 /** Returns the cell whose content is the value of `this.log[i]`, `this.log.get(i)` or `pending.command`. */

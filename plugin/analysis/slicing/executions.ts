@@ -5,7 +5,7 @@
  */
 import type { Region } from "../../model/effect.ts";
 import type { Role } from "../../model/protocol.ts";
-import { contains, type Span } from "../../model/span.ts";
+import { contains, keyOf, type Span } from "../../model/span.ts";
 import { memoise } from "../../model/term.ts";
 import { byStatement } from "../../model/exact.ts";
 
@@ -66,8 +66,4 @@ export function handlersRunning(role: Role, statement: Span): readonly string[] 
         ?.map(({ handler }) => handler),
     ),
   ];
-}
-
-export function keyOf({ file, start, end }: Span): string {
-  return `${String(start)}:${String(end)}:${file}`;
 }

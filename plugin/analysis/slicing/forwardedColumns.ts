@@ -6,7 +6,7 @@ import type { Forward } from "../../model/component.ts";
 import { isFieldAccess, type Operand, type ValueFacts } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
 import type { Column, Handler } from "../../model/protocol.ts";
-import { memoise, termsWithin, type Term } from "../../model/term.ts";
+import { mayVary, memoise, termsWithin, type Term } from "../../model/term.ts";
 import { primitiveOfTerm, withNumericReads } from "../dependencies/primitives.ts";
 import { termsOf } from "../footprints/inferFootprints.ts";
 import { freshName } from "./freshNames.ts";
@@ -97,8 +97,7 @@ function termOfField(handler: Handler, operand: Operand): Term | undefined {
 }
 
 function isComputed(term: Term | undefined, { primitive }: ValueFacts): boolean {
-  const varies = ({ kind }: Term): boolean => kind === "read" || kind === "opaque" || kind === "element";
-  return primitive && term !== undefined && termsWithin(term).some(varies);
+  return primitive && term !== undefined && mayVary(term);
 }
 
 /** Lists the terms of a handler's effects and keys. The effects share most of them, so one walk visits each once. */

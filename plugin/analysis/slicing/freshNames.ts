@@ -1,6 +1,6 @@
 /** Chooses readable names for forwards and hoisted values that collide with no name in scope. */
 import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { effectsIn, movedEffects, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Slice, SliceContext } from "./slice.ts";
 
 const RESERVED = new Set(
@@ -96,17 +96,14 @@ export function forwardName(
   effects: readonly number[],
   taken: ReadonlySet<string>,
 ): string {
-  const effectsOf = ({ body }: Handler): readonly Effect[] => body?.effects ?? [];
-  const own = role.handlers.filter(({ name }) => name === handler).flatMap(effectsOf);
+  const own = movedEffects(role, { handler, effects });
   const others = new Set(
     role.handlers
       .filter(({ name }) => name !== handler)
-      .flatMap(effectsOf)
+      .flatMap(effectsIn)
       .map(describeEffect),
   );
-  const actions = EFFECT_PRECEDENCE.flatMap((kind) =>
-    own.filter((effect) => effect.kind === kind && effects.includes(effect.id)).map(describeEffect),
-  );
+  const actions = EFFECT_PRECEDENCE.flatMap((kind) => own.filter((effect) => effect.kind === kind).map(describeEffect));
   const qualify = (action: string): string => `${action}On${capitalise(handler)}`;
   const names = actions.map((action) => (others.has(action) || taken.has(action) ? qualify(action) : action));
   return freshName(names.length === 0 ? `continue${capitalise(handler)}` : names, taken);

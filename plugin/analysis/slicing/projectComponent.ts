@@ -6,12 +6,13 @@
  * with the payload of the original handler and the effects of its slice. A value that the upstream component computes
  * and forwards appears in terms as an uninterpreted function of the message.
  */
+import { loopsIn } from "../../model/comprehension.ts";
 import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
-import type { Access, Condition, Effect, HandlerBody, Region, Reply, ThrowSite } from "../../model/effect.ts";
+import type { Access, Condition, Effect, HandlerBody, Reply, ThrowSite } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
 import { contains, type Span } from "../../model/span.ts";
-import { memoise, termsWithin, type Cell, type Term, mapSubterms } from "../../model/term.ts";
+import { memoise, type Cell, type Term, mapSubterms } from "../../model/term.ts";
 import type { Slice } from "./inferSlices.ts";
 import { findReads, spansOf } from "../footprints/regionReads.ts";
 import { FORWARDED } from "../footprints/forwardedValue.ts";
@@ -56,6 +57,7 @@ export function projectComponent(role: Role, code: ComponentCode): Role {
   return { ...role, handlers: [...entering, ...forwarded] };
 }
 
+/** Leaves the regions as they are, because slicing always starts from the original role. */
 function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]): Handler {
   const { body } = handler;
   if (body === undefined || slices.length === 0) return handler;
@@ -75,54 +77,7 @@ function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]
       throws: body.throws.filter(
         (one) => !slices.some((slice) => contains(slice.region.span, one.span) && throwsDownstream(slice, one)),
       ),
-      root: withoutRegions(body.root, slices, movedEffects),
     },
-  };
-}
-
-/** Replaces each slice in a region tree with a statement that evaluates its hoisted operands. */
-function withoutRegions(
-  region: Region,
-  slices: readonly PlacedSlice["slice"][],
-  movedEffects: ReadonlySet<number>,
-): Region {
-  const placed = new Set<PlacedSlice["slice"]>();
-  const children = region.children.flatMap((child): readonly Region[] => {
-    const slice = slices.find((one) => one.region === child || contains(one.region.span, child.span));
-    if (slice === undefined) return [withoutRegions(child, slices, movedEffects)];
-    if (placed.has(slice)) return [];
-    placed.add(slice);
-    return [hoistingStatement(slice)];
-  });
-  const remaining = <T>(all: (one: Region) => readonly T[]): readonly T[] => {
-    const [before, after] = [new Set(region.children.flatMap(all)), new Set(children.flatMap(all))];
-    return all(region).filter((one) => after.has(one) || !before.has(one));
-  };
-  return {
-    ...region,
-    effects: region.effects.filter((id) => !movedEffects.has(id)),
-    reads: remaining(({ reads }) => reads),
-    throws: remaining(({ throws }) => throws),
-    children,
-  };
-}
-
-function hoistingStatement({ region, hoisted }: PlacedSlice["slice"]): Region {
-  return {
-    ...region,
-    kind: "statement",
-    helper: undefined,
-    effects: [],
-    reads: hoisted.flatMap(({ operand }) => operand.reads),
-    throws: hoisted.flatMap(({ operand }) => operand.throwSites),
-    children: [],
-    declares: [],
-    operands: hoisted.map(({ operand }) => operand),
-    exits: false,
-    assigns: [],
-    changes: [],
-    mutations: [],
-    comparisons: [],
   };
 }
 
@@ -261,10 +216,6 @@ function nodeOf({ region }: PlacedSlice["slice"], name: string): Term {
 function forwardedTerm(name: string, number: number): Term {
   const args: readonly Term[] = [{ kind: "payload", path: [] }, { kind: "sender" }, { kind: "literal", value: number }];
   return { kind: "pure", name: `the ${name}${FORWARDED}`, args, display: name, injective: false };
-}
-
-function loopsIn(term: Term): readonly number[] {
-  return termsWithin(term).flatMap((one) => (one.kind === "element" ? [one.loop] : []));
 }
 
 function translateEffect(effect: Effect, view: View, isInside: (span: Span) => boolean): Effect {

@@ -1,5 +1,5 @@
 /** The results of slicing a handler: the statements that move, the values that they capture, and blockers. */
-import type { Forward, HandOff, Reference } from "../../model/component.ts";
+import type { Forward, Reference } from "../../model/component.ts";
 import type {
   Access,
   Effect,
@@ -15,7 +15,7 @@ import type { Handler, Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 
 /** One or more consecutive statements that can move out of their handler. */
-export interface Slice extends Pick<Forward, "copied" | "probe" | "yields"> {
+export interface Slice extends Pick<Forward, "copied" | "probe" | "yields" | "handOff"> {
   /** The reads of downstream state by which the runtime encodes the result. @defaultValue none */
   readonly encodingReads?: readonly Access[];
   readonly region: Region;
@@ -27,7 +27,6 @@ export interface Slice extends Pick<Forward, "copied" | "probe" | "yields"> {
   readonly references: readonly Reference[];
   /** The expressions that are evaluated upstream, in source order, whenever the original would have evaluated them. */
   readonly hoisted: readonly { readonly operand: Operand; readonly name: string }[];
-  readonly handOff?: HandOff;
 }
 
 /** The reason why a statement cannot move. */

@@ -1,15 +1,16 @@
 /** Decides whether consecutive statements can move out of their handler together, and which values they capture. */
-import type { Effect, LocalUse, Operand, Region } from "../../model/effect.ts";
-import { isFieldAccess, isHarmless, joinValues, timerCell, UNKNOWN } from "../../model/effect.ts";
+import type { LocalUse, Operand, Region } from "../../model/effect.ts";
+import { isFieldAccess, isHarmless, joinValues, UNKNOWN } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
 import { cellsRead } from "../../model/term.ts";
+import { writeOf } from "../footprints/inferFootprints.ts";
+import { capture, isCopyable } from "./captures.ts";
 import { findMisusedCopy, mayLoseAliasing } from "./copies.ts";
 import { sliceWithCopy } from "./copiedReads.ts";
 import { nameOperands } from "./freshNames.ts";
 import { findDisplacedThrow, findReordering } from "./hoisting.ts";
 import type { Slice, SliceBlocker, SliceContext } from "./slice.ts";
 import { chooseOperands, type FoundOperand } from "./sliceOperands.ts";
-import { captureOf } from "./captures.ts";
 
 /** Consecutive statements and their position in the handler. */
 export interface Run {
@@ -163,20 +164,8 @@ function hoistAndCapture(context: SliceContext, region: Region, isLast: boolean)
 function mayMove({ body, moving, owned }: SliceContext, id: number): boolean {
   const effect = body.effects.find((one) => one.id === id);
   if (effect === undefined || !moving.has(id)) return false;
-  const field = changedField(effect);
+  const field = writeOf(effect)?.cell.field;
   return field === undefined || owned.has(field);
-}
-
-function changedField(effect: Effect): string | undefined {
-  switch (effect.kind) {
-    case "write":
-      return effect.cell.field;
-    case "timer":
-      return timerCell(effect.field, effect.timer, effect.key).field;
-    case "send":
-    case "append":
-      return undefined;
-  }
 }
 
 function mixedReadBlocker(
@@ -253,9 +242,9 @@ function nameBlocker(context: SliceContext, region: Region, hoisted: readonly Op
     if (field !== undefined) return { kind: "owned-name", name, field, region };
   }
   const [, secondSender] = region.uses.filter(({ binding }) => binding === "sender");
-  const uncapturable = secondSender ?? uses.find((use) => captureOf(use).kind === "none");
+  const uncapturable = secondSender ?? uses.find((use) => !isCopyable(use) && use.value.node?.field === undefined);
   if (uncapturable !== undefined) return { kind: "no-data", what: uncapturable, region };
-  const copied = uses.filter((use) => captureOf(use).kind === "value");
+  const copied = uses.filter(isCopyable);
   const comparison = region.comparisons.find((span) => !hoisted.some((operand) => contains(operand.span, span)));
   if (comparison !== undefined && mayLoseAliasing(copied, hoisted))
     return { kind: "identity", span: comparison, region };
@@ -274,15 +263,11 @@ function capturedUses(region: Region, hoisted: readonly Operand[]): readonly Loc
 
 function makeSlice(context: SliceContext, region: Region, whole: boolean, operands: readonly Operand[]): Slice {
   const uses = capturedUses(region, operands);
-  const captures = uses.map((use) => ({ use, capture: captureOf(use) }));
   return {
     region,
     whole,
     effects: region.effects.filter((id) => context.moving.has(id)),
-    live: captures.filter(({ capture }) => capture.kind === "value").map(({ use }) => use),
-    references: captures.flatMap(({ use, capture }) =>
-      capture.kind === "reference" ? [{ name: use.name, field: capture.field }] : [],
-    ),
+    ...capture(uses),
     hoisted: nameOperands(context, region, operands, uses),
   };
 }

@@ -1,7 +1,8 @@
 /** Derives from a rewrite what each handler and forward of a component may do, according to its proof. */
+import { writeOf } from "../footprints/inferFootprints.ts";
 import { without } from "./sliceStatements.ts";
 import type { Component, Forward, RewrittenRole } from "../../model/component.ts";
-import { regionsIn, timerCell, type Access, type Effect, type HandlerBody } from "../../model/effect.ts";
+import { regionsIn, type Access, type Effect, type HandlerBody } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
 
@@ -69,9 +70,6 @@ function readsOf({ root }: HandlerBody, { region, hoisted, handOff, yields }: Fo
 }
 
 export function fieldsOf(effects: readonly Effect[], reads: readonly Access[]): ReadonlySet<string> {
-  const written = effects.flatMap((effect) => {
-    if (effect.kind === "timer") return [timerCell(effect.field, effect.timer, undefined)];
-    return effect.kind === "write" ? [effect.cell] : [];
-  });
+  const written = effects.flatMap((effect) => writeOf(effect)?.cell ?? []);
   return new Set([...written, ...reads.map(({ cell }) => cell)].map(({ field }) => field));
 }

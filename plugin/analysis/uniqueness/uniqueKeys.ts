@@ -23,7 +23,7 @@ import { ignoresSignOfZero } from "../dependencies/signOfZero.ts";
 import { viewComponent, type ComponentView } from "../monotonicity/component.ts";
 import type { ClassifiedWrite } from "../monotonicity/joins.ts";
 import { bindKeys, isOfKey, withoutAssumptions } from "../monotonicity/keyDetermined.ts";
-import { absentCell } from "../monotonicity/marks.ts";
+import { absentCell, isAbsenceOf } from "../monotonicity/terms/formula.ts";
 import { shapeAt } from "../monotonicity/terms/locations.ts";
 import { isSamePlace, nameTerm } from "../monotonicity/terms/normaliseTerms.ts";
 import { isAmong, type EffectView } from "../monotonicity/views.ts";
@@ -171,7 +171,7 @@ function fromMark(
     parts.every((part) => primitiveOfTerm(handler, part) === "string" || ignoresSignOfZero(term, part));
   const isMark = (cell: Cell): boolean =>
     !moved.includes(cell.field) &&
-    effects.every(({ guards }) => guards.some(({ formula }) => isSamePlace(absentCell(formula) ?? NOWHERE, cell))) &&
+    effects.every(({ guards }) => guards.some(({ formula }) => isAbsenceOf(formula, cell))) &&
     cell.keys.every((one) => isOfKey(handler, one, [key], [Infinity]) && ignoresSigns(one)) &&
     staysPresent(component, cell) &&
     component.writes.some(
@@ -183,8 +183,6 @@ function fromMark(
   const keys = mark.keys.map((one) => nameTerm(one, bindKeys(handler, [key])));
   return { field: mark.field, source: `${mark.field} at ${keys.join()} of a ${type}` };
 }
-
-const NOWHERE = { field: "", keys: [] };
 
 /** Tests whether every write to a cell makes it present, and no write to its field can make it absent. */
 function staysPresent({ role, writes }: ComponentView, cell: Cell): boolean {

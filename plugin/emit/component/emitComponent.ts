@@ -4,6 +4,7 @@
  */
 import { posix } from "node:path";
 import { ts } from "ts-morph";
+import { freshName } from "../../analysis/slicing/freshNames.ts";
 import type { Component } from "../../model/component.ts";
 import { reservedNames, type Role } from "../../model/protocol.ts";
 import { EmissionError } from "../emissionError.ts";
@@ -23,7 +24,7 @@ import {
   withAllComments,
   withComments,
 } from "../text/layout.ts";
-import { camelCase, freshName } from "../text/names.ts";
+import { camelCase } from "../text/names.ts";
 import { insertAt, PieceWriter, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
 import { specifierOf } from "../text/specifiers.ts";
@@ -183,7 +184,7 @@ function findNeighbours(input: ComponentToEmit): readonly Neighbour[] {
   const taken = new Set(["constructor", ...reservedNames(role)]);
   for (const { shape } of selected.incoming) taken.add(shape.forward.name);
   return [...new Set(selected.outgoing.map(({ target }) => target))].sort().map((component) => {
-    const field = freshName(camelCase(component), taken);
+    const field = freshName([camelCase(component), `${camelCase(component)}Component`], taken);
     taken.add(field);
     const senders = selected.outgoing.filter(({ target }) => target === component).map(({ first }) => classOf(first));
     return { output: outputOf(input, component), field, owner: selected.classes.find((one) => senders.includes(one)) };

@@ -1,5 +1,6 @@
 /** Prints both ends of a forward: the call that replaces a moved statement, and the method that receives the call. */
 import { ts } from "ts-morph";
+import { freshName } from "../../analysis/slicing/freshNames.ts";
 import { printCapturedValues, type ForwardShape } from "../forwardShape.ts";
 import { LINE_WIDTH } from "../text/emittedFile.ts";
 import { beginsLine, indentationAt, lineStart } from "../text/layout.ts";
@@ -83,12 +84,8 @@ function replaceCut(moved: MovedText, field: string): readonly Edit[] {
   ];
 }
 
-function printProbe({
-  shape: {
-    forward: { probe },
-  },
-  hoisted,
-}: MovedText): readonly string[] {
+function printProbe({ shape, hoisted }: MovedText): readonly string[] {
+  const { probe } = shape.forward;
   if (probe === undefined) return [];
   const operand = hoisted.find(({ name }) => name === probe.carrier)?.node;
   const object = operand === undefined ? probe.carrier : `(${operand.getText()})`;
@@ -123,7 +120,8 @@ export function printMethodHead(head: MethodHead, indentation: string): string {
     ...hoistedOnce(slice).map(({ name }) => name),
   ];
   const properties = slice.properties;
-  const pattern = used.length === 0 ? unusedName(slice) : `{ ${used.join(", ")} }`;
+  const taken = new Set(findNodes([slice], ts.isIdentifier).map(({ text }) => text));
+  const pattern = used.length === 0 ? freshName(["_", "__"], taken) : `{ ${used.join(", ")} }`;
   const inner = `${indentation}  `;
   const type = properties.length === 0 ? "object" : typeText(`{ ${properties.join("; ")} }`);
   const from = sender === undefined ? [] : [`${sender.name}: ${typeText(sender.type)}`];
@@ -148,13 +146,6 @@ function describeResult({ shape, target }: MovedText): string {
   if (handOff?.kind === "wait")
     return ` It runs in \`${target}\` once it is known to suspend, and its outcome returns.`;
   return (handOff?.replies ?? yields) === undefined ? "" : " The result goes to the asker.";
-}
-
-function unusedName(slice: MovedText): string {
-  const taken = new Set(findNodes([slice], ts.isIdentifier).map(({ text }) => text));
-  let name = "_";
-  while (taken.has(name)) name += "_";
-  return name;
 }
 
 /** Prints `label` and a type. An object type that does not fit on the line gets one line per property. */

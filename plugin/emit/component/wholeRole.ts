@@ -4,6 +4,7 @@
  */
 import { ts } from "ts-morph";
 import { callOf } from "../../frontend/syntax/references.ts";
+import { isNonPublic } from "../source/exposure.ts";
 import type { SelectedCode } from "./selectCode.ts";
 
 /**
@@ -15,8 +16,7 @@ export function requiresRole(type: ts.Type, selected: SelectedCode): boolean {
   const members: ReadonlySet<ts.Node> = selected.members;
   const isUnavailable = (member: ts.Declaration): boolean =>
     selected.classes.some((one) => one === ts.findAncestor(member, ts.isClassLike)) &&
-    (!members.has(member) ||
-      (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0);
+    (!members.has(member) || isNonPublic(member));
   return type
     .getProperties()
     .some(

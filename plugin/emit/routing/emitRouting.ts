@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
+import { runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { usesScheduler } from "../../model/effect.ts";
 import {
   rotates,
@@ -20,10 +21,9 @@ import {
   type Variant,
 } from "../../model/protocol.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import type { Sources } from "../source/sources.ts";
 import { parseType } from "../text/typeSyntax.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "../text/emittedFile.ts";
-import { filesOf, outputExtension } from "../outputClasses.ts";
+import { filesOf, outputExtension, type OutputContext } from "../outputClasses.ts";
 import { type ForwardShape, shapesOf, printForwardProperties } from "../forwardShape.ts";
 import { printImports } from "../text/imports.ts";
 import {
@@ -36,16 +36,20 @@ import {
   type KeyReader,
 } from "./keyFunctions.ts";
 import { printAccess, printPropertyName, printTableKey } from "../text/names.ts";
-import { indented, printObject } from "../text/objects.ts";
+import { indented, printObject, printStrings } from "../text/objects.ts";
 import type { KeyCode } from "./keyCode.ts";
 import { printBorrows, printLending } from "./loanRoutes.ts";
 import { printOwners } from "./owners.ts";
-import type { ViaPackage } from "../packageImports.ts";
 import { printCoordinator, printReplicated, printReplication } from "./replicatedRoutes.ts";
 import { RoutingNames } from "./routingNames.ts";
 import { printShares, printSinks } from "./stateShares.ts";
-import type { ImportEnding } from "../text/specifiers.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
+
+interface RoutingContext extends OutputContext {
+  readonly keyCode: KeyCode;
+  readonly messages?: string | undefined;
+  readonly checksOwnership?: boolean | undefined;
+}
 
 /**
  * Emits `routing.ts`, which maps each message of an internal role to a component and a partition key.
@@ -55,31 +59,14 @@ import { printKeySegment } from "../../model/printKeySegment.ts";
 export function emitRouting(
   protocol: Protocol,
   rewrite: Rewrite,
-  {
-    folder,
-    ending,
-    viaPackage,
-    messages,
-    sources,
-    keyCode,
-    checksOwnership = true,
-  }: {
-    readonly folder: string;
-    readonly ending: ImportEnding;
-    readonly viaPackage: ViaPackage;
-    readonly sources: Sources;
-    readonly keyCode: KeyCode;
-    readonly messages?: string | undefined;
-    readonly checksOwnership?: boolean | undefined;
-  },
+  context: RoutingContext,
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
 ): EmittedFile {
-  const names = new RoutingNames(protocol, sources, folder, ending);
+  const { folder, viaPackage, messages } = context;
+  const names = new RoutingNames(protocol, context);
   const roles = rewrite.roles.flatMap(({ role: name, components }) => {
     const role = findRole(protocol, name);
-    return role === undefined || role.external
-      ? []
-      : printRole(role, components, names, membersOf, checksOwnership, keyCode);
+    return role === undefined || role.external ? [] : printRole(role, components, names, membersOf, context);
   });
   const body = [
     "export const routing: RoutingTable = {",
@@ -104,8 +91,7 @@ function printRole(
   all: readonly Component[],
   names: RoutingNames,
   membersOf: (role: Role, component: Component) => ReadonlySet<string>,
-  checksOwnership: boolean,
-  keyCode: KeyCode,
+  { keyCode, checksOwnership = true }: RoutingContext,
 ): readonly string[] {
   const components = all.filter(({ ahead }) => ahead === undefined);
   const members = new Map(components.map((component) => [component, membersOf(role, component)]));
@@ -184,9 +170,7 @@ function printComponent(
   return printEntry(name, [
     `partitions: ${String(partitioning?.partitions ?? 1)}`,
     `partitioned: ${String(partitioning !== undefined)}`,
-    ...(fields.length === 0
-      ? []
-      : [`durable: [${[...new Set(fields.map((field) => JSON.stringify(memberOfField(field.name))))].join(", ")}]`]),
+    ...(fields.length === 0 ? [] : [`durable: ${printStrings(new Set(fields.map((one) => memberOfField(one.name))))}`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
     ...(fields.length > 0 && (role.observesRestart ?? partitioning?.isChecked) !== undefined
       ? ["observesRestart: true"]
@@ -205,13 +189,7 @@ function printComponent(
  * first start from a restart, so a component with a start or recovery handler must too, even if it stores nothing else.
  */
 function mustRecordStart(role: Role, { handlers }: Component): boolean {
-  return (
-    role.fields.some(isStored) &&
-    handlers.some((name) => {
-      const kind = findHandler(role, name)?.trigger.kind;
-      return kind === "start" || kind === "recover";
-    })
-  );
+  return role.fields.some(isStored) && handlers.some((name) => runsAtStartup(findHandler(role, name)));
 }
 
 /** Prints an entry, on one line if it fits. */
@@ -278,10 +256,7 @@ function printHandOff({ forward: { name, handOff }, handler }: ForwardShape, com
   if (handOff === undefined) return [];
   const own =
     handOff.kind === "wait"
-      ? [
-          'channel: "ordered"',
-          `returns: { deciding: [${handOff.deciding.map((one) => JSON.stringify(one)).join(", ")}] }`,
-        ]
+      ? ['channel: "ordered"', `returns: { deciding: ${printStrings(handOff.deciding)} }`]
       : [handOff.replies ?? []].flat().map((method) => `replies: ${JSON.stringify(method)}`);
   const origin = JSON.stringify(handler.variant?.message ?? handler.name);
   return [`cutFrom: ${origin}`, ...own, ...(rotates(component, name) ? ["rotates: true"] : [])];
@@ -295,8 +270,7 @@ function printDraw(draw: Draw | undefined, { declared }: RoutingNames): readonly
 }
 
 function printVariant({ message, path, value }: Variant): string {
-  const steps = path.map((step) => JSON.stringify(step)).join(", ");
-  return `{ message: ${JSON.stringify(message)}, path: [${steps}], value: ${JSON.stringify(value)} }`;
+  return `{ message: ${JSON.stringify(message)}, path: ${printStrings(path)}, value: ${JSON.stringify(value)} }`;
 }
 
 /**

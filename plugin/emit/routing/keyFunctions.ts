@@ -4,6 +4,7 @@ import { findColumn, type Handler } from "../../model/protocol.ts";
 import { printKeySegment } from "../../model/printKeySegment.ts";
 import { pathInForward, printNarrowed, type ForwardShape } from "../forwardShape.ts";
 import { printAccess, printPropertyName } from "../text/names.ts";
+import { printStrings } from "../text/objects.ts";
 import { isPrimitiveType, parseType } from "../text/typeSyntax.ts";
 
 /** Describes how a key function accesses the columns of its argument. */
@@ -37,7 +38,7 @@ export function printAwaitedEntry(
   reader: KeyReader,
   upstream?: readonly string[],
 ): string {
-  const from = upstream === undefined ? "" : `, from: [${upstream.map((name) => JSON.stringify(name)).join(", ")}]`;
+  const from = upstream === undefined ? "" : `, from: ${printStrings(upstream)}`;
   return `{ field: ${JSON.stringify(field)}, key: ${printKeyFunction(key, reader)}${from} }`;
 }
 

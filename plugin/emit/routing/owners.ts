@@ -44,9 +44,11 @@ export function printOwner(
   names: RoutingNames,
 ): string {
   const used = owner.flatMap(columnsOf).map(([position]) => Number(position));
-  const { checker } = names.sources;
+  const { checker } = names.context.sources;
   const [declaration] =
-    field.is.kind === "state" && role.fields.includes(field) ? largestNodes(names.sources.rangeAt(field.nameSpan)) : [];
+    field.is.kind === "state" && role.fields.includes(field)
+      ? largestNodes(names.context.sources.rangeAt(field.nameSpan))
+      : [];
   // A timer has no declaration, and its key is not converted.
   const levels =
     declaration === undefined

@@ -1,8 +1,8 @@
 /** Prints the routing entries of partially partitioned components: their coordinators and their replicated handlers. */
 import type { Component, ReplicatedHandler, Replication, SealedColumn } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import { findStateField, type Role } from "../../model/protocol.ts";
-import { printList, printObject } from "../text/objects.ts";
+import { findStateField, writesIn, type Role } from "../../model/protocol.ts";
+import { printList, printObject, printStrings } from "../text/objects.ts";
 import { printTableKey } from "../text/names.ts";
 
 /** Prints properties such as `coordinator: "acceptorCoordinator", replicates: ["ballot"]`. */
@@ -10,12 +10,11 @@ export function printReplication(role: Role, replication: Replication | undefine
   if (replication === undefined) return [];
   const { coordinator, fields, startsEmpty, anyOrder } = replication;
   const flat = fields.filter((field) => isFlatCollection(role, field));
-  const print = (names: readonly string[]): string => `[${names.map((name) => JSON.stringify(name)).join(", ")}]`;
   return [
     `coordinator: ${JSON.stringify(coordinator)}`,
-    `replicates: ${print(fields)}`,
-    ...(flat.length === 0 ? [] : [`flat: ${print(flat)}`]),
-    ...(startsEmpty === undefined ? [] : [`startsEmpty: ${print(startsEmpty)}`]),
+    `replicates: ${printStrings(fields)}`,
+    ...(flat.length === 0 ? [] : [`flat: ${printStrings(flat)}`]),
+    ...(startsEmpty === undefined ? [] : [`startsEmpty: ${printStrings(startsEmpty)}`]),
     ...(anyOrder === undefined ? [] : ['order: "any"']),
   ];
 }
@@ -26,8 +25,7 @@ function isFlatCollection(role: Role, name: string): boolean {
   if (field?.is.kind !== "state" || field.is.hasObjectKeys || field.copying?.isMapOrSet !== true) return false;
   const { shape } = field.is;
   const isReplaced = role.handlers
-    .flatMap(({ body }) => body?.effects ?? [])
-    .filter((one) => one.kind === "write")
+    .flatMap(writesIn)
     .some(({ cell, operation }) => cell.field === name && cell.keys.length === 0 && operation !== "clear");
   return !isReplaced && (shape.kind === "set" || (shape.kind === "map" && shape.value.kind === "scalar"));
 }
@@ -78,6 +76,6 @@ export function printReplicated({ partitioning }: Component, handler: string): r
  * The comparator declares the columns that the analysis found in the elements. The receiver's type need not have them.
  */
 function printColumn({ path, order }: SealedColumn): string {
-  const steps = path.map((step) => JSON.stringify(step)).join(", ");
-  return order === undefined ? `{ path: [${steps}] }` : printObject([`path: [${steps}]`, `order: ${order}`]);
+  const steps = printStrings(path);
+  return order === undefined ? `{ path: ${steps} }` : printObject([`path: ${steps}`, `order: ${order}`]);
 }

@@ -1,13 +1,12 @@
 /** Assigns local names to the author's declarations that the routing table uses, and collects their imports. */
 import { posix } from "node:path";
+import { freshName } from "../../analysis/slicing/freshNames.ts";
 import { pascalCase } from "../text/names.ts";
 import { findRole, type Handler, type Protocol } from "../../model/protocol.ts";
 import { GLOBALS } from "../../model/pureForm.ts";
 import type { ImportedName } from "../text/imports.ts";
 import type { NameResolver } from "./keyFunctions.ts";
-import { originalRole } from "../outputClasses.ts";
-import type { Sources } from "../source/sources.ts";
-import { specifierOf, type ImportEnding } from "../text/specifiers.ts";
+import { importFrom, originalRole, type OutputContext } from "../outputClasses.ts";
 import { messageOf } from "../../model/variants.ts";
 
 /** The names that the routing table itself uses, including function parameters. */
@@ -34,17 +33,14 @@ export class RoutingNames implements NameResolver {
 
   constructor(
     private readonly protocol: Protocol,
-    readonly sources: Sources,
-    private readonly folder: string,
-    private readonly ending: ImportEnding,
+    readonly context: OutputContext,
   ) {}
 
   get imports(): readonly ImportedName[] {
     return [...this.found.values()];
   }
 
-  readonly declared = (file: string, name: string): string =>
-    this.import({ specifier: specifierOf(file, this.folder, this.ending), name, local: name, typeOnly: false });
+  readonly declared = (file: string, name: string): string => this.import(importFrom(file, name, this.context));
 
   /** Prints a type such as `Parameters<Leader["vote"]>[0]`. */
   readonly payloadType = (handler: Handler): string => {
@@ -56,8 +52,8 @@ export class RoutingNames implements NameResolver {
   private parameterTypes(roleName: string, message: string): string {
     const role = findRole(this.protocol, roleName);
     if (role === undefined) throw new Error(`There is no role ${roleName}.`);
-    const imported = originalRole(this.sources, role, this.folder, this.ending);
-    const parameters = this.sources.classOf(role).typeParameters?.map(() => "never");
+    const imported = originalRole(role, this.context);
+    const parameters = this.context.sources.classOf(role).typeParameters?.map(() => "never");
     const typeArguments = parameters === undefined ? "" : `<${parameters.join(", ")}>`;
     return `Parameters<${this.import({ ...imported, typeOnly: true })}${typeArguments}[${JSON.stringify(message)}]>`;
   }
@@ -80,9 +76,6 @@ export class RoutingNames implements NameResolver {
   /** Returns the preferred name or, after a collision, one that mentions its module: `hashFromProtocol`. */
   private freeName({ local, specifier }: ImportedName): string {
     if (!this.taken.has(local)) return local;
-    const qualified = `${local}From${pascalCase(posix.parse(specifier).name)}`;
-    let name = qualified;
-    for (let n = 2; this.taken.has(name); n += 1) name = `${qualified}${String(n)}`;
-    return name;
+    return freshName(`${local}From${pascalCase(posix.parse(specifier).name)}`, this.taken);
   }
 }

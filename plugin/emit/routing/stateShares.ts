@@ -12,7 +12,7 @@ import {
   type Role,
 } from "../../model/protocol.ts";
 import { printTableKey } from "../text/names.ts";
-import { printObject } from "../text/objects.ts";
+import { printObject, printStrings } from "../text/objects.ts";
 import { workOf } from "../../analysis/slicing/work.ts";
 import { ownerOf, printOwner } from "./owners.ts";
 import type { RoutingNames } from "./routingNames.ts";
@@ -62,7 +62,7 @@ export function printShares(
   return [
     ...(partitioning?.isChecked === true ? ['checked: "at run time"'] : []),
     `state: ${state.length === 0 ? "{}" : printObject(state)}`,
-    ...(role.mayDiffer ? [`mayDiffer: [${role.mayDiffer.map((name) => JSON.stringify(name)).join(", ")}]`] : []),
+    ...(role.mayDiffer ? [`mayDiffer: ${printStrings(role.mayDiffer)}`] : []),
     ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),
     ...printExceptions("iterates", [...findIterated(role, component), ...findPruned(role, component), ...broadcasts]),
     ...printExceptions("unchecked", findUnchecked(role, component, isPrivate)),
@@ -176,10 +176,9 @@ function findUnchecked(role: Role, component: Component, isPrivate: (field: stri
 }
 
 function printExceptions(property: string, exceptions: Exceptions): readonly string[] {
-  const entries = exceptions.flatMap(([handler, fields]) => {
-    const list = [...new Set(fields)].map((field) => JSON.stringify(field)).join(", ");
-    return fields.length === 0 ? [] : [`${printTableKey(handler)}: [${list}]`];
-  });
+  const entries = exceptions
+    .filter(([, fields]) => fields.length > 0)
+    .map(([handler, fields]) => `${printTableKey(handler)}: ${printStrings(new Set(fields))}`);
   return entries.length === 0 ? [] : [`${property}: ${printObject(entries)}`];
 }
 

@@ -53,6 +53,12 @@ export function isStatic(member: ts.Declaration): boolean {
   return (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) !== 0;
 }
 
+/** Tests for a private or protected member. */
+export function isNonPublic(member: ts.Declaration | undefined): boolean {
+  const flags = member === undefined ? 0 : ts.getCombinedModifierFlags(member);
+  return (flags & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
+}
+
 function isAccessor(node: ts.Node, { checker }: Sources): boolean {
   const symbol = ts.isPropertyAccessExpression(node) ? checker.getSymbolAtLocation(node) : undefined;
   return ((symbol?.flags ?? 0) & ts.SymbolFlags.Accessor) !== 0;

@@ -3,25 +3,20 @@ import { posix } from "node:path";
 import { ts } from "ts-morph";
 import { isReference, referencedSymbol, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
-import type { ViaPackage } from "../packageImports.ts";
+import type { OutputContext } from "../outputClasses.ts";
 import type { ImportedName } from "../text/imports.ts";
 import { terminate, withComments } from "../text/layout.ts";
 import { insertAt, removeFromList, type Edit } from "../text/pieceWriter.ts";
 import { findNodes, rangeOf, within, type Range } from "../text/ranges.ts";
-import { isRelative, rebaseSpecifier, specifierOf, type ImportEnding } from "../text/specifiers.ts";
+import { isRelative, rebaseSpecifier, specifierOf } from "../text/specifiers.ts";
 import { meaningOf, rewriteType } from "../text/typeSyntax.ts";
-import { isStatic } from "./exposure.ts";
+import { isNonPublic, isStatic } from "./exposure.ts";
 import { expandLocalValues, isLocalType, typesOfOuterValues } from "./localValues.ts";
 import type { Item } from "./moduleGraph.ts";
 import { isImport, sliceModule, usesIn, type ModuleSlice, type SliceScope, type Use } from "./moduleSlice.ts";
 import type { Sources } from "./sources.ts";
 
-export interface ScopeContext extends SliceScope {
-  /** The output folder, relative to the project root. */
-  readonly folder: string;
-  readonly ending: ImportEnding;
-  readonly viaPackage: ViaPackage;
-}
+export type ScopeContext = SliceScope & OutputContext;
 
 export interface CopiedStatement extends Range {
   readonly edits: readonly Edit[];
@@ -85,7 +80,7 @@ export class FileScope {
   }
 
   private bind({ symbol, asValue }: Use): void {
-    const { sources, graph, folder, ending } = this.context;
+    const { sources, graph } = this.context;
     const [first] = symbol.declarations ?? [];
     const declaration = symbol.declarations?.find((one) => ts.findAncestor(one, ts.isImportDeclaration)) ?? first;
     if (declaration === undefined || this.isGlobal(symbol)) return;
@@ -94,25 +89,18 @@ export class FileScope {
     const local = this.names.get(first) ?? this.claim(symbol, declaration, isCopied);
     this.names.set(first, local);
     if (isCopied) return;
-    const file = declaration.getSourceFile();
-    const path = sources.pathOf(file);
     const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
-    const original = ts.getNameOfDeclaration(declaration) ?? declaration;
-    if (statement === undefined) {
-      const name = sources.exportName(symbol, file, asValue) ?? local;
-      this.imports.push({ specifier: specifierOf(path, folder, ending), name, local, typeOnly: !asValue, original });
-    } else {
-      const specifier = rebaseSpecifier(specifierText(statement), path, folder);
-      const typeOnly = !asValue || ts.isTypeOnlyImportDeclaration(declaration);
-      this.imports.push({
-        specifier,
-        name: importedName(declaration),
-        local,
-        typeOnly,
-        attributes: attributesOf(statement),
-        original,
-      });
-    }
+    const name = statement
+      ? importedName(declaration)
+      : sources.exportName(symbol, declaration.getSourceFile(), asValue);
+    this.imports.push({
+      specifier: this.specifierFor(declaration),
+      name: name ?? local,
+      local,
+      typeOnly: !asValue || ts.isTypeOnlyImportDeclaration(declaration),
+      attributes: statement ? attributesOf(statement) : "",
+      original: ts.getNameOfDeclaration(declaration) ?? declaration,
+    });
   }
 
   /** Keeps the author's name, unless code from another file or function uses it for something else. */
@@ -135,14 +123,14 @@ export class FileScope {
 
   /** Two imports of one declaration can share a name only if they print as one import. */
   private isImportedAlike(local: string, declaration: ts.Declaration): boolean {
+    return this.imports.some((one) => one.local === local && one.specifier === this.specifierFor(declaration));
+  }
+
+  private specifierFor(declaration: ts.Declaration): string {
     const { sources, folder, ending } = this.context;
     const path = sources.pathOf(declaration.getSourceFile());
     const statement = ts.findAncestor(declaration, ts.isImportDeclaration);
-    const specifier =
-      statement === undefined
-        ? specifierOf(path, folder, ending)
-        : rebaseSpecifier(specifierText(statement), path, folder);
-    return this.imports.some((one) => one.local === local && one.specifier === specifier);
+    return statement ? rebaseSpecifier(specifierText(statement), path, folder) : specifierOf(path, folder, ending);
   }
 
   /** Returns the name of a symbol in the generated file, if it is declared or imported at the top level. */
@@ -391,7 +379,7 @@ function hiddenStatics(range: Range, { checker }: Sources): readonly Edit[] {
 function isHiddenStatic(member: ts.Symbol | undefined, range: Range): boolean {
   const declaration = member?.valueDeclaration;
   if (declaration === undefined || !isStatic(declaration) || within(range, rangeOf(declaration))) return false;
-  return (ts.getCombinedModifierFlags(declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0;
+  return isNonPublic(declaration);
 }
 
 function resolveInType(node: ts.Node, at: ts.Node, { checker }: Sources): ts.Symbol | undefined {

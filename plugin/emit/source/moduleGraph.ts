@@ -41,8 +41,6 @@ export class ModuleGraph {
   readonly unanalysed: Set<Item>;
   /** The items whose objects or variables unanalysed code has obtained, or that the analysis has not executed. */
   private readonly escaped: ReadonlySet<Item>;
-  private readonly edges = new Map<Item, readonly Edge[]>();
-  private readonly closures = new Map<Item, readonly Edge[]>();
 
   constructor(
     private readonly sources: Sources,
@@ -148,25 +146,17 @@ export class ModuleGraph {
   }
 
   /** Lists the references of an item, and of every item that it reaches. */
-  reach(item: Item): readonly Edge[] {
-    const known = this.closures.get(item);
-    if (known !== undefined) return known;
+  readonly reach = memoise((item: Item): readonly Edge[] => {
     const reached = new Set([item]);
     for (const one of reached) for (const { target } of this.edgesOf(one)) reached.add(target);
-    const edges = [...reached].flatMap((one) => this.edgesOf(one));
-    this.closures.set(item, edges);
-    return edges;
-  }
+    return [...reached].flatMap((one) => this.edgesOf(one));
+  });
 
-  private edgesOf(item: Item): readonly Edge[] {
-    const edges =
-      this.edges.get(item) ??
-      findNodes([rangeOf(item)], ts.isIdentifier)
-        .flatMap((identifier) => this.edgesAt(identifier))
-        .filter(({ target }) => target !== item);
-    this.edges.set(item, edges);
-    return edges;
-  }
+  private readonly edgesOf = memoise((item: Item): readonly Edge[] =>
+    findNodes([rangeOf(item)], ts.isIdentifier)
+      .flatMap((identifier) => this.edgesAt(identifier))
+      .filter(({ target }) => target !== item),
+  );
 
   /** Lists the items whose values an identifier refers to, through imports. */
   edgesAt(identifier: ts.Identifier): readonly Edge[] {

@@ -1,4 +1,5 @@
 /** Prints the import block of a generated file. */
+import { cached } from "../../model/lookUp.ts";
 import { LINE_WIDTH } from "./emittedFile.ts";
 
 export interface ImportedName {
@@ -77,10 +78,6 @@ function compareBy(a: readonly string[], b: readonly string[]): number {
 
 function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): ReadonlyMap<string, readonly T[]> {
   const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
+  for (const item of items) cached(groups, keyOf(item), () => []).push(item);
   return groups;
 }

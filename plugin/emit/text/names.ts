@@ -36,15 +36,6 @@ export function componentFile(role: string, component: string): string {
   return `${kebabCase(role)}.${kebabCase(component)}`.replace(/\.d$/, "-d");
 }
 
-/** Returns the first of `name`, `nameComponent`, `nameComponent2`, ... that is not taken. */
-export function freshName(name: string, taken: ReadonlySet<string>): string {
-  if (!taken.has(name)) return name;
-  for (let n = 1; ; n += 1) {
-    const candidate = `${name}Component${n === 1 ? "" : String(n)}`;
-    if (!taken.has(candidate)) return candidate;
-  }
-}
-
 const IDENTIFIER = /^[\p{ID_Start}$_][\p{ID_Continue}$]*$/u;
 
 /** Prints a property name, quoted if necessary: `id`, `"max-size"`. */

@@ -21,3 +21,8 @@ export function printList(elements: readonly string[]): string {
 export function indented(text: string): readonly string[] {
   return text.split("\n").map((line) => `  ${line}`);
 }
+
+/** Prints an array of strings on one line. */
+export function printStrings(strings: Iterable<string>): string {
+  return `[${[...strings].map((one) => JSON.stringify(one)).join(", ")}]`;
+}

@@ -46,7 +46,7 @@ import type { Component, Forward } from "../../model/component.ts";
 import type { Region } from "../../model/effect.ts";
 import { findHandler, type Role } from "../../model/protocol.ts";
 import { contains } from "../../model/span.ts";
-import { mayBothHappen } from "../decoupling/refusals/splitRefusals.ts";
+import { hasOwnInputs, mayBothHappen } from "../decoupling/refusals/splitRefusals.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
 import { connected, edgesOf, isStateful, reachable, type Edge } from "./channelGraph.ts";
@@ -54,8 +54,6 @@ import { cannotPartition } from "./partitionedSequence.ts";
 
 export const channelShapes: CompositionRule = {
   name: "channel shapes",
-  precondition:
-    "Acknowledged channels form trees, and a component that may lag behind is a leaf with nothing to reveal the lag.",
   needsValidPlan: true,
   check: (composition) => {
     const edges = edgesOf(composition.components);
@@ -187,9 +185,7 @@ function findInterleaving(role: Role, edges: readonly Edge[], { from, to, forwar
       help: "write one start handler for each component.",
       ...blame,
     };
-  const hasInputs = to.handlers
-    .map((name) => findHandler(role, name))
-    .some((one) => one?.trigger.kind !== "start" || one.body?.continues !== undefined);
+  const hasInputs = hasOwnInputs(role, to.handlers);
   const isSingle =
     body !== undefined &&
     !isInLoop(body.root, forward) &&

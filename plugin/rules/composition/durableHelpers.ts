@@ -17,7 +17,6 @@ import { durableWritesOf } from "./startupDurability.ts";
  */
 export const durableHelpers: CompositionRule = {
   name: "durable helpers",
-  precondition: "One component writes all properties of a durable object.",
   needsValidPlan: true,
   check: (composition) => [...checkWrites(composition), ...checkConstants(composition)].slice(0, 1),
 };

@@ -32,7 +32,6 @@ import { durableWritesOf } from "./startupDurability.ts";
 
 export const forwardedReads: CompositionRule = {
   name: "forwarded reads",
-  precondition: "The original can lose every record that a forward reads before it is stable.",
   needsValidPlan: true,
   check: (unmarked) => {
     const composition = { ...unmarked, components: markLoggedForwards(unmarked.role, unmarked.components) };

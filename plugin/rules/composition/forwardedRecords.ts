@@ -24,7 +24,7 @@ import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../diagnostics/diagnostic.ts";
 import type { Forward } from "../../model/component.ts";
 import type { Effect } from "../../model/effect.ts";
-import { findHandler, type Role } from "../../model/protocol.ts";
+import { findHandler, movedEffects, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { followersOf } from "../decoupling/causes.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
@@ -34,7 +34,6 @@ import { durableWritesOf } from "./startupDurability.ts";
 
 export const forwardedRecords: CompositionRule = {
   name: "forwarded records",
-  precondition: "Nothing reveals an activation before the durable write that it forwards is stable.",
   needsValidPlan: true,
   check: (composition) => {
     const edges = edgesOf(composition.components);
@@ -127,15 +126,11 @@ function effectsAheadOf(role: Role, forward: Forward, write: Effect): readonly E
   const accompanies = (anchor: Effect, { guard, iterations = [] }: Effect): boolean =>
     (anchor.iterations ?? []).every((loop) => iterations.includes(loop)) &&
     anchor.guard.every((one) => guard.some(({ term, negated }) => term === one.term && negated === one.negated));
-  return effectsOf(role, forward).filter(
+  return movedEffects(role, forward).filter(
     (effect) => !isDurable(role, effect) && !anchors.some((anchor) => accompanies(anchor, effect)),
   );
 }
 
-function effectsOf(role: Role, { handler, effects }: Forward): readonly Effect[] {
-  return findHandler(role, handler)?.body?.effects.filter(({ id }) => effects.includes(id)) ?? [];
-}
-
 function storedBy(role: Role, forward: Forward): readonly Effect[] {
-  return effectsOf(role, forward).filter((effect) => isDurable(role, effect));
+  return movedEffects(role, forward).filter((effect) => isDurable(role, effect));
 }

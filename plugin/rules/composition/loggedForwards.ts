@@ -41,7 +41,6 @@ import { durableWritesOf } from "./startupDurability.ts";
 
 export const loggedForwards: CompositionRule = {
   name: "logged forwards",
-  precondition: "If a forward and its sender both write durable state, the sender can log the forward and repeat it.",
   needsValidPlan: true,
   check: ({ role, components }) => {
     const needed = findTwoLogs(role, components);

@@ -1,17 +1,16 @@
 import { inferEffectFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { findPath } from "../../analysis/footprints/inferStaleReads.ts";
-import { inferMessageFlow, isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
+import { inferMessageFlow } from "../../analysis/footprints/inferMessageFlow.ts";
 import { isDurable } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { lookUp } from "../../model/lookUp.ts";
-import type { Component, Forward, RoutingKey } from "../../model/component.ts";
-import type { Effect } from "../../model/effect.ts";
-import { findHandler, type Protocol, type Role } from "../../model/protocol.ts";
-import type { RequestedPlan } from "../../model/requestedPlan.ts";
+import type { Component, RoutingKey } from "../../model/component.ts";
+import { effectsIn, findHandler, isFifo, movedEffects, type Protocol, type Role } from "../../model/protocol.ts";
 import { findUpstreamAccess } from "../decoupling/refusals/separatedDurability.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { headline } from "../wording.ts";
+import { edgesOf, type Edge } from "./channelGraph.ts";
 
 /**
  * Re-proves each ordered or acknowledged channel after its ends have been partitioned. Such a channel orders the
@@ -35,38 +34,23 @@ import { headline } from "../wording.ts";
  */
 export const partitionedSequence: CompositionRule = {
   name: "partitioned sequence",
-  precondition: "Partitioning preserves every order of forwards and of durable writes that a decoupling relies on.",
   needsValidPlan: false,
   check,
 };
 
-function check({ protocol, role, plan, components }: Composition): readonly Diagnostic[] {
-  return components.flatMap((receiver) => {
-    const refused = receiver.forwards.find((forward) => {
-      const sender = components.find(({ name }) => name === forward.from);
-      return sender !== undefined && !preservesOrder(protocol, role, sender, receiver, forward);
-    });
-    const logs = receiver.forwards.flatMap((forward) => {
-      const sender = components.find(({ name }) => name === forward.from);
-      return sender === undefined ? [] : refuseLogs(role, plan, sender, receiver, forward);
-    });
-    const sender = components.find(({ name }) => name === refused?.from);
-    if (refused === undefined || sender === undefined) return logs.slice(0, 1);
-    return [refuse(plan, sender, receiver, refused, helpForOrder(protocol, role, sender, receiver, refused))];
+function check(composition: Composition): readonly Diagnostic[] {
+  const edges = edgesOf(composition.components);
+  return composition.components.flatMap((receiver) => {
+    const incoming = edges.filter(({ to }) => to === receiver);
+    const unordered = incoming.find((edge) => !preservesOrder(composition, edge));
+    if (unordered !== undefined) return [refuse(composition, unordered)];
+    return incoming.flatMap((edge) => refuseLogs(composition, edge)).slice(0, 1);
   });
 }
 
-function refuseLogs(
-  role: Role,
-  plan: RequestedPlan,
-  sender: Component,
-  receiver: Component,
-  forward: Forward,
-): readonly Diagnostic[] {
+function refuseLogs({ role, plan }: Composition, { from: sender, to: receiver, forward }: Edge): readonly Diagnostic[] {
   const handler = findHandler(role, forward.handler);
-  const durable = handler?.body?.effects.find(
-    (effect) => forward.effects.includes(effect.id) && isDurable(role, effect),
-  );
+  const durable = movedEffects(role, forward).find((effect) => isDurable(role, effect));
   if (receiver.partitioning === undefined || handler === undefined || durable === undefined) return [];
   const [one, other] = [
     lookUp(sender.partitioning?.keys, forward.handler),
@@ -97,33 +81,14 @@ function refuseLogs(
 
 /** Returns the fields that a component writes, and therefore owns. */
 function ownedBy(role: Role, { handlers, forwards }: Component): readonly string[] {
-  const effectsOf = (name: string): readonly Effect[] => findHandler(role, name)?.body?.effects ?? [];
-  const effects = [
-    ...handlers.flatMap(effectsOf),
-    ...forwards.flatMap((forward) => effectsOf(forward.handler).filter(({ id }) => forward.effects.includes(id))),
-  ];
+  const entering = handlers.flatMap((name) => effectsIn(findHandler(role, name)));
+  const effects = [...entering, ...forwards.flatMap((forward) => movedEffects(role, forward))];
   return effects.flatMap((effect) => inferEffectFootprint(effect).writes?.field ?? []);
 }
 
-function preservesOrder(
-  protocol: Protocol,
-  role: Role,
-  sender: Component,
-  receiver: Component,
-  forward: Forward,
-): boolean {
-  const isPartial = [sender, receiver].some(({ partitioning }) => partitioning?.replication !== undefined);
-  if (isPartial && forward.channel !== undefined && forward.channel !== "once") return false;
-  switch (forward.channel) {
-    case undefined:
-    case "once":
-    case "repeatable":
-    case "reliable":
-      return true;
-    case "ordered":
-    case "acknowledged":
-      break;
-  }
+function preservesOrder({ protocol, role }: Composition, { from: sender, to: receiver, forward }: Edge): boolean {
+  if ([sender, receiver].some(({ partitioning }) => partitioning?.replication !== undefined)) return false;
+  if (forward.channel === "repeatable" || forward.channel === "reliable") return true;
   const isAcknowledged = forward.channel === "acknowledged";
   const [from, to] = [sender.partitioning, receiver.partitioning];
   if (to === undefined) return from === undefined || isAcknowledged;
@@ -148,15 +113,13 @@ function isSameKey(one: RoutingKey | undefined, other: RoutingKey | undefined): 
 }
 
 /** Suggests only those changes to the plan that preserve the order of the forward. */
-function helpForOrder(
-  protocol: Protocol,
-  role: Role,
-  sender: Component,
-  receiver: Component,
-  forward: Forward,
-): string {
+function helpForOrder(composition: Composition, { from: sender, to: receiver, forward }: Edge): string {
   const preserves = (from: Component["partitioning"], to: Component["partitioning"]): boolean =>
-    preservesOrder(protocol, role, { ...sender, partitioning: from }, { ...receiver, partitioning: to }, forward);
+    preservesOrder(composition, {
+      from: { ...sender, partitioning: from },
+      to: { ...receiver, partitioning: to },
+      forward,
+    });
   const [from, to] = [sender.partitioning, receiver.partitioning];
   const [upstream, downstream] = [`\`${sender.name}\``, `\`${receiver.name}\``];
   const sufficient = [
@@ -175,13 +138,9 @@ function helpForOrder(
     : `${leave}.`;
 }
 
-function refuse(
-  plan: RequestedPlan,
-  sender: Component,
-  receiver: Component,
-  forward: Forward,
-  help: string,
-): Diagnostic {
+function refuse(composition: Composition, edge: Edge): Diagnostic {
+  const { plan } = composition;
+  const { from: sender, to: receiver, forward } = edge;
   const { from, handler, region } = forward;
   const isSenderPartitioned = sender.partitioning !== undefined;
   const partitioned = receiver.partitioning === undefined ? from : receiver.name;
@@ -194,7 +153,7 @@ function refuse(
         ? `\`${handler}\` runs on one partition of \`${from}\`, then on another. The second forward could reach \`${receiver.name}\` first.`
         : `\`${handler}\` runs twice and forwards to two partitions of \`${receiver.name}\`. A node that learns of the second forward could query the first partition before its forward arrives.`,
     ],
-    help,
+    help: helpForOrder(composition, edge),
   });
 }
 

@@ -33,7 +33,6 @@ import { headline, requestedAt } from "../wording.ts";
 
 export const separateRestarts: CompositionRule = {
   name: "separate restarts",
-  precondition: "Partitions that restart alone share no state, channel or handler.",
   needsValidPlan: true,
   check,
 };

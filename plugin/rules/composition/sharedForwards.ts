@@ -4,19 +4,17 @@
  * forwarded values.
  */
 import { holdersOf } from "../../analysis/keys/forwardKeys.ts";
-import { keyOf } from "../../analysis/slicing/executions.ts";
 import { forwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { type Component, type Forward, type KeySegment } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findHandler, reservedNames, type Role } from "../../model/protocol.ts";
+import { keyOf } from "../../model/span.ts";
 import { refuseSharedStatement } from "../decoupling/refusals/sharedHelpers.ts";
 import type { CompositionRule } from "../rule.ts";
 
 export const sharedForwards: CompositionRule = {
   name: "shared forwards",
-  precondition:
-    "The forwards that replace one statement of a shared helper have the same channel and the same routing key.",
   needsValidPlan: true,
   check: ({ role, components }) =>
     components.flatMap((component) =>

@@ -7,11 +7,10 @@ import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
-import { headline, verbOf } from "../wording.ts";
+import { neededInBoth, verbOf } from "../wording.ts";
 
 export const soleOwner: CompositionRule = {
   name: "sole owner",
-  precondition: "Only the component that writes a field accesses it.",
   needsValidPlan: true,
   check,
 };
@@ -26,10 +25,7 @@ function check({ components, codeOf }: Composition): readonly Diagnostic[] {
     const { field } = write.cell;
     const other = accesses.find(({ cell, name }) => cell.field === field && name !== write.name);
     if (other === undefined) continue;
-    const message = headline(
-      `\`${field}\` would be needed in both \`${other.name}\` and \`${write.name}\``,
-      `two components would need \`${field}\``,
-    );
+    const message = neededInBoth(field, other.name, write.name);
     return [
       createDiagnostic("RVN216", message, other.span, {
         label: `this ${verbOf(other)} \`${field}\` in \`${other.name}\``,

@@ -1,4 +1,4 @@
-import { isDurable } from "../../analysis/footprints/unstableReads.ts";
+import { isDurable, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Component } from "../../model/component.ts";
@@ -24,17 +24,13 @@ interface DurableWrite {
  */
 export const startupDurability: CompositionRule = {
   name: "startup durability",
-  precondition: "The durable writes of start and recovery handlers share one log with all other durable writes.",
   needsValidPlan: false,
   check,
 };
 
 function check({ role, components }: Composition): readonly Diagnostic[] {
   const written = components.flatMap((component) => durableWritesOf(role, component, components));
-  const isStartup = ({ handler }: DurableWrite): boolean => {
-    const kind = findHandler(role, handler)?.trigger.kind;
-    return kind === "start" || kind === "recover";
-  };
+  const isStartup = ({ handler }: DurableWrite): boolean => runsAtStartup(findHandler(role, handler));
   for (const first of written.filter(isStartup)) {
     const { partitioning } = components.find(({ name }) => name === first.component) ?? {};
     // The coordinator has logged a round before any partition writes.

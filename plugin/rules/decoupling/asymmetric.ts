@@ -39,7 +39,7 @@ import { names } from "../../analysis/quote.ts";
 import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Proof } from "../../model/component.ts";
-import { findHandler, memberOfField } from "../../model/protocol.ts";
+import { findHandler, memberOfField, movedEffects } from "../../model/protocol.ts";
 import { boundOf } from "./pushDown.ts";
 import { verdict, type DecouplingStep, type DecouplingRule, type HandlerSlice, type OtherComponent } from "../rule.ts";
 import type { Split } from "../split.ts";
@@ -49,8 +49,6 @@ import { requestedAt, cannotMove, describeSplit } from "../wording.ts";
 
 export const asymmetric: DecouplingRule = {
   name: "asymmetric decoupling",
-  mechanism:
-    "The new component forwards its effects on shared state in order, and holds its outputs until they are acknowledged.",
   obligation: "returned state",
   concerns: (step) => step.returned.length > 0,
   decide: (step) => {
@@ -73,13 +71,8 @@ export const asymmetric: DecouplingRule = {
  * Finds the component that owns the state written by the returned effects, or undefined unless there is exactly one.
  */
 function findOwner({ role, others, returned }: DecouplingStep): OtherComponent | undefined {
-  const fields = new Set(
-    returned.flatMap(({ handler, effects }) =>
-      (findHandler(role, handler)?.body?.effects ?? []).flatMap((effect) =>
-        effect.kind === "write" && effects.includes(effect.id) ? [memberOfField(effect.cell.field)] : [],
-      ),
-    ),
-  );
+  const writes = returned.flatMap((fragment) => movedEffects(role, fragment)).filter((one) => one.kind === "write");
+  const fields = new Set(writes.map(({ cell }) => memberOfField(cell.field)));
   const uses = ({ handlers }: OtherComponent): boolean =>
     handlers.some((name) => findHandler(role, name)?.body?.members.some((member) => fields.has(member)) === true);
   const [owner, second] = others.length === 1 ? others : others.filter(uses);

@@ -1,9 +1,8 @@
 /** Finds the sends that can reveal an activation before its forwarded fragment has run. */
 import type { Causes } from "../../analysis/footprints/inferStaleReads.ts";
-import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
-import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
+import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import { projectComponent, type PlacedSlice } from "../../analysis/slicing/projectComponent.ts";
-import { findHandler, type Role } from "../../model/protocol.ts";
+import { findHandler, isFifo, type Role } from "../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../rule.ts";
 
 /**
@@ -53,7 +52,7 @@ export function followersOf(view: Role, found: ReadonlySet<string>): readonly st
     const handler = findHandler(view, name);
     const footprint = handler === undefined ? undefined : inferFootprint(view, handler);
     if (footprint === undefined) return new Set();
-    return new Set(footprint.opaque.length > 0 ? view.fields.map((field) => field.name) : stateOf(footprint));
+    return new Set(footprint.opaque.length > 0 ? view.fields.map((field) => field.name) : stateFields(footprint));
   };
   const known = new Set([...found].flatMap((name) => [...uses(name)]));
   const ordered = view.handlers.filter(isFifo).map(({ name }) => name);
@@ -62,8 +61,4 @@ export function followersOf(view: Role, found: ReadonlySet<string>): readonly st
     .map(({ name }) => name)
     .filter((name) => reached.has(name) || [...uses(name)].some((field) => known.has(field)));
   return more.length === found.size ? more : followersOf(view, new Set(more));
-}
-
-function stateOf(footprint: ReturnType<typeof inferFootprint>): readonly string[] {
-  return footprint.accesses.map(({ cell }) => cell.field);
 }

@@ -37,8 +37,8 @@ import { createDiagnostic } from "../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../diagnostics/explainOpaque.ts";
 import type { Proof } from "../../model/component.ts";
-import { printSend, type SendEffect } from "../../model/effect.ts";
-import { findHandler, type Handler } from "../../model/protocol.ts";
+import { printSend } from "../../model/effect.ts";
+import { findHandler, sendsIn, type Handler } from "../../model/protocol.ts";
 import { refuseInexactSlice } from "./refusals/opaqueCode.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
@@ -54,7 +54,6 @@ import { refuseUnevenSlices } from "./refusals/sharedHelpers.ts";
 
 export const functional: DecouplingRule = {
   name: "functional decoupling",
-  mechanism: "The handler forwards the values that its sends need, and a stateless component performs the sends.",
   obligation: "sends",
   concerns: (step) => statelessFragments(step).length > 0,
   decide: (step) => {
@@ -126,10 +125,7 @@ export function refuseOpaqueEffect(
 
 function prove(step: DecouplingStep, slices: readonly HandlerSlice[]): Proof {
   const forwards = slices.map(({ handler, slice }) => {
-    const effects = findHandler(step.role, handler)?.body?.effects ?? [];
-    const sends = effects.filter(
-      (effect): effect is SendEffect => effect.kind === "send" && slice.effects.includes(effect.id),
-    );
+    const sends = sendsIn(findHandler(step.role, handler)).filter(({ id }) => slice.effects.includes(id));
     const values = forwardedValues(slice);
     const hoisted = slice.hoisted.map(({ name }) => name);
     return (

@@ -45,7 +45,6 @@ import { refuseOrderedFragment } from "./refusals/separatedFifo.ts";
 
 export const handOff: DecouplingRule = {
   name: "hand-off decoupling",
-  mechanism: "The handler forwards its locals, and another component sends the requests and waits for their replies.",
   obligation: "continuations",
   concerns: (step) => continuingFragments(step).length > 0,
   decide: (step) => {

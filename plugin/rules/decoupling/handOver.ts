@@ -6,7 +6,7 @@ import { exactlyUntilThrow } from "../../model/exact.ts";
 import { printTerm } from "../../model/printTerm.ts";
 import { statefulFragments, type DecouplingRule, type DecouplingStep } from "../rule.ts";
 import type { Split } from "../split.ts";
-import { addHold, cannotMove, describeSplit, requestedAt } from "../wording.ts";
+import { addHold, cannotMove, describeSplit, relatedAt, requestedAt } from "../wording.ts";
 import { refuseOrders } from "./refusals/orderRefusals.ts";
 import { awaitedEntry, repeatedKeysOf, uniqueKeysOf, wakesOf } from "./parking.ts";
 import { originalOf } from "./refusals/dependentComponents.ts";
@@ -63,8 +63,6 @@ import { exactPartOf } from "../../analysis/footprints/exactPart.ts";
  */
 export const handOver: DecouplingRule = {
   name: "hand-over decoupling",
-  mechanism:
-    "The handler forwards each new entry exactly once. The new component parks the messages for an entry until it has arrived.",
   obligation: "forwarded state",
   concerns: (step) => statefulFragments(step).length > 0 && step.handlers.length > 0,
   decide: (step) => {
@@ -179,9 +177,7 @@ function refuse(step: DecouplingStep, split: Split, { kind, handler, field, span
   return createDiagnostic("RVN241", cannotMove(field, component, summary), span, {
     label,
     related: [
-      ...(slice === undefined
-        ? []
-        : [{ message: `this is forwarded to \`${component}\``, span: slice.slice.region.span }]),
+      ...relatedAt(slice?.slice.region.span, `this is forwarded to \`${component}\``),
       ...requestedAt(slice?.fragment.request, `\`${component}\``),
     ],
     scenario: [kind === "creates" ? note : `${late} ${note}`],

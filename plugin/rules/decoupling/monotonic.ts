@@ -102,11 +102,9 @@ import { describeSplit } from "../wording.ts";
 
 export const monotonic: DecouplingRule = {
   name: "monotonic decoupling",
-  mechanism:
-    "The handler forwards its updates at least once and in any order. The new component merges them and acts when a threshold is reached.",
   obligation: "forwarded state",
   concerns: (step) => statefulFragments(step).length > 0,
-  decide: (step, purpose) => {
+  decide: (step) => {
     const prepared = prepareForwards(step);
     if ("refusals" in prepared) return { kind: "refused", refusals: prepared.refusals };
     const { split } = prepared;
@@ -140,7 +138,7 @@ export const monotonic: DecouplingRule = {
     const sensitive = [...blameSeparateAssumptions(receiver, forwarded, blockers), ...parked.blockers];
     if (sensitive.length > 0) return refuseOrders(step, split, sensitive);
     if (parkedInOrder.length > 0) return { kind: "refused", refusals: parkedInOrder, nearMiss: true };
-    const divergence = purpose === "survey" ? undefined : findDivergence(receiver, { forwarded, parks });
+    const divergence = findDivergence(receiver, { forwarded, parks });
     if (divergence !== undefined)
       return { kind: "refused", refusals: [refuseDivergence(step, split, divergence)], nearMiss: true };
     return {

@@ -54,7 +54,6 @@ import { refuseSharedState } from "./refusals/sharedState.ts";
 
 export const mutuallyIndependent: DecouplingRule = {
   name: "mutually independent decoupling",
-  mechanism: "Senders address the messages of the moved handlers directly to the new component.",
   obligation: "whole handlers",
   concerns: (step) => step.handlers.length > 0 && !movesState(step),
   decide: (step) => {

@@ -22,7 +22,7 @@ import { explainRepeatedKey } from "../../analysis/uniqueness/repeatedKeys.ts";
 import { findUniqueKey, type UniqueKey } from "../../analysis/uniqueness/uniqueKeys.ts";
 import type { AwaitedEntry } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
-import { findHandler } from "../../model/protocol.ts";
+import { findHandler, writesTo } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { cellsRead, type Term } from "../../model/term.ts";
 import type { DecouplingStep, HandlerSlice } from "../rule.ts";
@@ -94,13 +94,9 @@ export function wakesOf(
 function writesOf(split: Split, field: string): readonly { readonly name: string; readonly write: WriteEffect }[] {
   const { role } = split.receiver;
   const isLattice = role.fields.some(({ name, is }) => name === field && is.kind === "state" && "lattice" in is.shape);
-  return role.handlers.flatMap(({ name, body }) =>
-    (body?.effects ?? []).flatMap((effect) =>
-      effect.kind === "write" && effect.cell.field === field && (effect.cell.keys.length < 2 || isLattice)
-        ? [{ name, write: effect }]
-        : [],
-    ),
-  );
+  return role.handlers
+    .flatMap((handler) => writesTo(handler, field).map((write) => ({ name: handler.name, write })))
+    .filter(({ write }) => write.cell.keys.length < 2 || isLattice);
 }
 
 function entryOf(split: Split, name: string, { cell: { field, keys } }: WriteEffect): AwaitedEntry | undefined {

@@ -5,7 +5,7 @@ import { forwardName } from "../../analysis/slicing/freshNames.ts";
 import { inferSlices } from "../../analysis/slicing/inferSlices.ts";
 import { projectComponent } from "../../analysis/slicing/projectComponent.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { findHandler, reservedNames } from "../../model/protocol.ts";
+import { findHandler, movedEffects, reservedNames } from "../../model/protocol.ts";
 import { memoise } from "../../model/term.ts";
 import { refuseSlice } from "./refusals/sliceRefusals.ts";
 import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/dependentComponents.ts";
@@ -69,7 +69,7 @@ export function prepareReturns(step: DecouplingStep, to: OtherComponent): Prepar
   return checkSplit(step, { slices, senders: [sender], receiver });
 }
 
-function handlersOf({ handlers }: DecouplingStep): readonly string[] {
+export function handlersOf({ handlers }: DecouplingStep): readonly string[] {
   return handlers.map(({ handler }) => handler);
 }
 
@@ -96,10 +96,8 @@ function checkSplit(step: DecouplingStep, split: Split): Prepared {
  * forwards, so it does not matter how many an activation sends, or whether a continuation sends them.
  */
 function isExecutor({ role, handlers, hold, owned }: DecouplingStep, fragments: readonly MovedFragment[]): boolean {
-  const actsAtEnd = ({ handler, effects }: MovedFragment): boolean =>
-    (findHandler(role, handler)?.body?.effects ?? []).some(
-      (one) => effects.includes(one.id) && (isDurable(role, one) || (one.kind === "write" && one.forgets === true)),
-    );
+  const actsAtEnd = (fragment: MovedFragment): boolean =>
+    movedEffects(role, fragment).some((one) => isDurable(role, one) || (one.kind === "write" && one.forgets === true));
   return (
     role.isSummary !== true &&
     handlers.length === 0 &&
@@ -134,7 +132,7 @@ function sliceFragments(
     own.map((slice): SplitSlice => {
       const name = forwardName(role, handler.name, slice.effects, taken);
       taken.add(name);
-      return { name, handler: handler.name, slice, fragment, whole: slice.whole };
+      return { name, handler: handler.name, slice, fragment };
     }),
   );
   const uneven = refuseUnevenSlices(role, step.component, slices);

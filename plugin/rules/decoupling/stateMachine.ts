@@ -63,16 +63,14 @@ import { statefulFragments, verdict, type DecouplingStep, type DecouplingRule, t
 import { refuseDividedRecord, refuseDurableBehindState } from "./refusals/separatedDurability.ts";
 import { refuseTwoSequences } from "./refusals/severalSenders.ts";
 import type { Split } from "../split.ts";
-import { prepareForwards } from "./splitCode.ts";
-import { refuseSeveralFragments } from "./refusals/splitRefusals.ts";
+import { handlersOf, prepareForwards } from "./splitCode.ts";
+import { hasOwnInputs, refuseSeveralFragments } from "./refusals/splitRefusals.ts";
 import { refuseStaleAfterReply } from "./refusals/staleAfterReply.ts";
 import { causesOf } from "./causes.ts";
 import { describeSplit } from "../wording.ts";
 
 export const stateMachine: DecouplingRule = {
   name: "state machine decoupling",
-  mechanism:
-    "The handler forwards its updates in order. The new component applies them in that order and stalls at a gap.",
   obligation: "forwarded state",
   concerns: (step) => statefulFragments(step).length > 0,
   decide: (step) => {
@@ -87,7 +85,7 @@ export const stateMachine: DecouplingRule = {
       return { kind: "refused", refusals: refuseTwoSequences(step, split, entered) };
     }
     const refusals = [
-      ...(hasOwnInputs(step) ? refuseSeveralFragments : refuseDividedRecord)(step, split),
+      ...(hasOwnInputs(step.role, handlersOf(step)) ? refuseSeveralFragments : refuseDividedRecord)(step, split),
       ...(step.hold === undefined ? refuseStale(step, split, from) : []),
       ...refuseDurableBehindState(step, split),
     ];
@@ -99,13 +97,6 @@ export const stateMachine: DecouplingRule = {
   },
 };
 
-/** Tests whether the new component has direct inputs or timers. */
-function hasOwnInputs({ role, handlers }: DecouplingStep): boolean {
-  return handlers
-    .map(({ handler }) => findHandler(role, handler))
-    .some((handler) => handler?.trigger.kind !== "start" || handler.body?.continues !== undefined);
-}
-
 function directMessages({ role, handlers }: DecouplingStep): readonly string[] {
   return handlers.map(({ handler }) => handler).filter((name) => findHandler(role, name)?.trigger.kind === "message");
 }
@@ -115,7 +106,7 @@ function refuseStale(step: DecouplingStep, split: Split, from: OtherComponent): 
     inferMessageFlow(step.protocol),
     step.role,
     causesOf(step, from, split.slices),
-    step.handlers.map(({ handler }) => handler),
+    handlersOf(step),
   );
   return path === undefined ? [] : [refuseStaleAfterReply(step, split, from, path)];
 }

@@ -3,16 +3,20 @@ import { isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import type { Classification } from "../../analysis/borrowing/classifyState.ts";
 import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";
 import { escalatesAnyway, escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
-import { writesTo } from "../../analysis/borrowing/mergedNumbers.ts";
 import { isScan, observesOrder } from "../../analysis/borrowing/observedOrder.ts";
-import { inferFootprint, stateFields, type StateAccess } from "../../analysis/footprints/inferFootprints.ts";
+import {
+  inferFootprint,
+  stateFields,
+  usedFields,
+  type StateAccess,
+} from "../../analysis/footprints/inferFootprints.ts";
 import type { Division } from "../../analysis/replication/divideState.ts";
 import { isEmpty, type PartitionedState } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
 import type { Borrowing, RoutingKey } from "../../model/component.ts";
 import type { WriteEffect } from "../../model/effect.ts";
-import { findStateField, type Handler } from "../../model/protocol.ts";
+import { findStateField, writesTo, type Handler } from "../../model/protocol.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { checkSealing } from "./sealing.ts";
 
@@ -42,7 +46,7 @@ export function arrangeLoans(step: PartitioningStep, classified: Classification)
     .map(([handler, accesses]) => borrowerOf(step, classified, handler, accesses));
   const all = [...problem.handlers.values()];
   const onPartitions = all.filter((handler) => !borrowers.some((one) => one.handler === handler && !one.escalates));
-  const used = onPartitions.flatMap((handler) => stateFields(inferFootprint(role, handler)));
+  const used = usedFields(role, onPartitions);
   const scans = borrowers.flatMap(({ handler }) =>
     [...partitioned, ...indexes].flatMap((field) => {
       const scanned = { field, depth: indexes.has(field) ? 1 : 0, state };

@@ -42,7 +42,6 @@
  */
 import { assignRoutes, firstKeys, isOwn, type Routes } from "../../analysis/borrowing/assignRoutes.ts";
 import { classifyState, type Classification } from "../../analysis/borrowing/classifyState.ts";
-import { writesTo } from "../../analysis/borrowing/mergedNumbers.ts";
 import { keyScopeOf } from "../../analysis/dependencies/keyScope.ts";
 import { inferFootprint, stateFields } from "../../analysis/footprints/inferFootprints.ts";
 import { inferKeys } from "../../analysis/keys/inferKeys.ts";
@@ -54,7 +53,7 @@ import { findStartingEntries } from "../../analysis/replication/divisionBlockers
 import type { Borrowing, Partitioning, Proof } from "../../model/component.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { printLoan } from "../../model/printLoan.ts";
-import { findStateField, type Handler } from "../../model/protocol.ts";
+import { findStateField, writesTo, type Handler } from "../../model/protocol.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { arrangeLoans, describeBorrowers, type Arrangement } from "./arrangeLoans.ts";
 import { requestedFor } from "./chooseKeys.ts";
@@ -64,8 +63,6 @@ import { refuseDivision } from "./refusals/replicationRefusals.ts";
 
 export const borrowing: PartitioningRule = {
   name: "borrowing",
-  mechanism:
-    "For a message that no partition can handle alone, a coordinator pauses all partitions, runs the handler on copies of their state, and returns the changes.",
   concerns: ({ role, handlers, fragments, borrows }) =>
     borrows !== false &&
     fragments.length === 0 &&

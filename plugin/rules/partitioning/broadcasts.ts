@@ -28,26 +28,20 @@ import { divisionsOf, type Division } from "../../analysis/replication/divideSta
 import { findDivisionBlockers, findStartingEntries } from "../../analysis/replication/divisionBlockers.ts";
 import { isWhole } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Partitioning, Proof } from "../../model/component.ts";
+import type { Partitioning } from "../../model/component.ts";
 import { comprehensionOf } from "../../model/comprehension.ts";
 import type { WriteEffect } from "../../model/effect.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import { findStateField, type Handler } from "../../model/protocol.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { haveSameOwners } from "./chooseKeys.ts";
+import type { Attempt } from "./partialPartitioning.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
 import { checkSealing } from "./sealing.ts";
 
-interface Attempt {
-  readonly refusals: readonly Diagnostic[];
-  readonly proof: Proof;
-  readonly outcome: Partitioning;
-}
-
 /** Returns undefined unless the forwards that use whole collections are the only blocker to partitioning. */
-export function tryBroadcasts(step: PartitioningStep, rule: string): Attempt | undefined {
+export function tryBroadcasts(step: PartitioningStep, rule: string): Omit<Attempt, "isNearMiss"> | undefined {
   const { role, protocol } = step;
   const division = divisionsOf(role, step.handlers).find(({ replicas }) => replicas.size === 0);
   const stores = role.handlers.some(({ body }) => body?.effects.some((effect) => isDurable(role, effect)));

@@ -35,7 +35,7 @@ import { lookUp } from "../../model/lookUp.ts";
 import type { Field, Handler, Role } from "../../model/protocol.ts";
 import { isCheckable } from "../../model/reason.ts";
 import { isSameSpan } from "../../model/span.ts";
-import { termsWithin, writtenKey, type Cell, type Term } from "../../model/term.ts";
+import { mayOverlap, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import type { PartitioningRule, PartitioningStep, Verdict } from "../rule.ts";
 import { dependencies } from "./dependencies.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
@@ -48,8 +48,6 @@ const OFFER = 'Or add `checked: "at run time"` to the component, so that an acti
 
 export const checkedAtRunTime: PartitioningRule = {
   name: "co-hashing, checked at run time",
-  mechanism:
-    "Senders compute the partition from the key. An activation that leaves its key fails without effect, or restarts the node if it has resumed a continuation.",
   concerns: (step) => step.original.confinement !== undefined && opaqueHandlers(step).length > 0,
   decide: (step) => {
     const verdict = decideChecked(step);
@@ -130,13 +128,6 @@ function withKnownAccesses(role: Role, collections: Collections): Role {
     return isBlurred && lookUp(collections, field.name) === 0 ? { ...field, is: { kind: "state", shape } } : field;
   });
   return { ...role, fields, opaque: [], handlers: role.handlers.map(restrict) };
-}
-
-function mayOverlap(a: Cell, b: Cell): boolean {
-  const [first, second] = [a, b].map(({ keys }) => keys.map(writtenKey));
-  return (
-    a.field === b.field && first?.every((name, i) => name === undefined || name === (second?.[i] ?? name)) === true
-  );
 }
 
 function isUnanalysed(key: Term): boolean {

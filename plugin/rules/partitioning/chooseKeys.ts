@@ -1,6 +1,7 @@
 /**
  * Chooses the routing key of each message: the key that the plan requests, or else the legal key with the most values.
  */
+import { accessesBy } from "../../analysis/footprints/inferFootprints.ts";
 import {
   solveKeys,
   type KeyAnalysis,
@@ -22,21 +23,19 @@ import { IDENTITY, isSameOwnership } from "../../analysis/dependencies/ownership
 import { inAnyHandler } from "../../analysis/dependencies/routeFunctions.ts";
 import { rankByCardinality, hasFewValues } from "../../analysis/keys/keyRanking.ts";
 import { findCombinedAccess } from "../../analysis/footprints/combinedAccesses.ts";
-import { inferFootprint } from "../../analysis/footprints/inferFootprints.ts";
 import { keyReachesForward } from "../../analysis/keys/forwardKeys.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { Draw, Forward } from "../../model/component.ts";
 import {
   findColumn,
   findHandler,
-  findTimer,
-  type Handler,
-  type Protocol,
-  type Role,
   hasInitialEntries,
+  isFifo,
+  shapeOf,
   startsEmpty,
+  type Handler,
+  type Role,
 } from "../../model/protocol.ts";
-import { isFifo } from "../../analysis/footprints/inferMessageFlow.ts";
 import {
   findRecoveryBlocker,
   type KeyPositions,
@@ -46,7 +45,6 @@ import type { PartitioningStep } from "../rule.ts";
 import { placeDraws, type DrawBlocker } from "../../analysis/keys/drawnKeys.ts";
 import { withForwardedColumns } from "../../analysis/slicing/forwardedColumns.ts";
 import { leavesOf } from "../../analysis/dependencies/equations.ts";
-import { shapeOf } from "../../analysis/replication/partitionedState.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
 import type { SendEffect } from "../../model/effect.ts";
 import { sameTerm } from "../../model/term.ts";
@@ -103,13 +101,14 @@ export function chooseKeys(step: PartitioningStep, problem: KeyProblem, analysis
     ([name, draw]) => [name, { ...draw, rotates: rotating.some((one) => one.name === name) }] as const,
   );
   const [first = [], ...others] = policies;
+  const checkRecovery = (name: string): readonly Blocker[] => recoveryBlockers(step.role, name, policies);
   const ofDraws = { keys: {}, positions: placed.positions, through: {} };
   return {
     keys: { ...groups, ...Object.fromEntries(free.map((one) => [one.name, rotating.includes(one) ? [] : one.key])) },
     policies: Object.keys(placed.positions).length === 0 ? policies : [[...first, ofDraws], ...others],
     draws: Object.fromEntries(draws),
     // Draws and recovery are checked against the chosen keys, so their blockers mean nothing until the keys are legal.
-    blockers: blockers.length > 0 ? blockers : [...placed.blockers, ...recoveryBlockers(step, analysis, policies)],
+    blockers: blockers.length > 0 ? blockers : [...placed.blockers, ...analysis.recovering.flatMap(checkRecovery)],
   };
 }
 
@@ -133,7 +132,7 @@ function findFragmented(
 /** Tests whether a handler that needs no key is free of one. Orders of messages and of forwards are argued by keys. */
 function mayRotate(step: PartitioningStep, name: string, key: readonly RouteTerm[]): boolean {
   const isRequested = key.length > 0 && requestedFor(step, name) !== undefined;
-  return !isRequested && !isOrdered(findHandler(step.role, name)) && step.forwarding?.includes(name) !== true;
+  return !isRequested && !isFifo(findHandler(step.role, name)) && step.forwarding?.includes(name) !== true;
 }
 
 /** Combines the policies of the segments of a tuple into the key positions of each field. */
@@ -147,42 +146,23 @@ export function positionsOf(coordinates: readonly (readonly KeyPolicy[])[]): Key
   );
 }
 
-function recoveryBlockers(
-  { protocol, role }: PartitioningStep,
-  { recovering }: KeyAnalysis,
-  policies: readonly (readonly KeyPolicy[])[],
-): readonly RecoveryBlocker[] {
-  const positions = positionsOf(policies);
-  return recovering.flatMap((name) => {
-    const handler = findHandler(role, name);
-    if (handler === undefined) return [];
-    return (
-      findRecoveryBlocker(role, handler, positions) ??
-      findInitialEntries(protocol, role, handler) ??
-      findOwnershipMismatch(role, handler, policies) ??
-      []
-    );
-  });
-}
-
-/** Each partition iterates over its own entries, but every partition has the initial ones. */
-function findInitialEntries(protocol: Protocol, role: Role, handler: Handler): RecoveryBlocker | undefined {
-  const accesses = inferFootprint(role, handler).accesses.filter(
-    ({ cell }) => findTimer(role, cell.field) === undefined,
-  );
-  const access = accesses.find(({ cell }) => !startsEmpty(role, cell.field));
-  return access === undefined
-    ? undefined
-    : {
-        kind: "recovery",
-        handler: handler.name,
-        span: access.span,
-        reason: {
-          kind: "initial-entries",
-          field: access.cell.field,
-          isKnown: hasInitialEntries(role, access.cell.field),
-        },
-      };
+function recoveryBlockers(role: Role, name: string, policies: ChosenKeys["policies"]): readonly RecoveryBlocker[] {
+  const handler = findHandler(role, name);
+  if (handler === undefined) return [];
+  const blocker = findRecoveryBlocker(role, handler, positionsOf(policies));
+  if (blocker !== undefined) return [blocker];
+  // Each partition iterates over its own entries, but every partition has the initial ones.
+  const initial = accessesBy(role, name).find(({ cell }) => !startsEmpty(role, cell.field));
+  if (initial !== undefined) {
+    const { field } = initial.cell;
+    const reason = { kind: "initial-entries", field, isKnown: hasInitialEntries(role, field) } as const;
+    return [{ kind: "recovery", handler: name, span: initial.span, reason }];
+  }
+  const areTogether = (a: string, b: string): boolean => haveSameOwners(policies, a, b);
+  const access = findCombinedAccess(role, handler, () => true, areTogether)?.access;
+  return access
+    ? [{ kind: "recovery", handler: name, span: access.span, reason: { kind: "other-entry", access } }]
+    : [];
 }
 
 /** Tests whether the entries of two fields under the same key share a partition. */
@@ -195,23 +175,6 @@ export function haveSameOwners(policies: ChosenKeys["policies"], a: string, b: s
     });
     return ofA === undefined || ofB === undefined ? ofA === ofB : isSameOwnership(ofA, ofB);
   });
-}
-
-function findOwnershipMismatch(
-  role: Role,
-  handler: Handler,
-  policies: readonly (readonly KeyPolicy[])[],
-): RecoveryBlocker | undefined {
-  const { access } =
-    findCombinedAccess(
-      role,
-      handler,
-      () => true,
-      (a, b) => haveSameOwners(policies, a, b),
-    ) ?? {};
-  return access === undefined
-    ? undefined
-    : { kind: "recovery", handler: handler.name, span: access.span, reason: { kind: "other-entry", access } };
 }
 
 interface Solved {
@@ -247,7 +210,7 @@ function withinScope(step: PartitioningStep, policies: readonly KeyPolicy[]): re
 
 /** Chooses the policy with the most key values. If every policy has few, combines them all into a tuple. */
 function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
-  const ordered = group.handlers.some((name) => isOrdered(findHandler(step.role, name)));
+  const ordered = group.handlers.some((name) => isFifo(findHandler(step.role, name)));
   const legal = ordered ? group.policies.filter(({ keys }) => bySender(step, keys)) : group.policies;
   const best = withinScope(step, legal).toSorted((a, b) => narrownessOf(step, a) - narrownessOf(step, b));
   const [first] = best;
@@ -266,8 +229,7 @@ function chooseForGroup(step: PartitioningStep, group: KeyGroup): Solved {
  */
 function mainBlocker({ role }: PartitioningStep, { refused }: KeyGroup): readonly KeyBlocker[] {
   const weight = ({ handler, key, blocker }: RefusedKey): number => {
-    const found = findHandler(role, handler);
-    const cells = found === undefined ? [] : inferFootprint(role, found).accesses.map(({ cell }) => cell);
+    const cells = accessesBy(role, handler).map(({ cell }) => cell);
     const uses = cells.filter(({ keys }) => keys.some((one) => sameTerm(one, key))).length;
     if (blocker.kind !== "keyless" && blocker.kind !== "whole") return uses;
     // An entry under a column lacks a routing key only because of the key that was tried for another handler.
@@ -293,11 +255,7 @@ function narrownessOf(step: PartitioningStep, { keys }: KeyPolicy): number {
 }
 
 function bySender(step: PartitioningStep, keys: KeyPolicy["keys"]): boolean {
-  return Object.entries(keys).every(([name, key]) => !isOrdered(findHandler(step.role, name)) || key.kind === "sender");
-}
-
-function isOrdered(handler: Handler | undefined): boolean {
-  return handler !== undefined && isFifo(handler);
+  return Object.entries(keys).every(([name, key]) => !isFifo(findHandler(step.role, name)) || key.kind === "sender");
 }
 
 interface FreeKey {

@@ -60,7 +60,6 @@ import type { PartitioningRule } from "../rule.ts";
 
 export const coHashing: PartitioningRule = {
   name: "co-hashing",
-  mechanism: "Senders compute the partition from the message's key. The component's code is unchanged.",
   concerns: () => true,
   decide: (step) => {
     const verdict = partitionByKeys(step, coHashing.name, undefined);

@@ -53,7 +53,6 @@ import type { PartitioningRule } from "../rule.ts";
 
 export const dependencies: PartitioningRule = {
   name: "dependencies",
-  mechanism: "Senders compute the partition with the function that keys the state. The component's code is unchanged.",
   concerns: () => true,
   decide: (step) => partitionByKeys(step, dependencies.name, keyScopeOf(step)),
 };

@@ -48,7 +48,6 @@ import { partitionByKeys } from "./partitionByKeys.ts";
 
 export const orderedPartitioning: PartitioningRule = {
   name: "ordered partitioning",
-  mechanism: "The upstream component routes each forward by its key. Each partition applies its forwards in order.",
   concerns: (step) => sourceOf(step) !== undefined,
   decide: (step) => {
     const { name } = orderedPartitioning;

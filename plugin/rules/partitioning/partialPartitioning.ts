@@ -124,7 +124,8 @@ import {
 } from "../../analysis/replication/divisionBlockers.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Partitioning, Proof, ReplicatedHandler, ReplicatedSend } from "../../model/component.ts";
-import type { Handler, Protocol, Role } from "../../model/protocol.ts";
+import { distinctBy } from "../../model/lists.ts";
+import { shapeOf, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import type { Span } from "../../model/span.ts";
 import { memoise, type Term } from "../../model/term.ts";
 import { refuseDivision, refuseReplication, refuseSealing } from "./refusals/replicationRefusals.ts";
@@ -134,12 +135,10 @@ import { haveSameOwners } from "./chooseKeys.ts";
 import { partitionByKeys } from "./partitionByKeys.ts";
 import type { PartitioningRule, PartitioningStep } from "../rule.ts";
 import { isAllEntries } from "../../analysis/replication/entryLists.ts";
-import { isWallClock, shapeOf } from "../../analysis/replication/partitionedState.ts";
+import { isWallClock } from "../../analysis/replication/partitionedState.ts";
 
 export const partialPartitioning: PartitioningRule = {
   name: "partial partitioning",
-  mechanism:
-    "Every partition replicates the state without keys. A coordinator pauses all partitions and applies each change to that state on all of them, in one order.",
   concerns: ({ role, handlers }) => divisionsOf(role, handlers).length > 0,
   decide: (step) => {
     let closest: readonly Diagnostic[] | undefined;
@@ -458,7 +457,7 @@ function findPlacementBlockers(step: PartitioningStep, { replicated, state }: Di
 
 function distinctSeals(blockers: readonly SealBlocker[]): readonly SealBlocker[] {
   const placeOf = ({ seen, send }: SealBlocker): string => JSON.stringify(seen?.span ?? send.effect.span);
-  return blockers.filter((one, i) => blockers.findIndex((other) => placeOf(other) === placeOf(one)) === i);
+  return distinctBy(blockers, placeOf);
 }
 
 function prove(

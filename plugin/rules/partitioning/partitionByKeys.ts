@@ -3,16 +3,17 @@ import type { KeyScope } from "../../analysis/dependencies/keyScope.ts";
 import { isPrintable } from "../../analysis/dependencies/printableKey.ts";
 import { toOwner } from "../../analysis/dependencies/ownership.ts";
 import { inferKeys, type KeyAnalysis, type KeyPolicy } from "../../analysis/keys/inferKeys.ts";
-import { keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
+import { allAccesses, keyProblem, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, keySegmentOf, toKeySegment, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { rootCauses } from "../../diagnostics/explainOpaque.ts";
+import { distinct, distinctBy } from "../../model/lists.ts";
 import { isSameReason } from "../../model/reason.ts";
 import { lookUp } from "../../model/lookUp.ts";
 import type { KeySegment, RoutingKey } from "../../model/component.ts";
 import { findStateField } from "../../model/protocol.ts";
-import { overlap } from "../../model/span.ts";
+import { keyOf, overlap } from "../../model/span.ts";
 import type { Partitioning } from "../../model/component.ts";
 import { chooseKeys, positionsOf, type ChosenKeys, type Blocker } from "./chooseKeys.ts";
 import { proveKeys } from "./proveKeys.ts";
@@ -27,9 +28,7 @@ export function partitionByKeys(
   scope: KeyScope | undefined,
   analysis: KeyAnalysis = inferKeys(step.role, step.handlers, scope),
 ): Verdict<Partitioning> & Pick<ChosenKeys, "policies"> {
-  const opaque = rootCauses(analysis.opaque).filter(
-    (one, i, all) => all.findIndex((other) => isSameConstruct(one, other)) === i,
-  );
+  const opaque = distinct(rootCauses(analysis.opaque), isSameConstruct);
   if (opaque.length > 0)
     return { kind: "refused", refusals: opaque.map((why) => refuseOpaquePartitioning(step, why)), policies: [] };
   if (scope === undefined && requestsFunctions(step)) return { kind: "refused", refusals: [], policies: [] };
@@ -90,11 +89,8 @@ function ownersOf(problem: KeyProblem, { policies }: ChosenKeys): Owners {
     unknown: found.flatMap(({ field, key }) => (key === undefined ? [field] : [])),
     blockers: found.flatMap(({ field, key }): readonly Blocker[] => {
       if (key !== undefined || findStateField(problem.role, field)?.durable !== true) return [];
-      const access = [...problem.footprints.values()]
-        .flatMap(({ accesses }) => accesses)
-        .find(({ cell }) => cell.field === field);
-      const route =
-        access === undefined ? undefined : policies[0]?.flatMap(({ keys }) => lookUp(keys, access.handler) ?? [])[0];
+      const access = allAccesses(problem).find(({ cell }) => cell.field === field);
+      const route = access && policies[0]?.flatMap(({ keys }) => lookUp(keys, access.handler) ?? [])[0];
       return access === undefined || route === undefined ? [] : [{ kind: "owner-unknown", access, route }];
     }),
   };
@@ -104,15 +100,13 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
   const position = lookUp(positions, field) ?? 0;
   const ownership = lookUp(through, field);
   if (ownership === undefined) return { kind: "column", path: [String(position)] };
-  const accesses = [...problem.footprints.values()].flatMap((footprint) => footprint.accesses);
+  const accesses = allAccesses(problem);
   for (const { cell, handler } of accesses.filter((access) => access.cell.field === field)) {
     const key = cell.keys[position];
     if (key === undefined) continue;
     const equations = equationsOf(problem, handler);
-    const segment = toOwner(ownership, position, problem.handlers.get(handler), key, equations, (term) =>
-      isPrintable(term) ? keySegmentOf(term) : undefined,
-    );
-    if (segment !== undefined) return segment;
+    const owner = toOwner(ownership, position, problem.handlers.get(handler), key, equations);
+    if (owner !== undefined && isPrintable(owner)) return keySegmentOf(owner);
   }
   return undefined;
 }
@@ -123,10 +117,8 @@ function ownerOf(problem: KeyProblem, { positions, through }: KeyPolicy, field: 
  */
 function distinctDiagnostics(diagnostics: readonly Diagnostic[]): readonly Diagnostic[] {
   const placeOf = ({ code, span, scenario, label }: Diagnostic): string =>
-    code === "RVN190"
-      ? [code, label, ...scenario].join()
-      : `${code} ${span.file} ${String(span.start)} ${String(span.end)}`;
-  return diagnostics.filter((one, i) => diagnostics.findIndex((other) => placeOf(other) === placeOf(one)) === i);
+    code === "RVN190" ? [code, label, ...scenario].join() : `${code} ${keyOf(span)}`;
+  return distinctBy(diagnostics, placeOf);
 }
 
 /**

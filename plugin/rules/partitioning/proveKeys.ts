@@ -6,7 +6,7 @@ import { formsOf, type Equation } from "../../analysis/dependencies/equations.ts
 import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import type { KeyAnalysis, KeyPolicy } from "../../analysis/keys/inferKeys.ts";
 import { equationsOf } from "../../analysis/keys/keyPlaces.ts";
-import type { KeyProblem } from "../../analysis/keys/keyProblem.ts";
+import { allAccesses, type KeyProblem } from "../../analysis/keys/keyProblem.ts";
 import { isRouteTerm, type KeyTerm } from "../../analysis/keys/keyTerms.ts";
 import { list, names } from "../../analysis/quote.ts";
 import { lookUp } from "../../model/lookUp.ts";
@@ -111,7 +111,7 @@ function fieldFacts(
   field: string,
   positions: readonly number[],
 ): readonly Fact[] {
-  const accesses = accessesOf(problem).filter(({ cell }) => cell.field === field);
+  const accesses = allAccesses(problem).filter(({ cell }) => cell.field === field);
   const indirect = policies.flatMap((policy) => accesses.flatMap((access) => relateKey(problem, policy, access) ?? []));
   const direct: Fact["word"] = (fields) =>
     `Every access to ${fields} uses the routing key as its ${list(positions.map(ordinal))} key.`;
@@ -185,10 +185,6 @@ function describeTimerRoute(key: KeyTerm, routes: readonly Term[], possessive: s
   const route = only === undefined || others.length > 0 ? "routing key" : only;
   const isSegment = key.kind === "pure" && key.display !== undefined;
   return isSegment ? `the ${route} in ${possessive} timer key` : `the ${route} that ${possessive} timer key determines`;
-}
-
-function accessesOf({ footprints }: KeyProblem): readonly StateAccess[] {
-  return [...footprints.values()].flatMap(({ accesses }) => accesses);
 }
 
 function ordinal(position: number): string {

@@ -13,15 +13,7 @@ interface Place {
 }
 
 /** The properties that hold the text of diagnostics and proofs. */
-const WORDS: ReadonlySet<string> = new Set([
-  "message",
-  "related",
-  "scenario",
-  "help",
-  "statement",
-  "facts",
-  "mechanism",
-]);
+const WORDS: ReadonlySet<string> = new Set(["message", "related", "scenario", "help", "statement", "facts"]);
 
 export class IgnoreWords implements Ignorer {
   shouldIgnore(path: NodePath): string | undefined {

@@ -1,10 +1,11 @@
 /** Conditions in negation normal form: `and` and `or` over tests, with negation only at the tests. */
 import type { Condition } from "../../../model/effect.ts";
-import { memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
+import { argumentsOf, memoise, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { isSameValue } from "../../footprints/mutualExclusion.ts";
 import {
   hasAmbiguousVariables,
   isFixed,
+  isSamePlace,
   isUndefined,
   nameTerm,
   readsState,
@@ -79,7 +80,7 @@ export function conjuncts(condition: Condition, meaning: CellMeaning): readonly 
   return flatten(formulaOf(condition.term, condition.negated, meaning));
 }
 
-function flatten(formula: Formula): readonly Formula[] {
+export function flatten(formula: Formula): readonly Formula[] {
   return formula.kind === "and" ? formula.of.flatMap(flatten) : [formula];
 }
 
@@ -197,7 +198,7 @@ function compare(given: Omit<Extract<Test, { kind: "compare" }>, "kind">, meanin
   if (!isEquality(is)) return plain;
   if (right.kind === "literal" && typeof right.value === "boolean" && isTruthValue(left))
     return formulaOf(left, (is === "===") !== right.value, meaning);
-  const [entry, inner, missing] = left.kind === "pure" && left.name === "?:" ? left.args : [];
+  const [entry, inner, missing] = argumentsOf(left, "?:");
   // `entry?.state === "busy"` and `entry?.state !== undefined` hold only if the entry exists.
   if (entry !== undefined && inner !== undefined && isUndefined(missing) && right.kind === "literal") {
     const isNull = [missing, right].some((side) => side?.kind === "literal" && side.value === null);
@@ -226,6 +227,23 @@ function isEquality(is: Comparison | undefined): boolean {
 function isTruthValue(term: Term): boolean {
   if (term.kind === "read") return term.cell.aspect === "has";
   return term.kind === "pure" && (term.name in COMPARISONS || ["!", "in", ".some", "Boolean"].includes(term.name));
+}
+
+/** Returns the cell of a test that requires it to be present, or undefined for any other formula. */
+export function presentCell(formula: Formula): Cell | undefined {
+  if (formula.kind !== "test" || formula.test.kind !== "present") return undefined;
+  return formula.test.negated ? undefined : formula.test.cell;
+}
+
+/** Returns the cell of an absence test, or undefined for any other formula. */
+export function absentCell(formula: Formula): Cell | undefined {
+  if (formula.kind !== "test" || formula.test.kind !== "present") return undefined;
+  return formula.test.negated ? formula.test.cell : undefined;
+}
+
+export function isAbsenceOf(formula: Formula, cell: Cell): boolean {
+  const absent = absentCell(formula);
+  return absent !== undefined && isSamePlace(absent, cell);
 }
 
 export function termsIn(formula: Formula): readonly Term[] {

@@ -1,7 +1,7 @@
 import { lookUp } from "../../../model/lookUp.ts";
 import { comprehensionOf, tupleOf } from "../../../model/comprehension.ts";
 import type { Role, Shape } from "../../../model/protocol.ts";
-import type { Cell, Term } from "../../../model/term.ts";
+import { pure, type Cell, type Term } from "../../../model/term.ts";
 import { shapeAt } from "./locations.ts";
 import { simplify } from "./normaliseTerms.ts";
 
@@ -47,7 +47,7 @@ function propertyOf(value: Term, name: string): Term | undefined {
     }
     case "pure":
       if (comprehensionOf(value) !== undefined) return tupleOf(value)?.[Number(name)];
-      return { kind: "pure", name: `.${name}`, args: [value], injective: false };
+      return pure(`.${name}`, value);
     default:
       return undefined;
   }

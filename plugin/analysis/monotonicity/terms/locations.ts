@@ -3,7 +3,7 @@ import { lookUp } from "../../../model/lookUp.ts";
 import type { Exact } from "../../../model/exact.ts";
 import { comprehensionOf } from "../../../model/comprehension.ts";
 import { primitiveOfTerm } from "../../dependencies/primitives.ts";
-import { findStateField, mayBeMissing, type Handler, type Role, type Shape } from "../../../model/protocol.ts";
+import { mayBeMissing, shapeOf, writesIn, type Handler, type Role, type Shape } from "../../../model/protocol.ts";
 import { sameTerm, writtenKey, type Cell, type Term } from "../../../model/term.ts";
 import { initialValuesAt } from "./initialValues.ts";
 import type { CellMeaning } from "./formula.ts";
@@ -11,8 +11,7 @@ import { isUndefined, simplify } from "./normaliseTerms.ts";
 
 /** Returns the shape of a cell's value, or undefined if the field's type does not determine it. */
 export function shapeAt(role: Role, cell: Pick<Cell, "field" | "keys">): Shape | undefined {
-  const field = findStateField(role, cell.field);
-  let shape: Shape | undefined = field?.is.kind === "state" ? field.is.shape : undefined;
+  let shape = shapeOf(role, cell.field);
   for (const key of cell.keys) {
     switch (shape?.kind) {
       case "map":
@@ -79,13 +78,14 @@ type Literal = Extract<Term, { kind: "literal" }>;
  */
 export function meaningOf(role: Exact<Role>): CellMeaning {
   const writes = role.handlers.flatMap((handler) =>
-    (handler.body?.effects ?? []).flatMap((effect) => {
-      if (effect.kind !== "write" || effect.operation === "add") return [];
-      const { operation, cell, value } = effect;
-      return [
-        { handler, operation, at: locationOf(role, cell), value: value === undefined ? undefined : simplify(value) },
-      ];
-    }),
+    writesIn(handler)
+      .filter(({ operation }) => operation !== "add")
+      .map(({ operation, cell, value }) => ({
+        handler,
+        operation,
+        at: locationOf(role, cell),
+        value: value && simplify(value),
+      })),
   );
   const markOf = (cell: Cell): Mark | undefined => {
     const here = locationOf(role, cell);

@@ -1,14 +1,19 @@
 /** Normal forms for terms, and canonical names that make the terms of different handlers comparable. */
 import { comprehensionOf } from "../../../model/comprehension.ts";
+import { termSignature } from "../../../model/printTerm.ts";
 import {
+  argumentsOf,
   cellsRead,
   dependsOnAnything,
+  mapSubterms,
   memoise,
   sameTerm,
+  sameTerms,
   serialOf,
   subterms,
   termsWithin,
   type Cell,
+  type PureTerm,
   type Term,
 } from "../../../model/term.ts";
 
@@ -17,54 +22,18 @@ export function readsState(term: Term): boolean {
 }
 
 /** Tests whether a term consists of constants and configuration, and so is equal in all activations of a node. */
-export const isFixed = memoise((term): boolean => {
-  switch (term.kind) {
-    case "literal":
-    case "self":
-    case "configuration":
-      return true;
-    case "payload":
-    case "sender":
-    case "timerKey":
-    case "read":
-    case "opaque":
-      return false;
-    case "element":
-    case "pure":
-    case "record":
-      return subterms(term).every(isFixed);
-  }
-});
+export const isFixed = memoise((term): boolean => FIXED_KINDS.has(term.kind) && subterms(term).every(isFixed));
+
+const FIXED_KINDS = new Set<Term["kind"]>(["literal", "self", "configuration", "element", "pure", "record"]);
 
 /** Rewrites a term to the equivalent form that the analysis matches. Reads keep the identity of their cell objects. */
 export const simplify = memoise((term): Term => {
-  switch (term.kind) {
-    case "pure": {
-      const args = term.args.map(simplify);
-      const changed = args.some((arg, i) => arg !== term.args[i]);
-      return simplifyCall(changed ? { ...term, args } : term);
-    }
-    case "record":
-      return {
-        ...term,
-        spreads: term.spreads.map(simplify),
-        fields: Object.fromEntries(Object.entries(term.fields).map(([name, value]) => [name, simplify(value)])),
-      };
-    case "element":
-      return { ...term, of: simplify(term.of) };
-    case "literal":
-    case "payload":
-    case "sender":
-    case "timerKey":
-    case "self":
-    case "configuration":
-    case "read":
-    case "opaque":
-      return term;
-  }
+  if (term.kind === "read" || term.kind === "opaque") return term;
+  const simplified = mapSubterms(term, simplify);
+  return simplified.kind === "pure" ? simplifyCall(simplified) : simplified;
 });
 
-function simplifyCall(term: Extract<Term, { kind: "pure" }>): Term {
+function simplifyCall(term: PureTerm): Term {
   const [first, second, third] = term.args;
   switch (term.name) {
     case "?:":
@@ -85,7 +54,7 @@ function simplifyCall(term: Extract<Term, { kind: "pure" }>): Term {
 
 /** Rewrites the argument `...[a, ...list]` as `a, ...list`. */
 function spreadOut(argument: Term): readonly Term[] {
-  const [list] = argument.kind === "pure" && argument.name === "..." ? argument.args : [];
+  const [list] = argumentsOf(argument, "...");
   const items = (list && comprehensionOf(list)?.items) ?? [];
   const args = items.flatMap(({ element, loops: [loop, inner], conditions }) => {
     if (conditions.length > 0 || inner !== undefined || argument.kind !== "pure") return [];
@@ -126,8 +95,7 @@ export function sourceOf(cell: Cell): Cell {
  * a variable, so its name could equal that of a term with the variables swapped.
  */
 export const hasAmbiguousVariables = memoise((term): boolean => {
-  const listOf = (one: Term): Term | undefined =>
-    one.kind === "pure" && one.name === ".some" ? one.args[0] : undefined;
+  const listOf = (one: Term): Term | undefined => argumentsOf(one, ".some")[0];
   const list = listOf(term);
   if (list === undefined) return false;
   const inner = subterms(term)
@@ -164,12 +132,7 @@ export function nameTerm(term: Term, bindings: readonly Binding[]): string {
     if (bound !== undefined) return bound.name;
     switch (one.kind) {
       case "literal":
-        if (typeof one.value === "object" && one.value !== null) return `${one.value.bigint}n`;
-        return typeof one.value === "string"
-          ? JSON.stringify(one.value)
-          : Object.is(one.value, -0)
-            ? "-0"
-            : String(one.value);
+        return Object.is(one.value, -0) ? "-0" : termSignature(one);
       case "payload": {
         // Two handlers may bind the columns of one object to different keys, or to different segments of a key.
         const columns = bindings.flatMap(({ term: column, name: key }) =>
@@ -216,12 +179,7 @@ function nameCellBy(cell: Cell, name: (key: Term) => string): string {
   return `${cell.aspect} of ${cell.field}${cell.keys.map((key) => `[${name(key)}]`).join("")}`;
 }
 
-/** Tests whether two key lists of one handler must be equal. */
-export function sameKeys(a: readonly Term[], b: readonly Term[]): boolean {
-  return a.length === b.length && a.every((key, i) => sameTerm(key, b[i] as Term));
-}
-
 /** Tests whether two cells must be the same within one activation, ignoring their aspects. */
 export function isSamePlace(a: Pick<Cell, "field" | "keys">, b: Pick<Cell, "field" | "keys">): boolean {
-  return a.field === b.field && sameKeys(a.keys, b.keys);
+  return a.field === b.field && sameTerms(a.keys, b.keys);
 }

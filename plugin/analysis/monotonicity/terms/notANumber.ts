@@ -4,7 +4,7 @@
  */
 import { lookUp } from "../../../model/lookUp.ts";
 import type { Handler, Shape } from "../../../model/protocol.ts";
-import type { Term } from "../../../model/term.ts";
+import { pure, type Term } from "../../../model/term.ts";
 import { isAlwaysOfType, payloadShapeOf } from "./payloadPaths.ts";
 
 /**
@@ -89,8 +89,7 @@ export function holdsNumber(handler: Handler, term: Term, path: readonly Term[] 
   }
   if (key.kind !== "literal" || typeof key.value === "object") return false;
   const name = String(key.value);
-  if (term.kind !== "record")
-    return holdsNumber(handler, { kind: "pure", name: `.${name}`, args: [term], injective: false }, rest);
+  if (term.kind !== "record") return holdsNumber(handler, pure(`.${name}`, term), rest);
   const field = lookUp(term.fields, name);
   return field === undefined ? term.spreads.length > 0 && term.spreads.every(holds) : holdsNumber(handler, field, rest);
 }

@@ -11,7 +11,7 @@ import { findHandler, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { SplitComponent, Split } from "../../split.ts";
-import { requestedAt, headline, verbOf } from "../../wording.ts";
+import { neededInBoth, requestedAt, verbOf } from "../../wording.ts";
 
 /**
  * Refuses code that stays behind and accesses moved state. This runs before slicing, whose refusals would be less
@@ -95,25 +95,17 @@ interface Dependence {
 function refuse({ component }: DecouplingStep, { offending, here, other, there, request }: Dependence): Diagnostic {
   const { field } = offending.cell;
   const handlers = [...new Set([offending.handler, other.handler])];
-  return createDiagnostic(
-    "RVN216",
-    headline(
-      `\`${field}\` would be needed in both \`${here}\` and \`${there}\``,
-      `two components would need \`${field}\``,
-    ),
-    offending.span,
-    {
-      label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,
-      related: [
-        { message: `\`${other.handler}\` ${verbOf(other)} \`${field}\` in \`${there}\``, span: other.span },
-        ...requestedAt(request, `\`${component}\``),
-      ],
-      scenario: [
-        `a forward is one-way, so neither component can query the other. Each would have its own \`${field}\` and miss the other's updates.`,
-      ],
-      help: `keep every use of \`${field}\` in one component: add ${names(handlers)} to \`moves\`, or do not move \`${field}\`.`,
-    },
-  );
+  return createDiagnostic("RVN216", neededInBoth(field, here, there), offending.span, {
+    label: `\`${offending.handler}\` ${verbOf(offending)} \`${field}\` in \`${here}\``,
+    related: [
+      { message: `\`${other.handler}\` ${verbOf(other)} \`${field}\` in \`${there}\``, span: other.span },
+      ...requestedAt(request, `\`${component}\``),
+    ],
+    scenario: [
+      `a forward is one-way, so neither component can query the other. Each would have its own \`${field}\` and miss the other's updates.`,
+    ],
+    help: `keep every use of \`${field}\` in one component: add ${names(handlers)} to \`moves\`, or do not move \`${field}\`.`,
+  });
 }
 
 /** Maps the name of a slice to the handler that contains it. A handler name maps to itself. */

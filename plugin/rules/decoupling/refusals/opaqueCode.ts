@@ -10,7 +10,7 @@ import { contains } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment } from "../../rule.ts";
 import { originalOf } from "./dependentComponents.ts";
 import type { SplitComponent, Split } from "../../split.ts";
-import { cannotSlice, requestedAt, headline } from "../../wording.ts";
+import { cannotSlice, headline, relatedAt, requestedAt } from "../../wording.ts";
 
 /** Refuses to separate an opaque handler from a handler that uses any field of the class. */
 export function refuseOpaque(
@@ -49,7 +49,7 @@ export function refuseOpaque(
         label: "this code may access any field",
         related: [
           ...related,
-          ...(declaration === undefined ? [] : [{ message: use, span: declaration.nameSpan }]),
+          ...relatedAt(declaration?.nameSpan, use),
           ...requestedAt(step.handlers[0]?.request, `\`${step.component}\``),
         ],
         scenario: [

@@ -4,7 +4,7 @@ import { isDurable } from "../../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Effect } from "../../../model/effect.ts";
-import { findHandler, findStateField, type Handler, type Role, findTimer } from "../../../model/protocol.ts";
+import { effectsIn, findHandler, findStateField, findTimer, type Handler, type Role } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
@@ -152,7 +152,7 @@ function isRevealed(step: DecouplingStep, split: Split): boolean {
 
 /** Finds a durable field or journal that a component writes. */
 function durableField({ role }: SplitComponent): string | undefined {
-  const write = role.handlers.flatMap(({ body }) => body?.effects ?? []).find((effect) => isDurable(role, effect));
+  const write = role.handlers.flatMap(effectsIn).find((effect) => isDurable(role, effect));
   return write === undefined ? undefined : storeOf(write);
 }
 

@@ -7,7 +7,7 @@ import { requestedAt, cannotSlice } from "../../wording.ts";
 /** Refuses a slice that may throw, unless its handler ends with it. An exception must skip the rest of the handler. */
 export function refuseThrows({ slices, receiver }: Split): readonly Diagnostic[] {
   return slices
-    .filter(({ whole, slice }) => !whole && slice.yields?.kind !== "outcome")
+    .filter(({ slice }) => !slice.whole && slice.yields?.kind !== "outcome")
     .flatMap(({ name, handler, fragment }) =>
       (findHandler(receiver.role, name)?.body?.throws ?? []).map(({ why, span }) =>
         createDiagnostic("RVN206", cannotSlice(handler, receiver.component, "it may throw"), span, {

@@ -1,11 +1,10 @@
 /** Preserves the per-sender order that `@Fifo` handlers rely on. That order holds only between two instances. */
 import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
-import { fifoTargets, isFifo, mayBeFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { fifoTargets, mayBeFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { AwaitedEntry } from "../../../model/component.ts";
-import type { SendEffect } from "../../../model/effect.ts";
-import { findHandler, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
+import { findHandler, isFifo, sendsIn, type Handler, type Protocol, type Role } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import type { DecouplingStep, MovedFragment, OtherComponent } from "../../rule.ts";
 import { addHold, requestedAt, cannotMove, cannotSlice } from "../../wording.ts";
@@ -24,10 +23,7 @@ export function refuseSeparatedFifo(step: DecouplingStep, other: OtherComponent)
 }
 
 function refuseSeparatedReceivers(step: DecouplingStep, other: OtherComponent): readonly Diagnostic[] {
-  const isOrdered = (name: string): boolean => {
-    const handler = findHandler(step.role, name);
-    return handler !== undefined && isFifo(handler);
-  };
+  const isOrdered = (name: string): boolean => isFifo(findHandler(step.role, name));
   const moved = step.handlers.find(({ handler }) => isOrdered(handler));
   const stays = other.handlers.find(isOrdered);
   const movedHandler = moved === undefined ? undefined : findHandler(step.role, moved.handler);
@@ -120,8 +116,7 @@ export function describeOrdered(target: Handler, subject = "this `@Fifo` handler
 export function orderedSends(protocol: Protocol, role: Role, name: string): readonly OrderedSend[] {
   const handler = findHandler(role, name);
   if (handler === undefined) return [];
-  const sends = (handler.body?.effects ?? []).filter((effect): effect is SendEffect => effect.kind === "send");
-  const known = sends.flatMap((send) =>
+  const known = sendsIn(handler).flatMap((send) =>
     fifoTargets(protocol, send).map((target) => ({ handler: name, span: send.span, message: send.message, target })),
   );
   const [why] = inferFootprint(role, handler).opaque;
@@ -136,9 +131,7 @@ export function refuseOrderedFragment(
   fragment: MovedFragment,
   handler: Handler,
 ): readonly Diagnostic[] {
-  const leaving = (handler.body?.effects ?? []).filter(
-    (effect): effect is SendEffect => effect.kind === "send" && fragment.effects.includes(effect.id),
-  );
+  const leaving = sendsIn(handler).filter(({ id }) => fragment.effects.includes(id));
   const ordered = leaving.flatMap((send) => fifoTargets(step.protocol, send).map((target) => ({ ...send, target })));
   return ordered.map(({ span, message, target }) =>
     createDiagnostic("RVN210", cannotSlice(handler.name, step.component, "it sends to a `@Fifo` handler"), span, {

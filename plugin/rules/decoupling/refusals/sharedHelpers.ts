@@ -1,11 +1,11 @@
 /** Requires the statements of a helper with several callers to move in the same way for all of them. */
-import { handlersRunning, keyOf } from "../../../analysis/slicing/executions.ts";
+import { handlersRunning } from "../../../analysis/slicing/executions.ts";
 import type { PlacedSlice } from "../../../analysis/slicing/projectComponent.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { regionsIn } from "../../../model/effect.ts";
 import { findHandler, type Role } from "../../../model/protocol.ts";
-import type { Span } from "../../../model/span.ts";
+import { keyOf, type Span } from "../../../model/span.ts";
 import { cannotSlice } from "../../wording.ts";
 
 /** @param slices All slices that one rule moves in one step. */

@@ -1,6 +1,7 @@
 /** Components share no memory, so a field that any handler writes must belong to one component. */
-import { inferFootprint, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
-import { canLeadTo, inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { accessesBy, type Footprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { inferMessageFlow } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { findPath } from "../../../analysis/footprints/inferStaleReads.ts";
 import type { Code } from "../../../diagnostics/catalog.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -89,16 +90,12 @@ function describeFailure({ protocol, role }: DecouplingStep, { moved, staying }:
   const [writer, other] = staying.write === undefined ? [moved, staying] : [staying, moved];
   const { field } = writer.cell;
   const premise = `each component would have its own \`${field}\``;
-  const handler = findHandler(role, other.handler);
-  const accesses = handler === undefined ? [] : inferFootprint(role, handler).accesses;
+  const accesses = accessesBy(role, other.handler);
   if (!accesses.some(({ cell, write }) => write === undefined && cell.field === field)) {
     return `${premise}, so the writes of \`${writer.handler}\` and \`${other.handler}\` would never be combined.`;
   }
-  const isCaused = canLeadTo(
-    inferMessageFlow(protocol),
-    { role: role.name, handler: writer.handler },
-    { role: role.name, handler: other.handler },
-  );
+  const sends = [{ handler: writer.handler, effects: undefined }];
+  const isCaused = findPath(inferMessageFlow(protocol), role, sends, [other.handler]) !== undefined;
   const cause = isCaused ? `, even when a message from \`${writer.handler}\` caused it to run` : "";
   return `${premise}, so \`${other.handler}\` would miss the writes of \`${writer.handler}\`${cause}.`;
 }

@@ -1,15 +1,15 @@
 /** Refuses splits that break the atomicity of an activation, or the precedence of start and recovery handlers. */
 import { fieldsForgottenAfter } from "../../../analysis/footprints/forgetting.ts";
-import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { accessesBy, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusion.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Forward } from "../../../model/component.ts";
 import type { Condition, HandlerBody, Region } from "../../../model/effect.ts";
-import { findHandler, type Handler } from "../../../model/protocol.ts";
+import { findHandler, type Handler, type Role } from "../../../model/protocol.ts";
 import { statefulFragments, type DecouplingStep } from "../../rule.ts";
 import type { Split, SplitSlice } from "../../split.ts";
-import { requestedAt, cannotSlice } from "../../wording.ts";
+import { cannotSlice, relatedAt, requestedAt } from "../../wording.ts";
 
 /**
  * Asserts that stateful forwards flow in one direction, because a cycle would wait for itself. The planner never
@@ -86,10 +86,7 @@ export function refuseSeveralFragments(step: DecouplingStep, split: Split): read
  * activation ends, and the downstream component treats each fragment as an activation.
  */
 export function refuseForgottenBetween(step: DecouplingStep, split: Split): readonly Diagnostic[] {
-  const usesOf = (slice: SplitSlice): readonly StateAccess[] => {
-    const handler = findHandler(split.receiver.role, slice.name);
-    return handler === undefined ? [] : inferFootprint(split.receiver.role, handler).accesses;
-  };
+  const usesOf = ({ name }: SplitSlice): readonly StateAccess[] => accessesBy(split.receiver.role, name);
   const found = split.slices.flatMap((slice) => {
     const body = findHandler(step.role, slice.handler)?.body;
     const forgotten = body === undefined ? [] : fieldsForgottenAfter(body, slice.slice.effects);
@@ -142,10 +139,8 @@ function refuseInterleaving({ receiver, slices }: Split, slice: SplitSlice, othe
   return createDiagnostic("RVN216", message, slice.slice.region.span, {
     label: other === undefined ? "this is forwarded once per loop iteration" : "this is one forward",
     related: [
-      ...(other === undefined ? [] : [{ message: "this is a separate forward", span: other.slice.region.span }]),
-      ...(rival === undefined
-        ? []
-        : [{ message: `\`${receiver.component}\` also runs this handler`, span: rival.nameSpan }]),
+      ...relatedAt(other?.slice.region.span, "this is a separate forward"),
+      ...relatedAt(rival?.nameSpan, `\`${receiver.component}\` also runs this handler`),
       ...requestedAt(slice.fragment.request, "the move"),
     ],
     scenario: [
@@ -167,4 +162,11 @@ export function runsOnce(region: Region, target: Region): boolean {
       (target.kind === "block" && child.span === target.children[0]?.span) ||
       (child.kind !== "loop" && runsOnce(child, target)),
   );
+}
+
+/** Tests whether a component with these handlers has direct inputs or timers, which may come between two forwards. */
+export function hasOwnInputs(role: Role, handlers: readonly string[]): boolean {
+  return handlers
+    .map((name) => findHandler(role, name))
+    .some((handler) => handler?.trigger.kind !== "start" || handler.body?.continues !== undefined);
 }

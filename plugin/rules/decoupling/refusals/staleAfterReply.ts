@@ -1,15 +1,15 @@
 /**
  * Explains a stale read: a message that an activation caused reaches the downstream component before its forward does.
  */
+import { accessesBy } from "../../../analysis/footprints/inferFootprints.ts";
 import type { Hop } from "../../../analysis/footprints/inferMessageFlow.ts";
-import { inferFootprint } from "../../../analysis/footprints/inferFootprints.ts";
 import { list } from "../../../analysis/quote.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import type { Split } from "../../split.ts";
-import { addHold, requestedAt, headline } from "../../wording.ts";
+import { addHold, headline, relatedAt, requestedAt } from "../../wording.ts";
 
 export function refuseStaleAfterReply(
   step: DecouplingStep,
@@ -26,11 +26,11 @@ export function refuseStaleAfterReply(
   const slice = split.slices.find(({ handler }) => handler === sender) ?? split.slices[0];
   const forwarder = slice?.handler ?? sender;
   const input = findHandler(role, last.to.handler);
-  const view = findHandler(split.receiver.role, last.to.handler);
-  const reads = view === undefined ? [] : inferFootprint(split.receiver.role, view).accesses;
+  const reads = accessesBy(split.receiver.role, last.to.handler);
   const found = reads.find(({ cell }) => step.owned.includes(cell.field));
   const field = found?.cell.field ?? step.owned[0] ?? "";
   const reader = last.to.handler;
+  const use = found === undefined ? "runs" : `uses \`${field}\``;
   return createDiagnostic(
     "RVN215",
     headline(`\`${reader}\` could see a stale \`${field}\` in \`${component}\``, `\`${reader}\` could see stale state`),
@@ -38,17 +38,8 @@ export function refuseStaleAfterReply(
     {
       label: `this can leave \`${from.name}\` before the forward reaches \`${component}\``,
       related: [
-        ...(slice === undefined
-          ? []
-          : [{ message: `this is forwarded to \`${component}\``, span: slice.slice.region.span }]),
-        ...(input === undefined
-          ? []
-          : [
-              {
-                message: `\`${reader}\` ${found === undefined ? "runs" : `uses \`${field}\``} in \`${component}\``,
-                span: found?.span ?? input.nameSpan,
-              },
-            ]),
+        ...relatedAt(slice?.slice.region.span, `this is forwarded to \`${component}\``),
+        ...relatedAt(found?.span ?? input?.nameSpan, `\`${reader}\` ${use} in \`${component}\``),
         ...requestedAt(slice?.fragment.request ?? step.handlers[0]?.request, `\`${component}\``),
       ],
       scenario: [

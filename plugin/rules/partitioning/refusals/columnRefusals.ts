@@ -8,7 +8,7 @@ import type { Related } from "../../../diagnostics/diagnostic.ts";
 import { findHandler } from "../../../model/protocol.ts";
 import type { Span } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { typeSoleParameter, verbOf } from "../../wording.ts";
+import { relatedAt, typeSoleParameter, verbOf } from "../../wording.ts";
 import { quoteKey, type Refusal } from "./refusal.ts";
 
 type ColumnBlocker = Extract<KeyBlocker, { kind: "column" }>;
@@ -154,7 +154,7 @@ function explainForwarded(
     summary: `\`${name}\` reads the key from state`,
     span: access?.span ?? handler?.nameSpan ?? original.nameSpan,
     label: "this key comes from state, not from the message",
-    related: handler === undefined ? [] : [{ message: "this message does not carry the key", span: handler.nameSpan }],
+    related: relatedAt(handler?.nameSpan, "this message does not carry the key"),
     scenario: [
       `\`${name}\` forwards this statement to the partition of \`${component}\` that its message selects, but the entry may live on another one.`,
     ],

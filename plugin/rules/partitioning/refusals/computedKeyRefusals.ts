@@ -7,7 +7,7 @@ import { findColumn, findHandler, type Handler } from "../../../model/protocol.t
 import type { Span } from "../../../model/span.ts";
 import { cellsRead, subterms, termsWithin, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
-import { columnsBehind } from "../../wording.ts";
+import { columnsBehind, relatedAt } from "../../wording.ts";
 import type { Blocker } from "../chooseKeys.ts";
 import { isQuotable, quoteKey, requestsTuple, type Refusal } from "./refusal.ts";
 
@@ -22,7 +22,7 @@ export function explainComputed(step: PartitioningStep, { kind, access, key, rou
   const handler = findHandler(role, name);
   const routedBy = route === undefined ? "a column of this message" : quoteKey(route);
   const routed = `\`${name}\` would be routed ${requestsTuple(step) ? "in part " : ""}by ${routedBy}`;
-  const related = handler === undefined ? [] : [{ message: routed, span: handler.nameSpan }];
+  const related = relatedAt(handler?.nameSpan, routed);
   const common = { route, span: access.span, related };
   switch (kind) {
     case "derived": {

@@ -11,7 +11,7 @@ import { contains } from "../../../model/span.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { describeSender } from "./columnRefusals.ts";
 import { isQuotable, quoteKey, type Refusal } from "./refusal.ts";
-import { AMBIGUITIES } from "../../wording.ts";
+import { AMBIGUITIES, relatedAt } from "../../wording.ts";
 
 type Blocker<Kind> = Extract<KeyBlocker, { readonly kind: Kind }>;
 
@@ -156,9 +156,7 @@ function explainCircular(
     span: access.span,
     label: `this access uses the key ${quoteKey(key)}, so it relies on \`${from}\` determining \`${to}\``,
     related: [
-      ...(first === undefined
-        ? []
-        : [{ message: `this send depends on the state of \`${component}\``, span: first.from.span }]),
+      ...relatedAt(first?.from.span, `this send depends on the state of \`${component}\``),
       {
         message: "this handler declares the assumption",
         span: findHandler(role, access.handler)?.nameSpan ?? access.span,

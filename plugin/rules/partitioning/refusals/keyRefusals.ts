@@ -1,18 +1,27 @@
 /** Refusals for state accesses that do not use the routing key. */
 import { leavesOf } from "../../../analysis/dependencies/equations.ts";
 import { primitiveOfTerm } from "../../../analysis/dependencies/primitives.ts";
-import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
-import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
+import { accessesBy, inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { statementAccessing } from "../../../analysis/footprints/origins.ts";
 import { MIN_BITS, type DrawBlocker } from "../../../analysis/keys/drawnKeys.ts";
 import { isKeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
-import { isEmpty, shapeOf } from "../../../analysis/replication/partitionedState.ts";
+import { isEmpty } from "../../../analysis/replication/partitionedState.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { explainOpaque } from "../../../diagnostics/explainOpaque.ts";
 import { isSameReason, printReason } from "../../../model/reason.ts";
 import { DRAWN, type OpaqueConstruct } from "../../../model/effect.ts";
-import { findColumn, findHandler, findStateField, findTimer, startsEmpty, type Role } from "../../../model/protocol.ts";
+import {
+  effectsIn,
+  findColumn,
+  findHandler,
+  findStateField,
+  findTimer,
+  isFifo,
+  shapeOf,
+  startsEmpty,
+  type Role,
+} from "../../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
 import { cellsRead, sameTerm, termsWithin, writtenKey, type Term } from "../../../model/term.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -290,7 +299,7 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     const { cause } =
       findHandler(role, access.handler)?.body?.inexact.find(({ span }) => isSameSpan(span, access.span)) ?? {};
     const isSwap = role.handlers
-      .flatMap(({ body }) => body?.effects ?? [])
+      .flatMap(effectsIn)
       .some((one) => one.kind === "write" && one.cell.keys.length === 0 && cause && contains(one.span, cause));
     const fix = isSwap
       ? "keep each collection in its own field, and move or delete its entries in a loop of an `@Every()` method"
@@ -320,7 +329,7 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
     };
   // Such a handler could run on every partition, but for its access to one entry.
   const handler = findHandler(role, access.handler);
-  const effects = handler?.body?.effects ?? [];
+  const effects = effectsIn(handler);
   const isLoop = effects.some(({ iterations }) => iterations !== undefined && iterations.length > 0);
   // An eviction depends on the size, so a handler of its own could not run on every partition either.
   const isReset = effects.some(
@@ -330,7 +339,7 @@ function explainWhole({ role }: PartitioningStep, { access, keyed }: Extract<Blo
       one.guard.length === 0 &&
       (one.value === undefined || isEmpty(one.value)),
   );
-  const single = (handler && inferFootprint(role, handler).accesses)?.find(({ cell }) =>
+  const single = accessesBy(role, access.handler).find(({ cell }) =>
     isReset
       ? ["payload", "literal"].includes(cell.keys[0]?.kind ?? "")
       : cell.field !== field && cell.keys[0]?.kind === "payload",
@@ -367,11 +376,10 @@ function isPresenceTest(role: Role, { cell, handler, span, write }: StateAccess)
   const shape = shapeOf(role, cell.field);
   const initial = findStateField(role, cell.field)?.initial;
   const mayBeMissing = initial?.kind === "literal" || (shape?.kind !== "opaque" && shape?.optional === true);
-  const code = findHandler(role, handler);
   const isEntry = (one: StateAccess): boolean =>
     one.cell.field === cell.field && one.cell.keys.length > 0 && contains(one.span, span);
   const isPlainRead = write === undefined && cell.aspect === "value" && cell.keys.length === 0;
-  return mayBeMissing && isPlainRead && code !== undefined && inferFootprint(role, code).accesses.some(isEntry);
+  return mayBeMissing && isPlainRead && accessesBy(role, handler).some(isEntry);
 }
 
 function explainTwoKeys(

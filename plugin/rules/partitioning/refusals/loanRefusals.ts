@@ -1,14 +1,17 @@
 /** Checks the conditions that borrowing.ts puts on loans, and words their refusals. */
 import { firstKeys, isOwn } from "../../../analysis/borrowing/assignRoutes.ts";
 import { alwaysEscalates } from "../../../analysis/borrowing/escalation.ts";
-import { inferFootprint, stateFields, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
-import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
+import {
+  inferFootprint,
+  stateFields,
+  usedFields,
+  type StateAccess,
+} from "../../../analysis/footprints/inferFootprints.ts";
 import { shapeAt } from "../../../analysis/monotonicity/terms/locations.ts";
-import { shapeOf } from "../../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../../analysis/replication/replicatedHandler.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Partitioning } from "../../../model/component.ts";
-import { findHandler, findStateField, type Handler } from "../../../model/protocol.ts";
+import { findHandler, findStateField, isFifo, shapeOf, type Handler } from "../../../model/protocol.ts";
 import { mayPause } from "../../../model/requestedPlan.ts";
 import { orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
@@ -136,7 +139,7 @@ function findHeldCollection(
 }
 
 function findMixedDurability({ role }: PartitioningStep, { handlers }: Arrangement): Blocker | undefined {
-  const used = handlers.flatMap((handler) => stateFields(inferFootprint(role, handler)));
+  const used = usedFields(role, handlers);
   const fields = role.fields.filter(({ name }) => used.includes(name));
   const volatile = fields.find(({ durable }) => !durable);
   if (volatile === undefined || !fields.some(({ durable }) => durable)) return undefined;

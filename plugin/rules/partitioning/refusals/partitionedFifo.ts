@@ -2,12 +2,11 @@
  * Per-sender order survives partitioning only if a single partition sends, or receives, all ordered messages of a
  * sender.
  */
-import { isFifo } from "../../../analysis/footprints/inferMessageFlow.ts";
 import type { KeyTerm } from "../../../analysis/keys/keyTerms.ts";
 import { list } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { lookUp } from "../../../model/lookUp.ts";
-import { findHandler } from "../../../model/protocol.ts";
+import { findHandler, isFifo } from "../../../model/protocol.ts";
 import { describeOrdered, orderedSends } from "../../decoupling/refusals/separatedFifo.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import { requestedAt } from "../../wording.ts";

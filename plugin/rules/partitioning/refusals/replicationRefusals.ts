@@ -1,17 +1,17 @@
 /** Refusals of partial partitioning: handlers that every partition would have to run, and cannot. */
-import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
+import { accessesBy, inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { originOf } from "../../../analysis/footprints/origins.ts";
 import { faultyComparator, type Seal } from "../../../analysis/replication/seals.ts";
 import { reasonParts, type ReasonKind } from "../../../model/reason.ts";
 import { printTerm } from "../../../model/printTerm.ts";
 import { ALL_INITIAL_TIMERS } from "../../../../decorators/schema.ts";
-import { isWhole, shapeOf } from "../../../analysis/replication/partitionedState.ts";
+import { isWhole } from "../../../analysis/replication/partitionedState.ts";
 import type { Division } from "../../../analysis/replication/divideState.ts";
 import type { DivisionBlocker } from "../../../analysis/replication/divisionBlockers.ts";
 import { type ReplicationBlocker, type ReplicationProblem } from "../../../analysis/replication/replicatedHandler.ts";
 import { names } from "../../../analysis/quote.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { findHandler } from "../../../model/protocol.ts";
+import { findHandler, shapeOf } from "../../../model/protocol.ts";
 import type { PartitioningStep } from "../../rule.ts";
 import type { SealBlocker } from "../sealing.ts";
 import { explainInitialInput, refuseOpaquePartitioning } from "./keyRefusals.ts";
@@ -40,24 +40,19 @@ function explainArray(
   { state }: Division,
   { handler, span, reason }: ReplicationBlocker,
 ): Omit<Refusal, "span"> | undefined {
-  const code = findHandler(state.role, handler);
-  if (code === undefined || (reason.kind !== "other-entry" && reason.kind !== "reply-aggregates")) return undefined;
-  const { field } =
-    inferFootprint(state.role, code).accesses.find(
-      (one) =>
-        isSameSpan(one.span, span) &&
-        state.fields.has(one.cell.field) &&
-        shapeOf(state.role, one.cell.field)?.kind === "array",
-    )?.cell ?? {};
-  return field === undefined
-    ? undefined
-    : {
-        code: reason.kind === "other-entry" ? "RVN334" : "RVN332",
-        summary: `\`${handler}\` uses the array \`${field}\` as a whole`,
-        label: "the elements of an array have no keys by which to divide this",
-        scenario: [`each partition would have its own \`${field}\`, and would miss the elements of the others.`],
-        help: `store the elements per key in a \`Map\`, or keep \`${field}\` and its handlers in an unpartitioned component.`,
-      };
+  if (reason.kind !== "other-entry" && reason.kind !== "reply-aggregates") return undefined;
+  const field = accessesBy(state.role, handler)
+    .filter((access) => isSameSpan(access.span, span))
+    .map(({ cell }) => cell.field)
+    .find((name) => state.fields.has(name) && shapeOf(state.role, name)?.kind === "array");
+  if (field === undefined) return undefined;
+  return {
+    code: reason.kind === "other-entry" ? "RVN334" : "RVN332",
+    summary: `\`${handler}\` uses the array \`${field}\` as a whole`,
+    label: "the elements of an array have no keys by which to divide this",
+    scenario: [`each partition would have its own \`${field}\`, and would miss the elements of the others.`],
+    help: `store the elements per key in a \`Map\`, or keep \`${field}\` and its handlers in an unpartitioned component.`,
+  };
 }
 
 const HINTS: ReadonlyMap<ReasonKind | undefined, string> = new Map([
@@ -280,8 +275,7 @@ function explainReplication(
 
 /** Returns the note that explains why every partition must run a handler. */
 function whyEverywhere({ role }: PartitioningStep, division: Division, name: string): string {
-  const handler = findHandler(role, name);
-  const accesses = handler === undefined ? [] : inferFootprint(role, handler).accesses;
+  const accesses = accessesBy(role, name);
   const written = accesses.filter(({ cell, write }) => write !== undefined && division.replicas.has(cell.field));
   const fields = [...new Set(written.map(({ cell }) => cell.field))];
   const why =

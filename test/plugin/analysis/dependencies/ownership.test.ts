@@ -8,7 +8,6 @@ import {
   ownershipId,
   toOwner,
 } from "../../../../plugin/analysis/dependencies/ownership.ts";
-import { keySegmentOf } from "../../../../plugin/analysis/keys/keyTerms.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { column, handler } from "../../../support/model.ts";
 
@@ -75,6 +74,6 @@ describe("applyOwnership", () => {
 it("extracts the segment from the form of the key that the ownership refers to", () => {
   const numbers = pure("`${}/${}`", N, N);
   const ownership = { segments: [{ id: idOf(numbers), index: 0 }], image: KEY };
-  expect(toOwner(ownership, 0, put, COMPOUND, [{ of: A, is: N }], keySegmentOf)).toMatchObject({ name: "Number" });
-  expect(toOwner(ownership, 0, put, COMPOUND, [], keySegmentOf)).toBeUndefined();
+  expect(toOwner(ownership, 0, put, COMPOUND, [{ of: A, is: N }])).toMatchObject({ name: "Number" });
+  expect(toOwner(ownership, 0, put, COMPOUND, [])).toBeUndefined();
 });

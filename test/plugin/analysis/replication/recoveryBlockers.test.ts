@@ -27,6 +27,21 @@ const IN_PIECES: readonly string[] = [
   `let n = 0; for (const id of this.tags) n += id.length; for (const id of this.tags) ${SEND}`,
   `let n = 0; for (const a of ["x"]) { n += a.length; for (const id of this.tags) ${SEND} }`,
   `const few = ["a"]; void [[...this.tags, ...few].join(), this.tags.forEach((id) => { ${SEND} })];`,
+  // Variables that the iterations share, but on which no effect depends.
+  `let last = ""; for (const id of this.tags) { ${SEND} last = id; }`,
+  `const all: string[] = []; for (const id of this.tags) { ${SEND} all.push(id); }`,
+  `const say = (id: string): string => id; for (const id of this.tags) { ${SEND} say(id); }`,
+];
+
+const CARRIED: readonly string[] = [
+  `let last = ""; for (const id of this.tags) { if (last < id) ${SEND} last = id; }`,
+  `let last = ""; for (const id of this.tags) last = id; for (const id of this.rows.keys()) if (id === last) ${SEND}`,
+  `let last = ""; for (const a of ["x"]) for (const id of this.tags) { if (last < id) ${SEND} last = id + a; }`,
+  `let isFirst = true; this.tags.forEach((id) => { if (isFirst) ${SEND} isFirst = false; });`,
+  `const all: string[] = []; for (const id of this.tags) { if (all.length < 2) ${SEND} all.push(id); }`,
+  `const turns = [1, 2]; for (const id of this.tags) if (turns.pop()) ${SEND}`,
+  `const sizes = new Set<number>(); for (const id of this.tags) { if (!sizes.has(id.length)) ${SEND} sizes.add(id.length); }`,
+  `const quota = { left: 2 }; const take = (): boolean => quota.left-- > 0; for (const id of this.tags) if (take()) ${SEND}`,
 ];
 
 const AS_ONE: readonly (readonly [body: string, reason: string, at: string, positions?: KeyPositions])[] = [
@@ -50,29 +65,18 @@ const AS_ONE: readonly (readonly [body: string, reason: string, at: string, posi
     "this",
   ],
   ["for (const id of this.tags) this.members.at(id).tell({ id: Symbol(id).toString(), n: 0 });", "opaque", "Symbol"],
+  [`const turns = [1, 2].values(); for (const id of this.tags) if (!turns.next().done) ${SEND}`, "opaque", ""],
+  [`const turns = /a/g; for (const id of this.tags) if (turns.test("aa")) ${SEND}`, "opaque", ""],
   // Values that one iteration passes to the next.
   [
     `let n = 0; for (const id of this.tags) { n += 1; const cells = this.grid.get(id); if (cells) if (cells.has(String(n))) ${SEND} }`,
     "cross-iteration",
     "this.members",
   ],
-  [
-    `let last = ""; for (const id of this.tags) { ${SEND} last = id; } for (const id of this.rows.keys()) ${SEND}`,
-    "cross-iteration",
-    "for",
-  ],
+
   ["let n = 0; for (const id of this.tags) { n += 1; this.members.at(id).tell({ id, n }); }", "cross-iteration", ""],
   [`for (const id of this.tags) { if (id === "x") break; ${SEND} }`, "cross-iteration", ""],
-  [`let last = ""; for (const id of this.tags) { ${SEND} last = id; }`, "cross-iteration", "for"],
-  [`let last = ""; this.tags.forEach((id) => { ${SEND} last = id; });`, "cross-iteration", ""],
-  [`let n = 0; ["x"].forEach((a) => { n += a.length; for (const id of this.tags) ${SEND} });`, "cross-iteration", ""],
-  [
-    `let last = ""; for (const a of ["x"]) for (const id of this.tags) { ${SEND} last = id + a; }`,
-    "cross-iteration",
-    "",
-  ],
-  [`const all: string[] = []; for (const id of this.tags) { ${SEND} all.push(id); }`, "cross-iteration", ""],
-  [`const say = (id: string): string => id; for (const id of this.tags) { ${SEND} say(id); }`, "cross-iteration", ""],
+  ...CARRIED.map((body) => [body, "cross-iteration", ""] as const),
 ];
 
 const bodies = [...IN_PIECES, ...AS_ONE.map(([body]) => body)];

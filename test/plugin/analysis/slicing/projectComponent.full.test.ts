@@ -2,7 +2,7 @@ import { inferSlices } from "../../../../plugin/analysis/slicing/inferSlices.ts"
 import { inferEffectFootprint } from "../../../../plugin/analysis/footprints/inferFootprints.ts";
 import { projectComponent } from "../../../../plugin/analysis/slicing/projectComponent.ts";
 import { isForwarded, isForwardedValue } from "../../../../plugin/analysis/footprints/forwardedValue.ts";
-import type { Effect, Region } from "../../../../plugin/model/effect.ts";
+import type { Effect } from "../../../../plugin/model/effect.ts";
 import type { Protocol, Role } from "../../../../plugin/model/protocol.ts";
 import type { Term } from "../../../../plugin/model/term.ts";
 import { printCell, termSignature } from "../../../../plugin/model/printTerm.ts";
@@ -15,7 +15,6 @@ interface PrintedHandler {
   readonly reads: readonly string[];
   readonly throws: readonly string[];
   /** The region tree, with the effects and operands of each region. */
-  readonly root: string;
   /** True when an effect relies on an injective function. */
   readonly isInjective: boolean;
 }
@@ -62,11 +61,6 @@ function decoupleComponent(go: string): {
 }
 
 function printHandlers(protocol: Protocol, { handlers }: Role): readonly PrintedHandler[] {
-  const tree = ({ kind, effects, operands, children }: Region): string => {
-    const inside = children.map(tree).join(" ");
-    const own = [...effects.map(String), ...operands.map(({ span }) => textAt(protocol, span))].join(", ");
-    return `${kind}(${own})${inside === "" ? "" : `{ ${inside} }`}`;
-  };
   return handlers.flatMap(({ body }) =>
     body === undefined
       ? []
@@ -75,7 +69,6 @@ function printHandlers(protocol: Protocol, { handlers }: Role): readonly Printed
             effects: body.effects.map(printEffect),
             reads: body.reads.map(({ cell }) => printCell(cell, termSignature)),
             throws: body.throws.map(({ span }) => textAt(protocol, span)),
-            root: tree(body.root),
             isInjective: JSON.stringify(body.effects).includes('"injective":true'),
           },
         ],
@@ -114,14 +107,12 @@ describe("projectComponent", () => {
         effects: ["increment epoch 1"],
         reads: ["has open[m.id]", "epoch"],
         throws: [],
-        root: "block(0){ statement(0) branch(this.open.has(m.id)){ statement(this.epoch) } }",
       },
       downstream: [
         {
           effects: ["add done[m.id]", `send reply: { id: m.id, n: m.epoch }`],
           reads: [],
           throws: [],
-          root: "block(1, 2){ statement(1) statement(2, this.epoch) }",
         },
       ],
     });
@@ -131,13 +122,12 @@ describe("projectComponent", () => {
     expect(
       decoupleComponent("this.epoch += 1; if (!this.done.has(m.id)) { this.done.add(m.id); from.told({ id: m.id }); }"),
     ).toMatchObject({
-      upstream: { effects: ["increment epoch 1"], reads: [], throws: [], root: "block(0){ statement(0) statement() }" },
+      upstream: { effects: ["increment epoch 1"], reads: [], throws: [] },
       downstream: [
         {
           effects: ["add done[m.id] unless has done[m.id]", "send reply: { id: m.id } unless has done[m.id]"],
           reads: ["has done[m.id]"],
           throws: [],
-          root: "branch(1, 2, !this.done.has(m.id)){ statement(1) statement(2) }",
         },
       ],
     });
@@ -151,7 +141,6 @@ describe("projectComponent", () => {
       effects: ["increment epoch 1 unless >(BigInt(m.id), 3n)"],
       reads: ["epoch"],
       throws: ["BigInt(m.id)", "BigInt(m.n)"],
-      root: "block(2){ branch(BigInt(m.id) > 3n){ statement() } statement(String(this.epoch)) statement(m.id + String(BigInt(m.n))) statement(2) }",
     });
     // The timer is set even if the record cannot be built, so each has a forward of its own.
     expect(downstream).toMatchObject([

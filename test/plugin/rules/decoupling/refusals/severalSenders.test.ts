@@ -8,7 +8,6 @@ const sliceOf = (handler: string): SplitSlice => ({
   handler,
   slice: { region: region("statement", [0]), whole: false, effects: [0], live: [], references: [], hoisted: [] },
   fragment: { handler, request: undefined, effects: [0], field: "book" },
-  whole: false,
 });
 
 it("names the upstream components, and each handler once", () => {

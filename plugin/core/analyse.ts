@@ -19,7 +19,7 @@ import type { Program } from "./ir/ir.ts";
 import type { Instance, World } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
 import { conforms } from "./operations/conformance.ts";
-import type { Declarations, Misuses, RoleDeclaration, AnalysedRole, Analysis } from "./declarations.ts";
+import type { Declarations, RoleDeclaration, AnalysedRole, Analysis, Coverage } from "./declarations.ts";
 import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
 import type { Confinement } from "../model/protocol.ts";
 import { examineConfinement } from "./initialisation/confinement.ts";
@@ -51,11 +51,10 @@ export function analyse(program: Program, declarations: Declarations, span: Span
   const known = moduleChanges(world);
   distrustModuleState(world, declarations.topLevel);
   if (moduleChanges(world) !== known) return together(chosen[0]?.execution);
-  const dropped = new Map(alone.flatMap((one) => one.droppedCallbacks).map((span) => [keyOf(span), span]));
   return {
     roles: separate.map(({ role }) => role),
     alone,
-    droppedCallbacks: [...dropped.values()],
+    droppedCallbacks: alone.flatMap(({ droppedCallbacks }) => droppedCallbacks),
     unanalysedCalls: alone.flatMap(({ unanalysedCalls }) => unanalysedCalls),
     constants: alone.flatMap(({ constants }) => constants),
     executed: alone.flatMap(({ executed }) => executed),
@@ -70,15 +69,7 @@ export function analyse(program: Program, declarations: Declarations, span: Span
 export function analyseComponents(program: Program, declarations: Declarations, span: Span): Analysis {
   const world = createWorld(program, declarations, new Map(), span);
   const { results } = execute(world, declarations.roles, declarations);
-  const executed = [...world.executed];
-  return {
-    roles: results,
-    alone: undefined,
-    ...misusesIn(world),
-    executed,
-    constants: [],
-    ...queriesOf(world, declarations),
-  };
+  return { roles: results, alone: undefined, ...coverageOf(world), constants: [], ...queriesOf(world, declarations) };
 }
 
 /** Examines a role in a world in which no handler has run, so that its opaque code has let nothing escape. */
@@ -166,7 +157,7 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   const exposed = sharedObjects(world).flatMap(({ exposure, callee }) =>
     exposure !== undefined && callee?.kind === "closure" ? [callee.closure.code().span] : [],
   );
-  const alone = { ...misusesIn(world), constants, exposed, executed: [...world.executed] };
+  const alone = { ...coverageOf(world), constants, exposed };
   return {
     role: declaration,
     result: role !== undefined && moduleChanges(world) === known ? { role, alone } : undefined,
@@ -174,8 +165,9 @@ function analyseAlone(world: LoadedWorld, declaration: RoleDeclaration, declarat
   };
 }
 
-function misusesIn({ violations }: LoadedWorld): Misuses {
+function coverageOf({ violations, executed }: World): Coverage {
   return {
+    executed: [...executed],
     droppedCallbacks: [...violations.droppedCallbacks],
     unanalysedCalls: [...violations.unanalysedCalls],
   };
@@ -184,8 +176,7 @@ function misusesIn({ violations }: LoadedWorld): Misuses {
 function analyseTogether(execution: Execution, declarations: Declarations): Analysis {
   const { world, converge } = execution;
   let { results, changes } = execution;
-  const misuses = misusesIn(world);
-  const executed = [...world.executed];
+  const coverage = coverageOf(world);
   distrustModuleState(world, declarations.topLevel);
   // A handler of one role can make a module object escape, which matters to the handlers of all roles.
   while (changes !== moduleChanges(world)) {
@@ -193,17 +184,13 @@ function analyseTogether(execution: Execution, declarations: Declarations): Anal
     results = converge();
   }
   const constants = constantsUsed(world, world.loading, declarations.topLevel);
-  return { roles: results, alone: undefined, ...misuses, executed, constants, ...queriesOf(world, declarations) };
+  return { roles: results, alone: undefined, ...coverage, constants, ...queriesOf(world, declarations) };
 }
 
 /** Counts the shared objects and variables that have escaped or been modified. The count only grows. */
 function moduleChanges(world: World): number {
   const exposed = sharedObjects(world).filter(({ exposure }) => exposure !== undefined);
   return escapedIn(world).length + exposed.length + world.violations.modified.size;
-}
-
-function keyOf({ file, start, end }: Span): string {
-  return `${String(start)} ${String(end)} ${file}`;
 }
 
 function queriesOf(world: LoadedWorld, declarations: Declarations): Pick<Analysis, "loading" | "modifiedAt" | "key"> {

@@ -37,7 +37,7 @@ import { knownElements } from "./operations/iteration.ts";
 import { NODE } from "./operations/objects.ts";
 import { load } from "./operations/properties.ts";
 import { timerKey } from "./operations/rivenCalls.ts";
-import { ownedBy, partsOfHelper } from "./memory/helpers.ts";
+import { ownedBy, helperFields } from "./memory/helpers.ts";
 import { classNamesOf } from "./domain/classes.ts";
 import {
   closuresWithDurableState,
@@ -166,7 +166,7 @@ export function prepare(
       root.properties.set(name, withDeclared(type, declared, declaration));
     }
   };
-  const parts = [...(instance.helpers ?? [])].flatMap(([name, objects]) => [...partsOfHelper(name, objects)]);
+  const parts = helperFields(instance);
   // The runtime would take a dot in the name of a field for a step into a helper.
   const own = [...(root?.properties ?? [])].filter(([name]) => !name.includes("."));
   const assumed = assumeKeyProperties(new Map([...own, ...parts]), addDeclared);
@@ -256,19 +256,14 @@ function roundsOf(constructed: Constructed, hypotheses: Hypotheses, definitions:
 
 function describeFields(constructed: Constructed, isOpaque: boolean): AnalysedRole["fields"] {
   const { role, instance } = constructed;
-  const helpers = [...(instance.helpers ?? [])];
-  return new Map([
-    ...role.fields.map(
-      ({ name, timers }) =>
-        [
-          name,
-          describeField(constructed, name, instance.root?.properties.get(name) ?? NOTHING, timers, isOpaque),
-        ] as const,
-    ),
-    ...helpers
-      .flatMap(([name, objects]) => [...partsOfHelper(name, objects)])
-      .map(([name, type]) => [name, describeField(constructed, name, type, () => [], false)] as const),
-  ]);
+  const own = role.fields.map(({ name, timers }) => {
+    const type = instance.root?.properties.get(name) ?? NOTHING;
+    return [name, describeField(constructed, name, type, timers, isOpaque)] as const;
+  });
+  const parts = helperFields(instance).map(
+    ([name, type]) => [name, describeField(constructed, name, type, () => [], false)] as const,
+  );
+  return new Map([...own, ...parts]);
 }
 
 function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round: Round): AnalysedRole {

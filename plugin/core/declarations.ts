@@ -1,7 +1,7 @@
 /** The input and the result of the analysis. */
 import type { Definitions, Omitted, Schema } from "../../decorators/schema.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
-import type { Field, RestartObservation, Variant } from "../model/protocol.ts";
+import type { Field, Role, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
 import type { Forget } from "./interpreter/forgetting.ts";
@@ -54,8 +54,10 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly known?: { readonly role: AnalysedRole; readonly alone: Alone };
 }
 
-/** The operations that may behave differently in a node than in plain JavaScript. */
-export interface Misuses {
+/** The facts about the code that has run in a world, which validation reports on. */
+export interface Coverage {
+  /** The functions that the modules, the constructors and the handlers have run. */
+  readonly executed: readonly Span[];
   /** The calls that pass a function to a sink. */
   readonly droppedCallbacks: readonly Span[];
   /** The calls whose results may come from code without source. */
@@ -63,10 +65,8 @@ export interface Misuses {
 }
 
 /** The further results of analysing a role without the other roles. */
-export interface Alone extends Misuses {
+export interface Alone extends Coverage {
   readonly constants: readonly FrozenConstant[];
-  /** All code that has run, including that of the modules. */
-  readonly executed: readonly Span[];
   /** The functions that unanalysed code can call. They have not run, but the objects that they mention have escaped. */
   readonly exposed: readonly Span[];
 }
@@ -119,9 +119,10 @@ export interface Message {
   readonly onlyServer?: string;
 }
 
-export interface AnalysedRole {
-  /** The traces of a summary describe no values, so they yield no regions. */
-  readonly isSummary?: true;
+export interface AnalysedRole extends Pick<
+  Role,
+  "isSummary" | "observesRestart" | "mayDiffer" | "keyProperties" | "omitted" | "opaque"
+> {
   /** The declared fields, and the properties of helper objects under names such as `rack.coats`. */
   readonly fields: ReadonlyMap<string, Pick<Field, "is" | "initial" | "mayStartEmpty" | "copying">>;
   /** The class of each helper object. */
@@ -139,9 +140,6 @@ export interface AnalysedRole {
   readonly callsWithDurableState: readonly Span[];
   /** The comparisons that may take a view of a constant for another object. */
   readonly comparedConstants: readonly Span[];
-  readonly observesRestart?: RestartObservation;
-  /** The fields that may start with another value in each instance. The runtime compares the others. */
-  readonly mayDiffer?: readonly string[];
   /** For a field, another one that may start with the same mutable object. */
   readonly initialAliases: ReadonlyMap<string, string>;
   /** The names of the node's properties, and those that code looks up on it. */
@@ -158,12 +156,6 @@ export interface AnalysedRole {
   readonly timers: readonly Omit<TimerHandler, "timers">[];
   /** Those of the whole program. */
   readonly decorators: World["decorators"];
-  /** The reasons why the role as a whole cannot be rewritten. */
-  readonly opaque: readonly OpaqueConstruct[];
-  /** The result holds only if the given and restored entries of these maps hold their keys in these properties. */
-  readonly keyProperties?: { readonly [field: string]: readonly string[] };
-  /** The result holds only if these arguments are omitted. */
-  readonly omitted?: Omitted;
 }
 
 /** Says where a component could tell its copy of a module's object from the original. Each span is top-level code. */
@@ -190,13 +182,11 @@ export interface AnalysedKey {
   readonly problems: readonly OpaqueConstruct[];
 }
 
-export interface Analysis extends Misuses {
+export interface Analysis extends Coverage {
   /** In the order of the declarations. */
   readonly roles: readonly AnalysedRole[];
   /** In the same order. Undefined if the roles may affect each other through a module, and were analysed together. */
   readonly alone: readonly Alone[] | undefined;
-  /** The functions that the modules, the constructors and the handlers have run. */
-  readonly executed: readonly Span[];
   /** The result holds only if these never change. A constant that several roles use may be listed for each. */
   readonly constants: readonly FrozenConstant[];
   readonly loading: Loading;

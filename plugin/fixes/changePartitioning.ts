@@ -65,7 +65,7 @@ export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): r
 /** Prints the options of a component without `by`. */
 function printOptions(
   context: FixContext,
-  { moves, hold, into, order, borrows, restart }: RequestedComponent,
+  { moves, hold, into, order, borrows, restart, isChecked }: RequestedComponent,
   isPartitioned: boolean,
 ): string {
   const options = [
@@ -73,6 +73,7 @@ function printOptions(
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
     ...(isPartitioned && order !== undefined ? ['order: "any"'] : []),
+    ...(isPartitioned && isChecked === true ? ['checked: "at run time"'] : []),
     ...(isPartitioned && restart !== undefined ? ['restart: "alone"'] : []),
     ...(isPartitioned && borrows !== undefined
       ? [`borrows: ${JSON.stringify(borrows && borrows.map(({ text }) => text))}`]

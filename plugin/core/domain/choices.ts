@@ -12,6 +12,8 @@ import {
   type Reference,
   type Value,
   bitsOfKind,
+  type Local,
+  type HeapObject,
 } from "./values.ts";
 
 export function samePath(a: readonly Term[], b: readonly Term[]): boolean {
@@ -196,5 +198,12 @@ export function mapLeaves(
     mapTest(value.on),
     mapLeaves(terms, value.yes, map, mapTest),
     mapLeaves(terms, value.no, map, mapTest),
+  );
+}
+
+/** Lists the objects that a value may be, whether local or in the heap. */
+export function referentsOf(terms: Terms, value: Value): readonly (Local | HeapObject)[] {
+  return leavesOf(terms, value).flatMap<Local | HeapObject>((leaf) =>
+    leaf.kind === "local" ? leaf.object : leaf.objects,
   );
 }

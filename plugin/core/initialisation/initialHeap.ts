@@ -30,6 +30,7 @@ import {
   heldWithoutPath,
   partsOfHelper,
   usableFrom,
+  helperFields,
 } from "../memory/helpers.ts";
 import { isSetting } from "../memory/settings.ts";
 import { primitiveOf, UNSTABLE } from "../memory/state.ts";
@@ -332,11 +333,8 @@ function findHomes(run: Activation, root: HeapObject): void {
     for (const one of heldWithoutPath(object)) visit(one, field, true);
   };
   const helpers = [...(instance.helpers ?? [])];
-  for (const parts of [
-    partsOfHelper(undefined, [root]),
-    ...helpers.map(([name, objects]) => partsOfHelper(name, objects)),
-  ])
-    for (const [field, { objects }] of parts) for (const object of objects) visit(object, field, false);
+  for (const [field, { objects }] of [...partsOfHelper(undefined, [root]), ...helperFields(instance)])
+    for (const object of objects) visit(object, field, false);
   // A value that the constructor has stored under a computed key may be in any field.
   for (const field of root.properties.keys()) for (const object of root.elements.objects) visit(object, field, true);
   // A timer reaches its objects without a path or a field.
@@ -347,10 +345,7 @@ function findHomes(run: Activation, root: HeapObject): void {
     }
   instance.initial = seen;
   // Terms name a handle by its first home, which must be a field that holds this handle and nothing else.
-  const fields = new Map([
-    ...root.properties,
-    ...helpers.flatMap(([name, objects]) => [...partsOfHelper(name, objects)]),
-  ]);
+  const fields = new Map([...root.properties, ...helperFields(instance)]);
   for (const { kind, homes, id } of seen) {
     const own = homes.find((home) => fields.get(home)?.objects.every((object) => object.id === id));
     if (kind === "handle" && (own === undefined || own !== homes[0])) homes.unshift(own ?? `#${String(id)}`);

@@ -8,7 +8,7 @@ import type { Value } from "../domain/values.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { branch, withGuard } from "../memory/branches.ts";
-import { partsOf } from "../memory/publish.ts";
+import { partsOf } from "../memory/observe.ts";
 import { shareVariable, visitLocals } from "../memory/sharing.ts";
 import { Carried, Widened, type Boundary } from "../memory/widening.ts";
 

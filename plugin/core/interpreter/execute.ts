@@ -18,8 +18,7 @@ import {
   type Slot,
   type Temp,
 } from "../ir/ir.ts";
-import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits } from "../ir/uses.ts";
-import { operandsOf } from "../ir/verify.ts";
+import { hasTry, instructionsOf, isAssignable, regionsOf, slotsOf, usesAfterExits, operandsOf } from "../ir/uses.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { block, branch, isReachable, withGuard } from "../memory/branches.ts";
@@ -191,7 +190,7 @@ function region(run: Activation, frame: Frame, code: Region): Value {
 
 /** Returns undefined if an operand is a closure, because its term omits the variables that it has captured. */
 function termsOfOperands(run: Activation, frame: Frame, instruction: Instruction): readonly Term[] | undefined {
-  const values = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : [use(run, frame, temp)]));
+  const values = operandsOf(instruction).map((temp) => use(run, frame, temp));
   const isClosure = (leaf: Value): boolean => leaf.kind === "local" && leaf.object.closure !== undefined;
   return values.some((value) => leavesOf(run.terms, value).some(isClosure))
     ? undefined
@@ -207,7 +206,7 @@ function contentOfOperands(run: Activation, frame: Frame, instruction: Instructi
   let known: readonly Term[] | undefined;
   const describe = (): readonly Term[] =>
     operandsOf(instruction)
-      .flatMap((temp) => (temp === undefined ? [] : [use(run, frame, temp)]))
+      .map((temp) => use(run, frame, temp))
       .flatMap((value) => (value.kind === "data" && value.place !== undefined ? [] : [peek(run, value)]));
   return () => {
     if (known !== undefined) return known;
@@ -248,7 +247,7 @@ function takeAbandoned(run: Activation, next: Escape | undefined): Escape | unde
  */
 function abandon(run: Activation, frame: Frame, instruction: Instruction, cause: Escape): void {
   const all = instructionsOf({ body: [instruction] });
-  const operands = all.flatMap(operandsOf).flatMap((temp) => (temp === undefined ? [] : (frame.temps[temp] ?? [])));
+  const operands = all.flatMap(operandsOf).flatMap((temp) => frame.temps[temp] ?? []);
   const variables = all.flatMap(slotsOf).flatMap((slot) => bindingOf(run, frame, slot)?.value ?? []);
   loseTrack(run, [...operands, ...variables], cause);
   const assigned = all.flatMap((one) => (one.op === "get" || one.op === "declare" ? [] : slotsOf(one)));

@@ -1,9 +1,10 @@
 /** The variables and temporaries of one call. */
+import { cached } from "../../model/lookUp.ts";
+import { memoise } from "../../model/term.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import type { Binding, Value } from "../domain/values.ts";
 import type { Code, Label, Region, Slot, Temp } from "../ir/ir.ts";
-import { isAssignable, regionsOf } from "../ir/uses.ts";
-import { operandsOf } from "../ir/verify.ts";
+import { isAssignable, regionsOf, operandsOf } from "../ir/uses.ts";
 import type { Activation } from "../memory/activation.ts";
 import { globalBinding } from "../memory/unanalysed/escape.ts";
 import { escape } from "../memory/publish.ts";
@@ -30,9 +31,7 @@ export interface Frame {
 }
 
 export function targetOf({ targets }: Frame, label: Label): object {
-  const target = targets.get(label) ?? {};
-  targets.set(label, target);
-  return target;
+  return cached(targets, label, () => ({}));
 }
 
 export function use(run: Activation, { temps }: Frame, temp: Temp): Value {
@@ -127,14 +126,10 @@ export function isUnused({ code, discards }: Frame, temp: Temp): boolean {
   return usage === undefined || (usage === "returned" && discards);
 }
 
-const usages = new WeakMap<Code, ReadonlyMap<Temp, "returned" | "used">>();
-
 /**
  * Classifies the temporaries that a function uses. A result that is only returned matters only if the caller uses it.
  */
-export function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
-  const known = usages.get(code);
-  if (known !== undefined) return known;
+export const usesOf = memoise((code: Code): ReadonlyMap<Temp, "returned" | "used"> => {
   const uses = new Map<Temp, "returned" | "used">();
   const note = (temp: Temp | undefined, how: "returned" | "used"): void => {
     if (temp !== undefined && uses.get(temp) !== "used") uses.set(temp, how);
@@ -152,8 +147,7 @@ export function usesOf(code: Code): ReadonlyMap<Temp, "returned" | "used"> {
     }
   };
   visit(code.region, "returned");
-  usages.set(code, uses);
   return uses;
-}
+});
 
 const MODULE_VARIABLE_HELP = "keep the value in a field, or remove this singleton and its accessor";

@@ -1,7 +1,7 @@
 /** Reports on the instances and closures in a role's state, once the heap is complete. */
 import type { HandlerBody, OpaqueConstruct } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
-import { classNamesOf, isClassObserved, isDataInstance, prototypesOf } from "../domain/classes.ts";
+import { classNamesOf, isClassObserved, isDataInstance, prototypesOf, chainOf } from "../domain/classes.ts";
 import { isWritten, mayBeConstant, reachable, type HeapObject, type ObjectKind } from "../domain/heap.ts";
 import { NOTHING } from "../domain/types.ts";
 import { isUnnamedField, LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
@@ -95,10 +95,7 @@ export function privateMembers(instance: Instance, span: Span): readonly OpaqueC
 
 /** Finds the methods of the role that differ from a component's copies of them: in their identity, or in a property. */
 export function distinguishedMethods({ root }: Instance): readonly OpaqueConstruct[] {
-  const chain = new Set(root && [root]);
-  for (const { prototype } of chain)
-    if (typeof prototype === "object") for (const one of prototype.objects) chain.add(one);
-  const methods = [...chain]
+  const methods = (root === undefined ? [] : chainOf(root))
     .slice(1)
     .flatMap(({ properties }) =>
       [...properties].flatMap(([name, { objects }]) => (name === "constructor" ? [] : objects)),

@@ -16,7 +16,7 @@ import { isClassPrototype, isWritten, reachable, type HeapObject } from "../doma
 import type { Flag } from "../domain/flags.ts";
 import { WELL_KNOWN } from "../ir/ir.ts";
 import type { Instance } from "../memory/activation.ts";
-import { ownedBy, partsOfHelper, usableFrom } from "../memory/helpers.ts";
+import { ownedBy, usableFrom, helperFields } from "../memory/helpers.ts";
 import { latticeOf } from "./fields.ts";
 import { heldBy } from "./instances.ts";
 
@@ -42,9 +42,8 @@ export function examineRecovery(
   if (root === undefined || durable.length === 0) return { opaque: [], observation: undefined };
   const volatile = [...root.properties].flatMap(([name, { objects }]) => (durable.includes(name) ? [] : objects));
   const reconstructed = usableFrom([...volatile, ...(root.callbacks ?? [])], [root]);
-  const parts = [...(instance.helpers ?? [])].flatMap(([name, objects]) => [...partsOfHelper(name, objects)]);
   const unchanging = new Set(
-    [...root.properties, ...parts].flatMap(([name, { objects }]) =>
+    [...root.properties, ...helperFields(instance)].flatMap(([name, { objects }]) =>
       durable.includes(memberOfField(name)) && !isState(name) ? ownedBy(instance, objects) : [],
     ),
   );

@@ -12,7 +12,7 @@ import {
   type UntrackedWrite,
 } from "../../model/effect.ts";
 import { contains, type Span } from "../../model/span.ts";
-import { cellsRead, type Cell } from "../../model/term.ts";
+import { cellsRead, type Cell, memoise } from "../../model/term.ts";
 import { printCell, termSignature } from "../../model/printTerm.ts";
 import { holds, type Conjunct, type Guard } from "../domain/guard.ts";
 import type { Local } from "../domain/values.ts";
@@ -37,13 +37,8 @@ export function resultsOf(run: Activation): Analysed {
   noteZones(run);
   const staleCheck = findStaleCheck(run);
   const splitWrite = findSplitWrite(run);
-  const conditions = new Map<Conjunct, readonly Condition[]>();
-  const guardOf = ({ conjuncts }: Guard): readonly Condition[] =>
-    conjuncts.flatMap((conjunct) => {
-      const own = conditions.get(conjunct) ?? conditionsOf(conjunct);
-      conditions.set(conjunct, own);
-      return own;
-    });
+  const conditions = memoise(conditionsOf);
+  const guardOf = ({ conjuncts }: Guard): readonly Condition[] => conjuncts.flatMap(conditions);
   const reads = events.flatMap((event) => (event.kind === "read" && event.dropped !== true ? [event] : []));
   const accesses = new Map<Cell, Access>(reads.map(({ access }) => [access.cell, access]));
   const performed = events.filter((event) => event.kind === "effect");

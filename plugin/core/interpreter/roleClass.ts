@@ -7,7 +7,7 @@ import type { HeapObject } from "../domain/heap.ts";
 import { bitsOf, isPrimitive, type Value } from "../domain/values.ts";
 import { FUNCTION } from "../domain/types.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
-import { operandsOf } from "../ir/verify.ts";
+import { operandsOf } from "../ir/uses.ts";
 import type { Activation } from "../memory/activation.ts";
 import { nameOf } from "../memory/locals.ts";
 import { contentsOf } from "../memory/observe.ts";
@@ -26,7 +26,7 @@ export function useRoleClass(
   const { role } = run;
   if (role === undefined || run.speculates) return undefined;
   const isTarget = (object: HeapObject): boolean => object === role.target;
-  const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
+  const operands = operandsOf(instruction).map(valueOf);
   // A branch or a load does not examine what an object holds.
   const isShallow = instruction.op === "if" || instruction.op === "load";
   const used = operands

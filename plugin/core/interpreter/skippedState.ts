@@ -3,14 +3,13 @@
  * accesses. This check follows the control flow of a role's own functions again, and believes nothing about the results
  * of library calls. A use of the state that it reaches, and that no activation has reached, makes the handler opaque.
  */
-import type { Span } from "../../model/span.ts";
+import { isSameSpan } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
 import { isEmptyCollection, reachable } from "../domain/heap.ts";
 import { ARRAY, OBJECT } from "../domain/types.ts";
 import { bitsOf, type Value } from "../domain/values.ts";
 import type { Instruction, Label, Region, Slot, Temp } from "../ir/ir.ts";
-import { instructionsOf, regionsOf, slotsOf } from "../ir/uses.ts";
-import { operandsOf } from "../ir/verify.ts";
+import { instructionsOf, regionsOf, slotsOf, operandsOf, definitionOf } from "../ir/uses.ts";
 import type { Activation, CoveredCall } from "../memory/activation.ts";
 
 const SKIPPED = {
@@ -49,10 +48,8 @@ function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached)
   };
   if (![...bindings.keys()].some(isRole)) return new Set();
   const all = instructionsOf(code.region);
-  const sourceOf = (temp: Temp | undefined): Instruction | undefined =>
-    all.find((one) => "to" in one && one.to === temp);
   const readsSetting = (one: Instruction): boolean => {
-    const key = one.op === "load" ? sourceOf(one.key) : undefined;
+    const key = one.op === "load" ? definitionOf(all, one.key) : undefined;
     const name = key?.op === "const" ? String(key.value) : "";
     const type = state.has(name) ? undefined : root?.properties.get(name);
     return (
@@ -64,15 +61,11 @@ function skippedUses({ run, code, bindings }: CoveredCall, isReached: IsReached)
   const usesRole = (one: Instruction): boolean =>
     one.op === "closure" || one.op === "opaque"
       ? slotsOf(one).some(isRole)
-      : operandsOf(one).some((temp) => temp !== undefined && selves.has(temp));
+      : operandsOf(one).some((temp) => selves.has(temp));
   // Each way out of a `try` has its own copy of the `finally` block.
   const hasRun = ({ op, span }: Instruction): boolean =>
-    all.some((one) => one.op === op && isSame(one.span, span) && isReached(one));
+    all.some((one) => one.op === op && isSameSpan(one.span, span) && isReached(one));
   return new Set(all.filter((one) => !isReached(one) && usesRole(one) && !readsSetting(one) && !hasRun(one)));
-}
-
-function isSame(a: Span, b: Span): boolean {
-  return a.start === b.start && a.end === b.end;
 }
 
 /**
@@ -105,7 +98,7 @@ function computedIn({ code, temps, bindings }: CoveredCall): ReadonlySet<Temp | 
   const computed = new Set<Temp | Slot | undefined>(given.filter((slot) => !isStated(bindings.get(slot)?.value)));
   const views = new Set<Temp>();
   const looksIntoEmpty = (call: Instruction): boolean => {
-    const containers = operandsOf(call).flatMap((temp) => (temp !== undefined && isContainer(temps[temp]) ? temp : []));
+    const containers = operandsOf(call).filter((temp) => isContainer(temps[temp]));
     return containers.length > 0 && containers.every((temp) => views.has(temp) || staysEmpty(temps[temp]));
   };
   const visit = (one: Instruction): void => {

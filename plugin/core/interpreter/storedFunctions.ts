@@ -16,10 +16,11 @@ import type { Activation } from "../memory/activation.ts";
 import type { StoredFunction } from "../memory/events.ts";
 import { branch, isReachable } from "../memory/branches.ts";
 import { ownedBy } from "../memory/helpers.ts";
-import { partsOf, publish } from "../memory/publish.ts";
+import { partsOf } from "../memory/observe.ts";
+import { publish } from "../memory/publish.ts";
 import { held, visitLocals } from "../memory/sharing.ts";
 import { allArguments, type Given, type Usage } from "../operations/arguments.ts";
-import { unanalysed } from "../operations/operators.ts";
+import { unanalysed, objectsOf } from "../operations/operators.ts";
 import { attempt } from "./attempt.ts";
 import { heldBy } from "./instances.ts";
 
@@ -46,11 +47,7 @@ export function callStored(run: Activation, cell: HeapObject, args: Given, { dis
   if (!discards) run.heap.flag(cell, "used");
   for (const [i, name] of POSITIONS.entries()) {
     const arg = args[i];
-    if (arg !== undefined)
-      run.heap.add(cell, OFFERED, {
-        bits: 0,
-        objects: leavesOf(run.terms, arg).flatMap((leaf) => (leaf.kind === "data" ? leaf.objects : [leaf.object.site])),
-      });
+    if (arg !== undefined) run.heap.add(cell, OFFERED, { bits: 0, objects: objectsOf(run, arg) });
     run.heap.add(cell, name, arg === undefined ? primitive(ABSENT) : passed(run, arg));
   }
   run.mayThrowAnyway("a stored function may throw");

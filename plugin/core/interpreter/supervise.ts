@@ -4,13 +4,14 @@
  * unknown value, as an operand or anywhere in the code that it runs, then its result and all that it has changed are
  * unknown.
  */
+import { cached } from "../../model/lookUp.ts";
 import { dependsOnAnything, termsWithin, type Term } from "../../model/term.ts";
-import { leavesOf } from "../domain/choices.ts";
+import { leavesOf, referentsOf } from "../domain/choices.ts";
 import { beyond } from "../domain/guard.ts";
 import type { Escape, HeapObject } from "../domain/heap.ts";
 import { isPrimitive, type Local, type Value } from "../domain/values.ts";
 import type { Instruction, Temp } from "../ir/ir.ts";
-import { operandsOf } from "../ir/verify.ts";
+import { operandsOf } from "../ir/uses.ts";
 import type { Primitive } from "../library/row.ts";
 import { findRow } from "../library/table.ts";
 import type { Activation, Mark } from "../memory/activation.ts";
@@ -43,7 +44,7 @@ export function superviseInstruction(
     return supervise(run, undefined, execute);
   const known = useRoleClass(run, instruction, valueOf);
   if (known !== undefined) return supervise(run, undefined, () => known);
-  const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
+  const operands = operandsOf(instruction).map(valueOf);
   const { steps } = run;
   const unknownsIn = (events: readonly Event[]): readonly Term[] => {
     // An operation that writes without running further instructions may have examined its operands to any depth.
@@ -66,8 +67,7 @@ export function supervise<T extends Value | undefined>(
   unknownsIn: ((events: readonly Event[]) => readonly Term[]) | undefined,
   execute: () => T,
 ): T | Value {
-  const all = met.get(run) ?? { unknowns: [], exits: [] };
-  met.set(run, all);
+  const all = cached(met, run, () => ({ unknowns: [], exits: [] }));
   const [mark, first, firstExit] = [run.mark(), all.unknowns.length, all.exits.length];
   const result = execute();
   all.unknowns.push(
@@ -95,9 +95,7 @@ function decidingOperands(
   valueOf: (temp: Temp) => Value,
 ): readonly Temp[] | undefined {
   const isAll = (temp: Temp, test: (object: Local | HeapObject) => boolean): boolean =>
-    leavesOf(run.terms, valueOf(temp)).every((leaf) =>
-      leaf.kind === "local" ? test(leaf.object) : leaf.objects.every(test),
-    );
+    referentsOf(run.terms, valueOf(temp)).every(test);
   if (MOVES.has(instruction.op)) return [];
   if (instruction.op === "if") return [instruction.test];
   if (instruction.op === "load") return [instruction.object, instruction.key];

@@ -1,6 +1,14 @@
 /** Questions about a function that need no execution. */
 import { memoise } from "../../model/term.ts";
-import { PRIVATE_MEMBER, type Code, type Instruction, type Region, type Slot, type Temp } from "./ir.ts";
+import {
+  PRIVATE_MEMBER,
+  type Code,
+  type Instruction,
+  type Region,
+  type Slot,
+  type Temp,
+  type Arguments,
+} from "./ir.ts";
 
 export function regionsOf(instruction: Instruction): readonly Region[] {
   if (instruction.op === "if") return [instruction.then, instruction.otherwise];
@@ -111,4 +119,65 @@ export function returnedPath({
   // The function consists of the root, a key and a load for each property, and the return.
   if (all.length !== 2 * keys.length + 2) return undefined;
   return source?.op === "get" ? { slot: source.slot, keys } : source?.op === "const" ? { keys } : undefined;
+}
+
+export function operandsOf(instruction: Instruction): readonly Temp[] {
+  return operandFields(instruction).filter((temp) => temp !== undefined);
+}
+
+function operandFields(instruction: Instruction): readonly (Temp | undefined)[] {
+  const list = (args: Arguments): readonly Temp[] => ("spread" in args ? [args.spread] : args);
+  switch (instruction.op) {
+    case "const":
+    case "declare":
+    case "get":
+    case "library":
+    case "closure":
+    case "regexp":
+    case "block":
+    case "loop":
+    case "try":
+    case "statement":
+      return [];
+    case "unary":
+      return [instruction.operand];
+    case "binary":
+      return [instruction.left, instruction.right];
+    case "template":
+      return instruction.holes;
+    case "set":
+    case "br":
+    case "throw":
+    case "await":
+    case "yield":
+      return [instruction.value];
+    case "alloc":
+      return [instruction.prototype];
+    case "load":
+      return [instruction.object, instruction.key, instruction.receiver];
+    case "store":
+    case "define":
+      return [instruction.object, instruction.key, instruction.value];
+    case "accessor":
+      return [instruction.object, instruction.key, instruction.getter, instruction.setter];
+    case "append":
+      return [instruction.array, instruction.value];
+    case "spread":
+      return [instruction.object, instruction.source, ...instruction.except];
+    case "delete":
+    case "has":
+      return [instruction.object, instruction.key];
+    case "class":
+      return [instruction.constructs, instruction.prototype, instruction.base];
+    case "call":
+      return [instruction.callee, instruction.receiver, ...list(instruction.args)];
+    case "construct":
+      return [instruction.callee, instruction.target, ...list(instruction.args)];
+    case "opaque":
+      return instruction.values;
+    case "if":
+      return [instruction.test];
+    case "each":
+      return [instruction.iterable];
+  }
 }

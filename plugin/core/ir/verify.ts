@@ -1,6 +1,7 @@
 /** Checks the invariants of the IR that the analysis relies on. */
+import { operandsOf } from "./uses.ts";
 import { printPlace, type Span } from "../../model/span.ts";
-import type { Arguments, Code, Instruction, Label, Region, Slot, Temp } from "./ir.ts";
+import type { Code, Instruction, Label, Region, Slot, Temp } from "./ir.ts";
 
 /** What is visible at a point of a function. */
 interface Scope {
@@ -77,61 +78,4 @@ function slotsOf(instruction: Instruction): readonly Slot[] {
     return instruction.initializes ? [instruction.slot].filter(isLocal) : [instruction.slot];
   if (instruction.op === "closure") return instruction.code().mentions.filter(isLocal);
   return instruction.op === "opaque" ? instruction.mentions.filter(isLocal) : [];
-}
-
-export function operandsOf(instruction: Instruction): readonly (Temp | undefined)[] {
-  const list = (args: Arguments): readonly Temp[] => ("spread" in args ? [args.spread] : args);
-  switch (instruction.op) {
-    case "const":
-    case "declare":
-    case "get":
-    case "library":
-    case "closure":
-    case "regexp":
-    case "block":
-    case "loop":
-    case "try":
-    case "statement":
-      return [];
-    case "unary":
-      return [instruction.operand];
-    case "binary":
-      return [instruction.left, instruction.right];
-    case "template":
-      return instruction.holes;
-    case "set":
-    case "br":
-    case "throw":
-    case "await":
-    case "yield":
-      return [instruction.value];
-    case "alloc":
-      return [instruction.prototype];
-    case "load":
-      return [instruction.object, instruction.key, instruction.receiver];
-    case "store":
-    case "define":
-      return [instruction.object, instruction.key, instruction.value];
-    case "accessor":
-      return [instruction.object, instruction.key, instruction.getter, instruction.setter];
-    case "append":
-      return [instruction.array, instruction.value];
-    case "spread":
-      return [instruction.object, instruction.source, ...instruction.except];
-    case "delete":
-    case "has":
-      return [instruction.object, instruction.key];
-    case "class":
-      return [instruction.constructs, instruction.prototype, instruction.base];
-    case "call":
-      return [instruction.callee, instruction.receiver, ...list(instruction.args)];
-    case "construct":
-      return [instruction.callee, instruction.target, ...list(instruction.args)];
-    case "opaque":
-      return instruction.values;
-    case "if":
-      return [instruction.test];
-    case "each":
-      return [instruction.iterable];
-  }
 }

@@ -5,10 +5,10 @@
 import { leavesOf } from "../domain/choices.ts";
 import { coinciding, isAsReceived, isNode, reachable, type HeapObject } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
-import { loopsOf, valuesOf, type Data, type Local, type Value } from "../domain/values.ts";
+import { loopsOf, type Data, type Local, type Value } from "../domain/values.ts";
 import type { Activation } from "./activation.ts";
 import { resolve } from "./locals.ts";
-import { nested } from "./observe.ts";
+import { partsOf } from "./observe.ts";
 
 /** Tests whether one object may occur twice in or among some values. */
 export function mayHoldAliases(run: Activation, values: readonly Value[]): boolean {
@@ -28,9 +28,8 @@ export function mayHoldAliases(run: Activation, values: readonly Value[]): boole
     recurs(object) ||
     loops.some((loop) => !isWithin(object.scope, loop)) ||
     object.log.some((entry) => {
-      const parts = entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry);
       const keys = entry.kind === "put" ? [entry.key] : [];
-      return [...parts, ...keys].some((part) => visit(part, [...loops, ...loopsOf(entry)]));
+      return [...partsOf(run, entry), ...keys].some((part) => visit(part, [...loops, ...loopsOf(entry)]));
     });
   const visit = (value: Value, loops: readonly Iteration[]): boolean =>
     leavesOf(run.terms, resolve(run, value)).some((leaf) =>

@@ -222,3 +222,8 @@ export function pathTo(
   demote(run, helper);
   return key === undefined ? place.path : [...place.path, key];
 }
+
+/** Lists the properties of all helpers, under their names as fields. */
+export function helperFields({ helpers }: Instance): readonly (readonly [string, Type])[] {
+  return [...(helpers ?? [])].flatMap(([name, objects]) => [...partsOfHelper(name, objects)]);
+}

@@ -137,6 +137,8 @@ interface Pass {
   readonly marker: Conjunct;
   readonly pending: readonly Pending[];
   readonly unknown: () => Term;
+  /** Tests whether a term depends on an earlier iteration. */
+  readonly isCarried: (term: Term) => boolean;
 }
 
 function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
@@ -167,7 +169,8 @@ function beginPass(run: Activation, { over, span, leading = [] }: Loop): Pass {
     iteration,
   };
   run.control.guard = assume(terms, run.control.guard, ...leading, marker);
-  return { iteration, marker, pending, unknown };
+  const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
+  return { iteration, marker, pending, unknown, isCarried };
 }
 
 function finish(
@@ -240,9 +243,7 @@ function finish(
     if (loop.over === undefined && i === exits.length - 1) return run.exit(exit.target, value, exit.span);
     const conjuncts = [...(loop.leading ?? []).filter(({ ofLoop }) => ofLoop !== true), ...inside(exit.guard)];
     const isExact =
-      loop.over !== undefined &&
-      exits.length === 1 &&
-      !conjuncts.some(({ term }) => termsWithin(term).some((one) => pending.includes(one as Pending)));
+      loop.over !== undefined && exits.length === 1 && !conjuncts.some(({ term }) => pass.isCarried(term));
     const test = isExact
       ? terms.pure(".some", [loop.over.term, conjunction(run, conjuncts)])
       : terms.opaque("some iteration", deciding);
@@ -269,13 +270,12 @@ function finish(
 function countsOf(
   run: Activation,
   start: Mark,
-  { iteration, pending }: Pass,
+  { iteration, isCarried }: Pass,
   events: readonly Event[],
 ): readonly (readonly [Binding, Value])[] {
   const { terms } = run;
   const assignments = run.log.since(start).filter((event) => event.kind === "assign");
   const [zero, one] = [terms.literal(0), terms.literal(1)];
-  const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
   const plus = (sum: Term, next: Term): Term => (sum === zero ? next : terms.pure("+", [sum, next]));
   const addedTo = (before: Term, after: Term): Term | undefined => {
     if (after === before) return zero;
@@ -326,12 +326,11 @@ function countsOf(
 function extremesOf(
   run: Activation,
   start: Mark,
-  { iteration, pending }: Pass,
+  { iteration, isCarried }: Pass,
   events: readonly Event[],
 ): readonly (readonly [Binding, Value])[] {
   const { terms } = run;
   const assignments = run.log.since(start).filter((event) => event.kind === "assign");
-  const isCarried = (term: Term): boolean => termsWithin(term).some((part) => pending.includes(part as Pending));
   return [...new Set(assignments.map(({ binding }) => binding))].flatMap((binding) => {
     const initial = run.phase === "handler" && binding.born < start.born ? binding.value : undefined;
     if (initial?.kind !== "data" || !isPrimitive(initial) || (initial.bits & ~NUMBER) !== 0) return [];

@@ -1,9 +1,10 @@
 /** Describes a value as data: by a term for its content, and by the kinds of values inside it. */
+import { cached } from "../../model/lookUp.ts";
 import type { Reason } from "../../model/reason.ts";
 import type { ValueFacts } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
 import type { Term } from "../../model/term.ts";
-import { flatten, leavesOf } from "../domain/choices.ts";
+import { flatten, leavesOf, referentsOf } from "../domain/choices.ts";
 import { termOfConjunct, type Conjunct } from "../domain/guard.ts";
 import {
   defaultPrototype,
@@ -103,9 +104,7 @@ function describeLocal(walk: Walk, object: Local, span: Span | undefined): Term 
   const entries = liveEntries(run, object);
   const termOf = (value: Value): Term => describe(walk, value, span);
   const inexpressible = (): Term => {
-    const parts = entries.flatMap((entry): readonly Value[] =>
-      entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry),
-    );
+    const parts = entries.flatMap((entry) => partsOf(run, entry));
     return terms.opaque("a changed object", [
       ...layoutOf(entries),
       ...parts.map(termOf),
@@ -400,10 +399,7 @@ export function codeWithin({ locals, objects }: Contents): Reason | undefined {
  * whole value is data, those that may hold an object. Returns undefined if that may be any property.
  */
 export function unsafeColumnsOf(run: Activation, value: Value, isData: boolean): readonly string[] | undefined {
-  const objectsOf = (one: Value): readonly (Local | HeapObject)[] =>
-    leavesOf(run.terms, one).flatMap((leaf): readonly (Local | HeapObject)[] =>
-      leaf.kind === "local" ? [leaf.object] : leaf.objects,
-    );
+  const objectsOf = (one: Value): readonly (Local | HeapObject)[] => referentsOf(run.terms, one);
   const isUnsafe = ({ kind }: Local | HeapObject): boolean => !isData || kind === "accessor";
   const own = (object: Local | HeapObject): readonly Name[] =>
     "log" in object
@@ -441,10 +437,8 @@ export function factsOf(run: Activation, value: Value): ValueFacts {
   // The facts of a heap object take a walk through all that it reaches, and every use of `this` asks for them.
   const { bits, objects, place } = value;
   const key = `${String(run.heap.version)} ${String(bits)} ${objects.map(({ id }) => id).join()} ${place === undefined ? "" : `.${fieldOf(place) ?? ""}`}`;
-  const known = knownFacts.get(run.instance) ?? new Map<string, ValueFacts>();
-  const facts = known.get(key) ?? findFacts(run, value);
-  knownFacts.set(run.instance, known.set(key, facts));
-  return facts;
+  const known = cached(knownFacts, run.instance, () => new Map<string, ValueFacts>());
+  return cached(known, key, () => findFacts(run, value));
 }
 
 const knownFacts = new WeakMap<Activation["instance"], Map<string, ValueFacts>>();
@@ -554,3 +548,8 @@ function peersField({ instance: { root } }: Activation, peers: HeapObject): stri
 }
 
 const PRIMITIVE_FACTS: ValueFacts = { primitive: true, received: true, flat: true };
+
+/** Lists the values that an entry holds, including the objects that a spread shares. */
+export function partsOf(run: Activation, entry: Entry): readonly Value[] {
+  return entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry);
+}

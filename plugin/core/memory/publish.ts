@@ -18,7 +18,6 @@ import {
   bitsOf,
   isPrimitive,
   loopsOf,
-  valuesOf,
   type Binding,
   type Data,
   type Entry,
@@ -30,7 +29,6 @@ import { LIBRARY_FILE, PRIVATE_MEMBER } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
 import { copied, layoutOf, liveEntries, MAX_CASES, mayHaveHoles, nameOf, positionsOf, storedAt } from "./locals.ts";
 import { noteMove } from "./moves.ts";
-import { nested } from "./observe.ts";
 import { isAt, losePlaces, noteUnkeyed, placeAt, UNSTABLE } from "./state.ts";
 import { markReachable } from "./unanalysed/escape.ts";
 import { keptByModule } from "./unanalysed/nativeAliases.ts";
@@ -507,9 +505,4 @@ export function describeAsEmpty(run: Activation, site: HeapObject): void {
   if (described.has(site) || site.properties.size > 0)
     for (const name of site.properties.keys()) run.heap.add(site, name, primitive(ABSENT));
   described.add(site);
-}
-
-/** Lists the values that an entry holds, including the objects that a spread shares. */
-export function partsOf(run: Activation, entry: Entry): readonly Value[] {
-  return entry.kind === "spread" ? nested(run, entry.source) : valuesOf(entry);
 }

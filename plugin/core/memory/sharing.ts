@@ -5,8 +5,8 @@ import type { Type } from "../domain/types.ts";
 import type { Binding, Data, Local, Value } from "../domain/values.ts";
 import type { Slot } from "../ir/ir.ts";
 import type { Activation } from "./activation.ts";
-import { contentsOf } from "./observe.ts";
-import { partsOf, publish } from "./publish.ts";
+import { contentsOf, partsOf } from "./observe.ts";
+import { publish } from "./publish.ts";
 
 /** Describes a value that a promise or a shared variable holds, and whose origin is therefore unknown. */
 export function held(run: Activation, type: Type): Data {

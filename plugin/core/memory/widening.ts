@@ -16,7 +16,8 @@ import type { Activation } from "./activation.ts";
 import type { Event } from "./events.ts";
 import { many } from "./instantiate.ts";
 import { mayHaveHoles, nameOf, resolve } from "./locals.ts";
-import { partsOf, summarise } from "./publish.ts";
+import { partsOf } from "./observe.ts";
+import { summarise } from "./publish.ts";
 
 /** A longer path belongs to a recursive structure, which a loop could follow without end. */
 const MAX_PATH = 7;

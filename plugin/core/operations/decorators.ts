@@ -9,15 +9,14 @@ import { leavesOf } from "../domain/choices.ts";
 import type { Escape } from "../domain/heap.ts";
 import { ANY, UNDEFINED } from "../domain/types.ts";
 import { bitsOf, type Binding, type Data, type Local, type Reference, type Value } from "../domain/values.ts";
-import { type Instruction, type Temp } from "../ir/ir.ts";
-import { usesReceiver } from "../ir/uses.ts";
-import { operandsOf } from "../ir/verify.ts";
+import type { Instruction, Temp } from "../ir/ir.ts";
+import { usesReceiver, operandsOf } from "../ir/uses.ts";
 import { DTO_DECORATORS, INERT_DECORATOR, STORES_METADATA } from "../library/decoratorRows.ts";
 import type { Activation, Mark, World } from "../memory/activation.ts";
 import type { Event } from "../memory/events.ts";
 import { lookup, nameOf } from "../memory/locals.ts";
-import { contentsOf } from "../memory/observe.ts";
-import { escape, partsOf } from "../memory/publish.ts";
+import { contentsOf, partsOf } from "../memory/observe.ts";
+import { escape } from "../memory/publish.ts";
 import { allArguments, argumentAt, type Given } from "./arguments.ts";
 import { allocate, libraryValue, storeMetadata } from "./objects.ts";
 import { ancestryOf, objectsOf, unanalysed } from "./operators.ts";
@@ -335,7 +334,7 @@ export function useDecorated(
 ): Value | undefined {
   if (run.world.decorators.length === 0) return undefined;
   const { op } = instruction;
-  const operands = operandsOf(instruction).flatMap((temp) => (temp === undefined ? [] : valueOf(temp)));
+  const operands = operandsOf(instruction).map(valueOf);
   // The result of a standard decorator may receive the value of a static field, which is defined later.
   if (instruction.op === "define" && instruction.hidden !== true)
     for (const { decorated } of ancestryOf(run, valueOf(instruction.object)))
@@ -347,7 +346,7 @@ export function useDecorated(
   )
     return undefined;
   const cause = inspectedBy(run, instruction, valueOf)
-    .flatMap((temp) => (temp === undefined ? [] : ancestryOf(run, valueOf(temp))))
+    .flatMap((temp) => ancestryOf(run, valueOf(temp)))
     .find((one) => one.escape === undefined && one.decorated)?.decorated;
   if (cause === undefined) return undefined;
   return run.phase === "module"
@@ -361,7 +360,7 @@ const MOVES: ReadonlySet<Instruction["op"]> = new Set(["set", "br", "append", "d
  * Lists the operands of an instruction, except those that it only moves, or passes to the author's functions or to
  * Riven.
  */
-function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) => Value): readonly (Temp | undefined)[] {
+function inspectedBy(run: Activation, one: Instruction, valueOf: (temp: Temp) => Value): readonly Temp[] {
   if (one.op === "store") return [one.object, one.key];
   const isFollowed = (leaf: Data | Reference): boolean =>
     leaf.kind === "local" ||

@@ -207,7 +207,7 @@ export function withSource(run: Activation, iterable: Value, span: Span, use: (s
     isReused = site.flags.has("shared");
     cursor.used = true;
     // No term describes the position, so it could hide an input of the initialisation.
-    if (isReused && run.phase !== "handler") return use(unknownSource(run, run.giveUp(why)));
+    if (isReused && run.phase !== "handler") return use(unknownSource(run.giveUp(why)));
     if (isReused) run.inexact(why);
     run.record({ kind: "progress", born: iterable.object.born, objects: [site] });
   }
@@ -279,27 +279,26 @@ function sourceOf(run: Activation, one: Case, view: View, span: Span): Source | 
   const isText = one.kind === "data" && (one.bits & STRING) !== 0;
   const isTypedArray = kind === "bytes" || (kind === "instance" && first?.elements !== NOTHING);
   const hasElements = isText || kind === "array" || isTypedArray;
-  if (first?.escape !== undefined && kind === "foreign") return unknownSource(run, useEscaped(run, first.escape));
+  if (first?.escape !== undefined && kind === "foreign") return unknownSource(useEscaped(run, first.escape));
   if (one.kind === "data" && first?.prototype === GENERATOR && view === undefined) return generatorSource(run, one);
-  if (view?.mode === "own" && isError(one))
-    return unknownSource(run, unanalysed(run, "the properties of an error", [one]));
+  if (view?.mode === "own" && isError(one)) return unknownSource(unanalysed(run, "the properties of an error", [one]));
   if (view?.mode === "own" && kind !== "record" && !hasElements) {
     return kind === undefined || kind === "map" || kind === "set" || first?.prototype === "Date"
       ? undefined
-      : unknownSource(run, unanalysed(run, "the properties of a value that is not plain data", [one]));
+      : unknownSource(unanalysed(run, "the properties of a value that is not plain data", [one]));
   }
   if (first?.handle?.kind === "peers" && view === undefined) return peersSource(run, first);
   const isIterable = hasElements || (view?.mode !== "dense" && (kind === "map" || kind === "set"));
   if (view?.mode !== "own" && !isIterable) {
     if (view !== undefined || (kind !== undefined && !lacksIterator(one))) {
       const [what = NO_COLLECTION] = objectsOf(run, one).map(describeBuiltInMethod);
-      return unknownSource(run, unanalysed(run, consequence("a loop over", what), [one]));
+      return unknownSource(unanalysed(run, consequence("a loop over", what), [one]));
     }
     run.fail("the value may not be iterable, and then this throws");
     return undefined;
   }
   if (one.kind === "data" && one.objects.some((object) => object === run.instance.root))
-    return unknownSource(run, unanalysed(run, "the properties of `this`", [one]));
+    return unknownSource(unanalysed(run, "the properties of `this`", [one]));
   const settled = {
     yields: view?.yields ?? (kind === "map" ? "entries" : "values"),
     mode: view?.mode ?? "iterable",
@@ -322,7 +321,7 @@ export function mayHaveOwnIterator(one: Case): boolean {
   return names.some((name) => name?.startsWith(WELL_KNOWN) === true);
 }
 
-function unknownSource(run: Activation, unknown: Data): Source {
+function unknownSource(unknown: Data): Source {
   return {
     over: { term: unknown.term, fixed: false, ofArray: false, isOwnRead: false },
     leading: [],
@@ -335,7 +334,7 @@ function unknownSource(run: Activation, unknown: Data): Source {
 function generatorSource(run: Activation, generator: Data): Source | undefined {
   resumeGenerator(run, generator);
   const values = generator.objects.map(({ elements }) => elements).reduce(union);
-  return isEmpty(values) ? undefined : { ...unknownSource(run, generator), enter: () => held(run, values) };
+  return isEmpty(values) ? undefined : { ...unknownSource(generator), enter: () => held(run, values) };
 }
 
 /** Accounts for the exceptions of a generator's body; see interpreter/generators.ts. */
@@ -381,7 +380,7 @@ function heapSource(run: Activation, given: Data, { yields, mode }: NonNullable<
   const values =
     holes && (mode === "iterable" || isEmpty(stored)) ? loaded({ ...stored, bits: stored.bits | ABSENT }) : stored;
   if (values.objects.some((object) => object.kind === "accessor"))
-    return unknownSource(run, unanalysed(run, "the properties of an object with a getter", [container]));
+    return unknownSource(unanalysed(run, "the properties of an object with a getter", [container]));
   const { term } =
     kind === undefined
       ? container
@@ -428,13 +427,12 @@ function localSource(run: Activation, object: Local, view: NonNullable<View>, sp
   const reference = { kind: "local", object } as const;
   if (mayBeRole(run, reference))
     return unknownSource(
-      run,
       unanalysed(run, "the properties of the role itself, to which a component adds its own", [reference]),
     );
   if (
     entries.some((entry) => valuesOf(entry).some((value) => value.kind !== "choice" && kindOf(value) === "accessor"))
   ) {
-    return unknownSource(run, unanalysed(run, "the properties of an object with a getter", [reference]));
+    return unknownSource(unanalysed(run, "the properties of an object with a getter", [reference]));
   }
   const fused = fuse(run, object, entries, view, span);
   if (fused !== undefined) return fused;

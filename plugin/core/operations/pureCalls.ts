@@ -2,7 +2,7 @@
 import { consequence, withDefaultFix } from "../../model/reason.ts";
 import { pureForm } from "../../model/pureForm.ts";
 import type { Term } from "../../model/term.ts";
-import { leavesOf } from "../domain/choices.ts";
+import { referentsOf } from "../domain/choices.ts";
 import { hasAccessor, hasWellKnownMethod, prototypesOf } from "../domain/classes.ts";
 import { assumeClosed, isAsReceived, defaultPrototype, isWritten, reachable, type HeapObject } from "../domain/heap.ts";
 import { constantOf } from "../domain/terms.ts";
@@ -339,7 +339,6 @@ function typeOf(run: Activation, result: Result): Type {
 /** Describes a value for the tests of a row. */
 function describe(run: Activation, given: Value): Operand {
   const value = run.refine(given);
-  const leaves = leavesOf(run.terms, value);
   const names = (bits: number, objects: readonly (Local | HeapObject)[]): Set<string> =>
     new Set([
       ...[...TYPEOF].flatMap(([name, all]) =>
@@ -347,9 +346,7 @@ function describe(run: Activation, given: Value): Operand {
       ),
       ...objects.map(typeName),
     ]);
-  const objects = leaves.flatMap((leaf): readonly (Local | HeapObject)[] =>
-    leaf.kind === "local" ? [leaf.object] : leaf.objects,
-  );
+  const objects = referentsOf(run.terms, value);
   const own = names(bitsOf(value), objects);
   if (objects.length === 0) {
     const term = peek(run, value);

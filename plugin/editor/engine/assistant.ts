@@ -7,6 +7,7 @@ import type { Edit, Diagnostic, Fix } from "../../diagnostics/diagnostic.ts";
 import { applyFixes } from "../../applyFixes.ts";
 import { offerFixes } from "../../fixes/offerFixes.ts";
 import type { DiskChange } from "../../frontend/project/diskChanges.ts";
+import { placeIn } from "../../frontend/syntax/source/spanOf.ts";
 import type { Span } from "../../model/span.ts";
 import { compileProject, type CompileOptions, type CompileResult } from "../../pipeline.ts";
 import { relativePath } from "../../frontend/syntax/source/relativePath.ts";
@@ -118,7 +119,7 @@ export class Assistant {
     const edits =
       this.#fixAll.get(result.plans) ??
       applyFixes(this.#engine.open(result.folder), this.#options()).changed.map(({ path, before, text }) => ({
-        span: { ...wholeText(before), file: join(result.root, path) },
+        span: placeIn({ text: before }, 0, before.length, join(result.root, path)),
         newText: text,
       }));
     this.#fixAll.set(result.plans, edits);
@@ -259,10 +260,4 @@ function fixWithAbsoluteFiles(fix: Fix, root: string): Fix {
 
 function absolute(span: Span, root: string): Span {
   return isAbsolute(span.file) ? span : { ...span, file: join(root, span.file) };
-}
-
-function wholeText(text: string): Omit<Span, "file"> {
-  const lines = text.split("\n");
-  const endColumn = (lines.at(-1) ?? "").length + 1;
-  return { start: 0, end: text.length, line: 1, column: 1, endLine: lines.length, endColumn };
 }

@@ -29,7 +29,7 @@ export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
   const { code, severity, related, span } = diagnostic;
   return {
     range: rangeOf(span),
-    severity: severityOf(severity),
+    severity: SEVERITIES[severity],
     source: "riven",
     code,
     codeDescription: { href: pageOf(code).url },
@@ -41,16 +41,11 @@ export function convertDiagnostic(diagnostic: Diagnostic): LspDiagnostic {
   };
 }
 
-function severityOf(severity: Severity): DiagnosticSeverity {
-  switch (severity) {
-    case "error":
-      return DiagnosticSeverity.Error;
-    case "warning":
-      return DiagnosticSeverity.Warning;
-    case "hint":
-      return DiagnosticSeverity.Information;
-  }
-}
+const SEVERITIES: Readonly<Record<Severity, DiagnosticSeverity>> = {
+  error: DiagnosticSeverity.Error,
+  warning: DiagnosticSeverity.Warning,
+  hint: DiagnosticSeverity.Information,
+};
 
 /** The editor's support for workspace edits, and the state of its documents. */
 export interface EditTarget {

@@ -103,7 +103,7 @@ export function serve(connection: Connection, version: string): void {
   connection.onDidChangeWatchedFiles(({ changes }) => {
     const files = changes.flatMap(({ uri, type }) => {
       const file = fileOf(uri);
-      return file === undefined ? [] : [{ file, kind: kindOf(type) }];
+      return file === undefined ? [] : [{ file, kind: CHANGE_KINDS[type] }];
     });
     scheduler.changedOnDisk(files);
   });
@@ -215,13 +215,8 @@ function sectionOf(sent: unknown): unknown {
   return typeof sent === "object" && sent !== null && "riven" in sent ? sent.riven : sent;
 }
 
-function kindOf(type: FileChangeType): DiskChange["kind"] {
-  switch (type) {
-    case FileChangeType.Created:
-      return "created";
-    case FileChangeType.Changed:
-      return "written";
-    case FileChangeType.Deleted:
-      return "deleted";
-  }
-}
+const CHANGE_KINDS: Readonly<Record<FileChangeType, DiskChange["kind"]>> = {
+  [FileChangeType.Created]: "created",
+  [FileChangeType.Changed]: "written",
+  [FileChangeType.Deleted]: "deleted",
+};

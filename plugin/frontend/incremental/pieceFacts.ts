@@ -1,4 +1,5 @@
 import type { Node } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
 import type { Body } from "./hiddenBodies.ts";
 import type { ChangedBody, SeenSources } from "./seenSources.ts";
 import { VisibleFacts } from "./visibleFacts.ts";
@@ -9,7 +10,7 @@ import { VisibleFacts } from "./visibleFacts.ts";
  */
 export class PieceFacts<T> {
   /** Keyed by the query and by the position within the body. */
-  #inBodies = new WeakMap<Body, Map<string, { readonly value: T }>>();
+  #inBodies = new WeakMap<Body, VisibleFacts<T>>();
   readonly #visible = new VisibleFacts<T>();
 
   get(sources: SeenSources | undefined, node: Node, question: string, find: () => T): T {
@@ -19,12 +20,8 @@ export class PieceFacts<T> {
       const place = sources?.visiblePlace(file, start, end);
       return place === undefined ? find() : this.#visible.get(`${question} ${place}`, find);
     }
-    const facts = this.#inBodies.get(body) ?? new Map<string, { readonly value: T }>();
-    this.#inBodies.set(body, facts);
-    const name = `${question} ${String(start - body.start)} ${String(end - body.start)}`;
-    const fact = facts.get(name) ?? { value: find() };
-    facts.set(name, fact);
-    return fact.value;
+    const facts = cached(this.#inBodies, body, () => new VisibleFacts<T>());
+    return facts.get(`${question} ${String(start - body.start)} ${String(end - body.start)}`, find);
   }
 
   /** Retains the facts of the bodies that an edit did not change. */

@@ -75,25 +75,22 @@ export class SeenSources {
 
   /** Lists the hidden bodies of a file that differ from earlier sources with the same visible text. */
   changedSince(earlier: SeenSources, fileName: string): readonly ChangedBody[] | undefined {
-    const [before, now] = [earlier.#files.get(fileName), this.#files.get(fileName)];
+    return this.#pairs(earlier, fileName)?.filter(({ then, now }) => then.text !== now.text);
+  }
+
+  /** Pairs the hidden bodies of a file with their earlier versions. An unchanged file has no pairs. */
+  #pairs(earlier: SeenSources, fileName: string): readonly ChangedBody[] | undefined {
+    const before = earlier.#files.get(fileName);
+    const now = this.#files.get(fileName);
     if (before === undefined || now === undefined) return undefined;
     if (before.facts === now.facts) return [];
-    return before.hidden.flatMap((then, i) => {
-      const body = now.hidden[i];
-      return body === undefined || body.text === then.text ? [] : [{ then, now: body }];
-    });
+    return before.hidden.flatMap((then, i) => (now.hidden[i] === undefined ? [] : [{ then, now: now.hidden[i] }]));
   }
 
   /** Lists the unchanged hidden bodies of changed files, given earlier sources with the same visible text. */
   sameSince(earlier: SeenSources): readonly ChangedBody[] {
-    return [...this.#files].flatMap(([fileName, now]) => {
-      const before = earlier.#files.get(fileName);
-      if (before === undefined || before.facts === now.facts) return [];
-      return before.hidden.flatMap((then, i) => {
-        const body = now.hidden[i];
-        return body?.text === then.text ? [{ then, now: body }] : [];
-      });
-    });
+    const pairs = [...this.#files.keys()].flatMap((fileName) => this.#pairs(earlier, fileName) ?? []);
+    return pairs.filter(({ then, now }) => then.text === now.text);
   }
 
   /** Maps an offset from earlier sources with the same visible text. Returns undefined inside a changed body. */
@@ -130,22 +127,14 @@ function firstEndingAt(bodies: readonly Body[], place: number): number {
   return low;
 }
 
-/** Applies to files whose bodies are all hidden, which is the common case. */
-const knownTexts = new WeakMap<FileFacts, string>();
-
 /** A marker replaces each hidden body. */
 function visibleText({ facts, hidden }: SeenFile): string {
-  const areAllHidden = hidden.length === facts.bodies.length;
-  const known = areAllHidden ? knownTexts.get(facts) : undefined;
-  if (known !== undefined) return known;
   let [text, from] = [`${facts.fileName}\0`, 0];
   for (const { start, end } of hidden) {
     text += `${facts.text.slice(from, start)}\0`;
     from = end;
   }
-  text += facts.text.slice(from);
-  if (areAllHidden) knownTexts.set(facts, text);
-  return text;
+  return text + facts.text.slice(from);
 }
 
 /** The two files are identical up to this offset. */

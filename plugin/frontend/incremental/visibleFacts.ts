@@ -1,4 +1,5 @@
 import { ts, type Node } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
 
 /**
  * Caches facts that follow from visible code, such as payload types, until that code is edited. The facts must not
@@ -9,9 +10,7 @@ export class VisibleFacts<T> {
 
   /** @param name A unique key that does not depend on the order of queries. */
   get(name: string, make: () => T): T {
-    const known = this.#known.get(name) ?? { value: make() };
-    this.#known.set(name, known);
-    return known.value;
+    return cached(this.#known, name, () => ({ value: make() })).value;
   }
 
   forget(): void {

@@ -1,6 +1,6 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
-import { ts, type ClassDeclaration, type MethodDeclaration, type Type } from "ts-morph";
-import { alternativesOf, type NamedSchema, type Omitted, type Schema } from "../../../decorators/schema.ts";
+import { ts, type ClassDeclaration, type MethodDeclaration, type Type, Node } from "ts-morph";
+import type { Omitted } from "../../../decorators/schema.ts";
 import { analyse, analyseComponents, analyseConfinement } from "../../core/analyse.ts";
 import type {
   Analysed,
@@ -12,6 +12,7 @@ import type {
   Loading,
   Precision,
   RoleDeclaration,
+  Coverage,
 } from "../../core/declarations.ts";
 import type { HandlerBody, Region } from "../../model/effect.ts";
 import type { Span } from "../../model/span.ts";
@@ -21,6 +22,7 @@ import type { RolePlace } from "../incremental/cachedRoles.ts";
 import type { OpenProject } from "../project/project.ts";
 import { describeCuts } from "../regions/cuts/describeCuts.ts";
 import { bodyOf, describeRegions, flatRegion } from "../regions/describeRegions.ts";
+import type { RegionContext } from "../regions/observations.ts";
 import { targetTypes } from "../syntax/riven/rivenTypes.ts";
 import { declaredName } from "../syntax/declarationOf.ts";
 import { memberType } from "../types/ownClasses.ts";
@@ -29,9 +31,10 @@ import { roleDeclarations } from "../syntax/riven/roleDeclarations.ts";
 import { relativePath } from "../syntax/source/relativePath.ts";
 import { spanOf, startOfFile } from "../syntax/source/spanOf.ts";
 import { admittedBy } from "../types/admittedBy.ts";
-import { named, unionOf } from "../types/describeType.ts";
+import { named } from "../types/describeType.ts";
 import { holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
+import { describeKeyInput } from "./keyInput.ts";
 import { listedClasses } from "./listedClasses.ts";
 import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
@@ -59,7 +62,7 @@ export interface Subject {
   readonly omitted?: Omitted | undefined;
 }
 
-export interface ProjectAnalysis {
+export interface ProjectAnalysis extends Coverage {
   readonly hasSummaries: boolean;
   role(node: ClassDeclaration): AnalysedRole | undefined;
   /** Lists the variants for which a handler was specialised, or else the handler itself. */
@@ -69,9 +72,6 @@ export interface ProjectAnalysis {
   ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
-  readonly droppedCallbacks: readonly Span[];
-  readonly unanalysedCalls: readonly Span[];
-  readonly executed: readonly Span[];
   /** @param checked The roles that are checked at run time, whose opaque code may use further constants. */
   constants(checked: readonly string[]): readonly UsedConstant[];
   confinementOf(role: string): Confinement | undefined;
@@ -87,13 +87,7 @@ export interface ProjectAnalysis {
   key(node: ts.ArrowFunction | ts.FunctionExpression, handler?: string): AnalysedKey;
 }
 
-interface KnownAnalysis {
-  readonly program: ts.Program;
-  readonly sources: readonly ts.SourceFile[];
-  readonly analysis: ProjectAnalysis;
-}
-
-const analyses = new WeakMap<OpenProject, KnownAnalysis>();
+const analyses = new WeakMap<OpenProject, ProjectAnalysis>();
 
 export interface ProjectOptions extends Pick<AnalysisOptions, "beforeHandler"> {
   /** @defaultValue automatic */
@@ -101,22 +95,21 @@ export interface ProjectOptions extends Pick<AnalysisOptions, "beforeHandler"> {
 }
 
 /**
- * Analyses the internal roles of a project. The result is cached until the project's program changes, or until a caller
- * asks for a precise result in place of a summary.
+ * Analyses the internal roles of a project. The result is cached until a caller asks for a precise result in place
+ * of a summary.
  */
 export function analyseProject(
   open: OpenProject,
   { precision = "automatic", beforeHandler }: ProjectOptions = {},
 ): ProjectAnalysis {
-  const { program } = open;
   const known = analyses.get(open);
-  const isTooCoarse = precision === "precise" && known?.analysis.hasSummaries === true;
-  if (known?.program === program && !isTooCoarse) return known.analysis;
+  const isTooCoarse = precision === "precise" && known?.hasSummaries === true;
+  if (known !== undefined && !isTooCoarse) return known;
   const subjects = roleDeclarations(open.sources)
     .filter(({ external }) => !external)
     .map((declaration) => ({ ...declaration, methods: handlerMethods(declaration, open.root), precision }));
   const analysis = analyseClasses(open, subjects, { cache: open.cache, beforeHandler });
-  analyses.set(open, { program, sources: open.sources.map(({ compilerNode }) => compilerNode), analysis });
+  analyses.set(open, analysis);
   return analysis;
 }
 
@@ -126,9 +119,9 @@ export function analyseProject(
  */
 export function reuseAnalysis(original: OpenProject, edited: OpenProject): void {
   const known = analyses.get(original);
-  if (known === undefined || known.analysis.dependsOnPlan || hasFunctions(edited.plan)) return;
-  if (edited.sources.every(({ compilerNode }, i) => compilerNode === known.sources[i]))
-    analyses.set(edited, { ...known, program: edited.program });
+  if (known === undefined || known.dependsOnPlan || hasFunctions(edited.plan)) return;
+  if (edited.sources.every(({ compilerNode }, i) => compilerNode === original.sources[i]?.compilerNode))
+    analyses.set(edited, known);
 }
 
 function hasFunctions(plan: OpenProject["plan"]): boolean {
@@ -308,99 +301,20 @@ export function analyseClasses(
   const indexOf = (owner: ClassDeclaration): number =>
     subjects.findIndex(({ node }) => node.compilerNode === owner.compilerNode);
 
-  function body(
-    owner: ClassDeclaration,
-    entry: MethodDeclaration | Span,
-    { trace, ...rest }: Analysed & { readonly root?: Region },
-  ): Omit<HandlerBody, "members"> {
+  const body: ProjectAnalysis["body"] = (owner, entry, { trace, ...rest }: Analysed & { readonly root?: Region }) => {
     // A cached handler has its regions instead of a trace.
     if (rest.root !== undefined) return { ...rest, root: rest.root };
-    const method = "compilerNode" in entry ? entry : undefined;
-    const whole = "compilerNode" in entry ? spanOf(entry.getBody() ?? entry, root) : entry;
-    if (trace !== undefined && analysis.roles[indexOf(owner)]?.isSummary === true)
-      return { ...rest, root: flatRegion(whole, trace.events) };
-    const takesPayload = method !== undefined && parameterNames(owner, method.getName()) === undefined;
-    const [first] = takesPayload ? method.compilerNode.parameters : [];
-    const payload =
-      first !== undefined && ts.isIdentifier(first.name) ? checker.getSymbolAtLocation(first.name) : undefined;
-    const context = {
-      nodeOf: desugared.nodeOf,
-      slotOf: desugared.slotOf,
-      checker,
-      owner: owner.compilerNode,
-      root,
-      payload,
-    };
-    if (!("compilerNode" in entry)) {
-      const { reads, effects, throws } = rest;
-      const flat = { ...flatRegion(whole), reads, throws, effects: effects.map(({ id }) => id) };
-      return {
-        ...rest,
-        root:
-          trace === undefined || (rest.sequence ?? rest).inexact.length > 0 ? flat : describeRegions(trace, context),
-      };
-    }
-    // The trace of a wrapped handler begins in the wrapper.
-    const isOwn =
-      trace !== undefined && (desugared.nodeOf(trace.span) === entry.compilerNode || rest.inexact.length > 0);
-    if (!isOwn) return { ...rest, root: flatRegion(whole) };
-    const cuts =
-      rest.continues === undefined || rest.opaque.length > 0 ? [] : describeCuts(trace, rest.effects, context);
-    return {
-      ...rest,
-      root: {
-        ...describeRegions(trace, context, rest.sequence?.reply !== undefined),
-        ...(cuts.length > 0 && { cuts }),
-      },
-    };
-  }
+    const isSummary = analysis.roles[indexOf(owner)]?.isSummary === true;
+    const payload = "compilerNode" in entry ? payloadParameter(owner, entry) : undefined;
+    const context = { ...desugared, checker, owner: owner.compilerNode, root, payload };
+    return { ...rest, root: rootRegion(entry, { ...rest, trace }, isSummary, context) };
+  };
 
   const specialised: ProjectAnalysis["specialised"] = (owner, method) => {
     const [i, name] = [indexOf(owner), method.getName()];
     const variants = declared[i]?.handlers.find((one) => one.name === name)?.variants;
     return variants === undefined || analysis.roles[i]?.handlers.has(name) === true ? [{ name }] : variants;
   };
-
-  /**
-   * The message type of a key function merges the parameters of all public methods, and does not say which columns may
-   * be missing.
-   */
-  function describeMessage(type: ts.Type, handler: string | undefined): Schema {
-    const all = declared.flatMap(({ handlers }) => handlers);
-    const own = all.filter(({ name }) => name === handler);
-    const inputs = (own.length > 0 ? own : all).flatMap((one) => one.variants ?? one);
-    const columns = inputs.flatMap(({ input }) =>
-      typeof input === "object" && input.kind === "object" ? input.properties : [],
-    );
-    // The type of a plan cannot name listed parameters, so it admits any column.
-    if (type.getStringIndexType() === checker.getAnyType()) {
-      const payloads = inputs.flatMap(({ input }) => (typeof input === "object" ? input : []));
-      return {
-        kind: "object",
-        properties: mergeColumns(payloads.flatMap((one) => alternativesOf(one, definitions()))),
-      };
-    }
-    const merged = describe(type);
-    const isMerged =
-      (type.flags & ts.TypeFlags.Object) !== 0 && ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Mapped) !== 0;
-    if (merged.kind === "reference" || (merged.kind !== "object" && !isMerged)) return merged;
-    // The members of an array or an instance that some other method takes are no columns.
-    const properties =
-      merged.kind === "object"
-        ? merged.properties
-        : type
-            .getProperties()
-            .filter((symbol) => columns.some(({ name }) => name === symbol.name))
-            .map((symbol) => named(symbol.name, describe(checker.getTypeOfSymbol(symbol)), false));
-    const isOptional = (name: string): boolean =>
-      columns.some((column) => column.name === name && column.optional === true);
-    return {
-      ...(merged.kind === "object" ? merged : { kind: "object" }),
-      properties: properties.map(({ name, schema, optional }) =>
-        named(name, schema, optional === true || isOptional(name)),
-      ),
-    };
-  }
 
   const results = subjects.map((subject, i) => {
     const [role, alone] = [analysis.roles[i], analysis.alone?.[i]];
@@ -444,23 +358,12 @@ export function analyseClasses(
     body,
     key: (node, handler) => {
       const [message] = node.parameters;
-      const input = message && describeMessage(checker.getTypeAtLocation(message), handler);
+      const handlers = declared.flatMap((role) => role.handlers);
+      const input =
+        message && describeKeyInput(checker.getTypeAtLocation(message), handler, handlers, checker, signatures);
       return analysis.key(desugared.expression(node), { input, senders: [], open: false });
     },
   };
-}
-
-/** Lists the properties of any of some payloads, each with all of its types. */
-function mergeColumns(payloads: readonly Schema[]): readonly NamedSchema[] {
-  const all = payloads.flatMap((one) => (one.kind === "object" ? one.properties : []));
-  return [...new Set(all.map(({ name }) => name))].map((name) => {
-    const namesakes = all.filter((one) => one.name === name);
-    return named(
-      name,
-      unionOf(namesakes.map(({ schema }) => schema)),
-      namesakes.some(({ optional }) => optional),
-    );
-  });
 }
 
 /** Lists the roles in `Ref<A | B>`. */
@@ -468,4 +371,33 @@ export function rolesOf(type: Type): readonly string[] {
   return targetTypes(type)
     .flatMap((one) => one.getSymbol()?.compilerSymbol ?? [])
     .map(declaredName);
+}
+
+/** Returns the parameter that receives the whole payload, unless it is a pattern. */
+function payloadParameter(owner: ClassDeclaration, method: MethodDeclaration): ts.Symbol | undefined {
+  const name = method.getParameters()[0]?.getNameNode();
+  const isWhole = Node.isIdentifier(name) && parameterNames(owner, method.getName()) === undefined;
+  return isWhole ? name.getSymbol()?.compilerSymbol : undefined;
+}
+
+/** Describes the body of a method, or the timer that starts at a span. */
+function rootRegion(
+  entry: MethodDeclaration | Span,
+  result: Analysed,
+  isSummary: boolean,
+  context: RegionContext,
+): Region {
+  const { trace, reads, effects, throws, inexact, sequence } = result;
+  const isMethod = "compilerNode" in entry;
+  const span = isMethod ? spanOf(entry.getBody() ?? entry, context.root) : entry;
+  if (trace !== undefined && isSummary) return flatRegion(span, trace.events);
+  if (!isMethod) {
+    if (trace !== undefined && (sequence ?? result).inexact.length === 0) return describeRegions(trace, context);
+    return { ...flatRegion(span), reads, throws, effects: effects.map(({ id }) => id) };
+  }
+  // The trace of a wrapped handler begins in the wrapper.
+  const isOwn = trace !== undefined && (context.nodeOf(trace.span) === entry.compilerNode || inexact.length > 0);
+  if (!isOwn) return flatRegion(span);
+  const cuts = result.continues === undefined || result.opaque.length > 0 ? [] : describeCuts(trace, effects, context);
+  return { ...describeRegions(trace, context, sequence?.reply !== undefined), ...(cuts.length > 0 && { cuts }) };
 }

@@ -1,4 +1,5 @@
 import { Node } from "ts-morph";
+import { cached } from "../../model/lookUp.ts";
 import type { Search } from "../syntax/ask.ts";
 import { evaluatedIn, isNotEvaluated } from "../syntax/walk.ts";
 
@@ -27,8 +28,7 @@ export class SearchedCode {
    *   node.
    */
   find(unit: Node, question: string, test: (node: Node) => boolean): readonly Node[] {
-    const pieces = this.#pieces.get(unit) ?? piecesOf(unit);
-    this.#pieces.set(unit, pieces);
+    const pieces = cached(this.#pieces, unit, () => piecesOf(unit));
     return pieces.flatMap(({ root, nodes }) => this.#search(root, question, () => nodes().filter(test)));
   }
 }

@@ -245,7 +245,7 @@ it.each([
   });
   expect([...kept]).toEqual([isKept]);
   expect(offered.flatMap(({ fixes }) => fixes.map(({ title }) => title))).toContain('Partition with `by: "key"`');
-  expect(analyseProject(open) === original).toBe(false);
+  expect(analyseProject(open) === original).toBe(true);
 });
 
 it.each([

@@ -1,6 +1,7 @@
 /** Finds a test of the state that other messages can invalidate before the handler acts on it. */
 import type { Span } from "../../../model/span.ts";
 import { cellsRead, termsWithin, type Cell } from "../../../model/term.ts";
+import { samePath } from "../../domain/choices.ts";
 import { holds } from "../../domain/guard.ts";
 import type { Activation } from "../../memory/activation.ts";
 import type { Event } from "../../memory/events.ts";
@@ -71,5 +72,5 @@ export function mayHideStaleCheck({ log: { events } }: Activation): boolean {
 function writesCell(event: Event, { field, keys }: Cell): boolean {
   if (event.kind !== "effect" || event.action.kind !== "write") return false;
   const { cell } = event.action;
-  return cell.field === field && cell.keys.length === keys.length && cell.keys.every((key, i) => key === keys[i]);
+  return cell.field === field && samePath(cell.keys, keys);
 }

@@ -1,10 +1,11 @@
 /** Follows objects, prototypes and the variables of functions to find what escapes together with a value. */
+import { cached } from "../../../model/lookUp.ts";
 import { consequence } from "../../../model/reason.ts";
 import { leavesOf } from "../../domain/choices.ts";
 import { isClassOrPrototype } from "../../domain/classes.ts";
 import { holdsCode, isClassPrototype, reachable, type Escape, type HeapObject } from "../../domain/heap.ts";
 import { NOTHING, type Type } from "../../domain/types.ts";
-import { type Binding, type Closure, type Data, type Value } from "../../domain/values.ts";
+import type { Binding, Closure, Data, Value } from "../../domain/values.ts";
 import type { Slot } from "../../ir/ir.ts";
 import { constructedBy, isAssignable } from "../../ir/uses.ts";
 import type { Activation } from "../activation.ts";
@@ -167,8 +168,6 @@ export function closuresOf(run: Activation, value: Value | undefined): readonly 
   );
 }
 
-export function globalBinding(run: Activation, slot: Parameters<Activation["world"]["globals"]["get"]>[0]): Binding {
-  const binding = run.world.globals.get(slot) ?? { value: undefined, guard: run.control.guard, born: 0, read: 0 };
-  run.world.globals.set(slot, binding);
-  return binding;
+export function globalBinding(run: Activation, slot: Slot): Binding {
+  return cached(run.world.globals, slot, () => ({ value: undefined, guard: run.control.guard, born: 0, read: 0 }));
 }

@@ -6,8 +6,7 @@ import { defaultPrototype, type Heap, type HeapObject } from "../../domain/heap.
 import type { Type } from "../../domain/types.ts";
 import type { Value } from "../../domain/values.ts";
 import type { Code, Instruction, Slot, Temp } from "../../ir/ir.ts";
-import { definitionOf, instructionsOf, isAssignable, regionsOf, slotsOf } from "../../ir/uses.ts";
-import { operandsOf } from "../../ir/verify.ts";
+import { definitionOf, instructionsOf, isAssignable, regionsOf, slotsOf, operandsOf } from "../../ir/uses.ts";
 import type { Activation } from "../activation.ts";
 
 /** Describes a value in the heap, and leaves it where it is. */

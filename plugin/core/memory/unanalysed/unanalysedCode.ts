@@ -1,4 +1,5 @@
 /** Remembers the code that initialisation has left unanalysed. Any later unknown call may run it. */
+import { cached } from "../../../model/lookUp.ts";
 import type { HeapObject } from "../../domain/heap.ts";
 import type { Instruction } from "../../ir/ir.ts";
 import { librariesOf } from "../../ir/uses.ts";
@@ -12,8 +13,7 @@ const noted = new WeakMap<object, Set<HeapObject | Instruction>>();
 export function noteUnanalysed({ phase, heap, instance }: Activation, code: Iterable<HeapObject | Instruction>): void {
   if (phase === "handler") return;
   const owner = phase === "module" ? heap : instance;
-  const known = noted.get(owner) ?? new Set();
-  noted.set(owner, known);
+  const known = cached(noted, owner, () => new Set<HeapObject | Instruction>());
   for (const one of code) known.add(one);
 }
 

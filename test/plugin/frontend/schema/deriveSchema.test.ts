@@ -192,3 +192,15 @@ it("describes an infinite literal as opaque, because JSON would turn it into nul
     properties: [{ schema: { kind: "opaque" } }],
   });
 });
+
+it("describes the reply of a request that is analysed by its variants", () => {
+  const { roles } = schemaOf(`import { Ask } from "riven";
+    @Role() export class Shelf {
+      private count = 0;
+      @Ask() use(m: { kind: "add"; amount: number } | { kind: "get" }): number {
+        if (m.kind === "add") this.count += m.amount;
+        return this.count;
+      }
+    }`);
+  expect(roles["Shelf"]?.handlers["use"]?.reply).toEqual({ kind: "number" });
+});

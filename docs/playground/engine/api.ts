@@ -54,12 +54,14 @@ export interface LegalRewrite extends Fix {
 }
 
 /** The diagnostics are those that `riven build` prints for the verifier's report, or the errors that prevent a run. */
-export type Verdict = { readonly diagnostics: readonly Diagnostic[] } & (
-  | { readonly kind: "pass"; readonly runs: number; readonly steps: number }
-  /** `run` is null if the run cannot be drawn. It belongs in `Picture.run`. */
-  | { readonly kind: "counterexample"; readonly summary: string; readonly run: Recording | null }
-  | { readonly kind: "inconclusive"; readonly summary: string }
-);
+export type Verdict = { readonly diagnostics: readonly Diagnostic[] } &
+  /** Each gap is a sentence about something that the runs left unchecked. */
+  (
+    | { readonly kind: "pass"; readonly runs: number; readonly steps: number; readonly gaps: readonly string[] }
+    /** `run` is null if the run cannot be drawn. It belongs in `Picture.run`. */
+    | { readonly kind: "counterexample"; readonly summary: string; readonly run: Recording | null }
+    | { readonly kind: "inconclusive"; readonly summary: string }
+  );
 
 /** The reason of every rejection. Its message is a sentence for the visitor, and the engine remains usable. */
 export class EngineError extends Error {

@@ -78,7 +78,21 @@ describe("the playground's engine agrees with Node", () => {
     });
     const { report, diagnostics } = verifyOutput(compiled);
     const { runs, steps } = report ?? {};
-    expect(await call("verify", files)).toEqual({ kind: "pass", runs, steps, diagnostics: explained(diagnostics) });
+    expect(await call("verify", files)).toMatchObject({
+      kind: "pass",
+      runs,
+      steps,
+      diagnostics: explained(diagnostics),
+    });
+  });
+
+  it("on what a pass has left unchecked", async () => {
+    const text = (right.files["protocol.ts"] ?? "").replace(
+      /\}\s*$/,
+      "@On() refund(m: { event: string }): void { throw new Error(m.event); } }",
+    );
+    const gap: unknown = expect.stringContaining("BoxOffice.refund threw in all");
+    expect(await call("verify", { ...right.files, "protocol.ts": text })).toMatchObject({ kind: "pass", gaps: [gap] });
   });
 
   it("on the picture", async () => {

@@ -3,6 +3,7 @@ import { isError, type Diagnostic } from "../../../../plugin/diagnostics/diagnos
 import { compileProject, type CompileResult } from "../../../../plugin/pipeline.ts";
 import { diagnoseReport } from "../../../../tools/build/diagnoseReport.ts";
 import { jobForOutput } from "../../../../tools/build/verificationJob.ts";
+import { renderGaps } from "../../../../tools/cli/verify/renderReach.ts";
 import type { Verdict } from "../api.ts";
 import type { SandboxJob, SandboxResult } from "../messages.ts";
 import { FOLDER, type Project } from "./project.ts";
@@ -35,9 +36,10 @@ export function conclude(json: string, compiled: CompileResult): Verdict {
     const diagnostics = diagnoseReport(report, compiled).map((one) => ({ ...one, scenario: one.scenario.map(asText) }));
     const problem = counterexample?.problem ?? unstableRoute;
     if (problem !== undefined) return { kind: "counterexample", summary: asText(problem.summary), run, diagnostics };
+    const gaps = renderGaps(report).map((gap) => gap.replaceAll(/\s+/g, " ").trim());
     // Node might be able to start a workload that was skipped here.
     const isComplete = [runs, steps].every(Number.isInteger) && runs > 0 && skipped.length === 0;
-    if (isComplete && !diagnostics.some(isError)) return { kind: "pass", runs, steps, diagnostics };
+    if (isComplete && !diagnostics.some(isError)) return { kind: "pass", runs, steps, gaps, diagnostics };
     return inconclusive("The verifier could not compare the rewrite with the original.", diagnostics);
   } catch {
     return inconclusive("The run returned no readable report.");

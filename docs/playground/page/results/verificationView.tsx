@@ -70,5 +70,5 @@ function explanationOf(verification: Verification): string {
   const work = `The verifier compared ${verdict.runs.toLocaleString("en")} simulated runs, of ${verdict.steps.toLocaleString("en")} steps in all, with the original.`;
   return forced
     ? `${work} That does not make the plan safe: the failure may need other inputs or a rarer schedule. The refusal may also be cautious, because Riven accepts only what it can prove.`
-    : work;
+    : [work, ...verdict.gaps].join(" ");
 }

@@ -72,7 +72,7 @@ export interface SystemDefinition {
   readonly name: string;
   readonly roles: readonly RoleInstances[];
   /**
-   * One load driver for each external role. `riven run` and `riven bench` need them; applications and clusters do not.
+   * One load driver for each external role. Without them, `riven run` and `riven bench` generate clients.
    */
   readonly clients?: ExternalClients | readonly ExternalClients[] | undefined;
   /** Implements the ports in every process that hosts a role. Clients and the simulator never call these factories. */

@@ -15,7 +15,7 @@ import type { Choose, ClientDriver } from "../system/system.ts";
 import { takingPayload, type Method } from "../system/componentObject.ts";
 import type { Description, Rank } from "../wire/description.ts";
 import type { ComponentHostOptions, HostCounters, HostTimer } from "./hostOptions.ts";
-import { FieldSlot } from "../state/changes.ts";
+import type { FieldSlot } from "../state/changes.ts";
 import type { Incoming } from "../wire/message.ts";
 import { handlersFor } from "./instanceRoutes.ts";
 import type { OwnershipError } from "./ownershipError.ts";

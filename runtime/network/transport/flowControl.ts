@@ -4,7 +4,7 @@ import type { Report } from "../cluster/agreement.ts";
 import { Admission } from "./admission.ts";
 import { Budget } from "./budget.ts";
 import type { Draining } from "./control.ts";
-import { Link, MAX_QUEUE_BYTES, type LinkOwner, type Streams } from "./link.ts";
+import { type Link, MAX_QUEUE_BYTES, type LinkOwner, type Streams } from "./link.ts";
 import type { Backlog } from "../../kernel/wire/transport.ts";
 
 export interface FlowOptions extends Pick<LinkOwner, "isClient" | "slowdown"> {

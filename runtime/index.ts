@@ -1,7 +1,6 @@
 /** Tools import the runtime only through this file, which loads all of it. `riven/runtime` is entry/index.ts. */
 export { ALL_PARTS } from "./loading/allParts.ts";
 export type { TimerClock } from "./kernel/parts/asyncPart.ts";
-export type { HostCoordination } from "./kernel/parts/participant.ts";
 export { certifiedId, Clients, connect } from "./network/process/connect.ts";
 export {
   checkClusterFile,

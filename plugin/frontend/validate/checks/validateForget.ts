@@ -64,7 +64,7 @@ function checkCondition(field: PropertyDeclaration, condition: Node, check: Chec
     );
     return;
   }
-  if (evaluatedIn(condition).some(Node.isThisExpression)) {
+  if (evaluatedIn(condition).some((node) => Node.isThisExpression(node))) {
     report("RVN120", "the condition of `@Forget` cannot use `this`", condition, UNSUPPORTED_CONDITION);
     return;
   }

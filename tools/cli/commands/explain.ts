@@ -68,7 +68,7 @@ export function declare(command: RivenCommand): void {
     });
 }
 
-function explainCode(code: string, { io, colours }: Context): Outcome {
+function explainCode(code: string, { colours }: Context): Outcome {
   if (!isCode(code)) {
     const [first, last] = [Object.keys(catalog)[0] ?? "", Object.keys(catalog).at(-1) ?? ""];
     throw new UsageError(

@@ -1,6 +1,6 @@
 import { Option } from "commander";
 import { findUnstableRoute } from "../../build/verifyOutput.ts";
-import { verifyStages, findingsOf, type Stage, type VerifiedStage, MAX_STEPS } from "../../verify/campaign/campaign.ts";
+import { verifyStages, totalsOf, type Stage, type VerifiedStage, MAX_STEPS } from "../../verify/campaign/campaign.ts";
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
 import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
 import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
@@ -132,18 +132,17 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   checkOutputs(options, io.cwd);
   const loaded = await loadProbedWorkloads(folder, io, options.workload);
   const stages = await withUsageErrors(() => verifyStages(listStages(loaded, options, context)));
-  const totals = findingsOf(stages, options.workload === undefined ? loaded.workloads : []);
-  const findings = {
-    ...totals,
-    ...(totals.reach && { reach: { ...totals.reach, branches: loaded.counter?.branches } }),
+  const counted = totalsOf(stages, options.workload === undefined ? loaded.workloads : []);
+  const totals = {
+    ...counted,
+    ...(counted.reach && { reach: { ...counted.reach, branches: loaded.counter?.branches } }),
   };
-  const decisive =
-    stages.find(({ violations }) => violations.length > 0) ??
-    stages.find(({ coverage }) => comparedRuns(coverage) > 0) ??
-    (stages[0] as VerifiedStage);
+  const refuted = stages.find(({ violations }) => violations.length > 0);
+  const exercising = stages.find(({ coverage }) => comparedRuns(coverage) > 0);
+  const decisive = (refuted ?? exercising ?? stages[0]) as VerifiedStage;
   const { name: workload, violations, coverage } = decisive;
   const { system, faults } = decisive.options;
-  const result = { ...findings, verdict: "counterexample", workload, violations, coverage, counterexample: null };
+  const result = { ...totals, verdict: "counterexample", workload, violations, coverage, counterexample: null };
 
   if (violations[0] !== undefined) {
     const explained = explain(violations[0], decisive, folder, options, context);
@@ -159,10 +158,10 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   if (unstableRoute !== undefined)
     return { text: renderUnstableRoute(unstableRoute, colours), result: { ...result, unstableRoute }, failed: true };
 
-  const failed = gradeOf(findings) === "not verified";
-  const reason = findings.unfinishedRuns > 0 ? "bound reached" : "nothing exercised";
+  const failed = gradeOf(totals) === "not verified";
+  const reason = totals.unfinishedRuns > 0 ? "bound reached" : "nothing exercised";
   const further = stages.filter((stage) => stage !== decisive);
-  const text = renderVerification({ ...findings, coverage, further }, system.name, colours);
+  const text = renderVerification({ ...totals, coverage, further }, system.name, colours);
   return { text, result: { ...result, verdict: failed ? reason : "refines" }, failed };
 }
 

@@ -44,7 +44,7 @@ export function deployOnData(program: Program, { data, cluster, partitions }: Da
 
 /** Runs a command that rewrites a data directory, and reports its result or its refusal. */
 export async function maintainData<Result extends ExchangeResult>(
-  { io, colours }: Context,
+  { colours }: Context,
   dryRun: boolean,
   work: () => Promise<Result>,
   render: (result: Result) => string,

@@ -1,7 +1,7 @@
 /** States what a passed verification did not exercise. */
 import { describeHandler, resumptionOf } from "../../../runtime/kernel/wire/reservedHandlers.ts";
 import { count, wrap } from "../../../plugin/diagnostics/index.ts";
-import type { Findings } from "../../verify/campaign/campaign.ts";
+import type { Totals } from "../../verify/campaign/campaign.ts";
 import type { Caveat, Reach, Rejected } from "../../verify/index.ts";
 
 /** More names than this are counted, not listed; `--json` has all of them. */
@@ -11,21 +11,15 @@ export const HOW_TO_EXERCISE =
   "help: make the clients of run.ts issue operations that complete and reach several instances of a node. Try more --operations or more keys.";
 
 /** Grades a verification that has found no counterexample. */
-export function gradeOf(findings: Findings): "verified" | "partly verified" | "not verified" {
-  const { runs, reach, caveats, unfinishedRuns, endedEarly } = findings;
+export function gradeOf(totals: Totals): "verified" | "partly verified" | "not verified" {
+  const { runs, reach, caveats, unfinishedRuns, endedEarly } = totals;
   if (runs === 0 || reach === undefined) return "not verified";
   const isPartial = hasGaps(reach) || caveats.length > 0 || unfinishedRuns > 0 || endedEarly === true;
   return isPartial ? "partly verified" : "verified";
 }
 
 /** Returns one indented item for everything that a verification has left unchecked. */
-export function renderGaps({
-  unfinishedRuns,
-  endedEarly,
-  skipsInvariants,
-  reach,
-  caveats,
-}: Findings): readonly string[] {
+export function renderGaps({ unfinishedRuns, endedEarly, skipsInvariants, reach, caveats }: Totals): readonly string[] {
   const unfinished = `  ${count(unfinishedRuns, "run")} did not become quiescent, and could not be compared.`;
   return [
     ...(unfinishedRuns > 0 ? [unfinished] : []),

@@ -1,12 +1,12 @@
 /** Renders the result of `riven verify` for the terminal. */
 import { count, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
-import type { Findings, VerifiedStage } from "../../verify/campaign/campaign.ts";
+import type { Totals, VerifiedStage } from "../../verify/campaign/campaign.ts";
 import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import type { Coverage, Problem, Violation } from "../../verify/index.ts";
 import { gradeOf, HOW_TO_EXERCISE, renderGaps } from "./renderReach.ts";
 
-interface Summary extends Findings {
+interface Summary extends Totals {
   /** The coverage of the first stage that has exercised the rewrite. */
   readonly coverage: Coverage;
   readonly further: readonly VerifiedStage[];

@@ -15,7 +15,7 @@ export interface Stage {
 export type VerifiedStage = Stage & Verification;
 
 /** The totals of all stages, as JSON. */
-export interface Findings {
+export interface Totals {
   readonly workloads: readonly WorkloadName[];
   /** The runs that were compared with the original and exercised the rewrite. */
   readonly runs: number;
@@ -46,7 +46,7 @@ export function verifyStages(stages: readonly Stage[]): readonly VerifiedStage[]
 }
 
 /** @param workloads All workloads of the protocol. */
-export function findingsOf(stages: readonly VerifiedStage[], workloads: readonly Workload[]): Findings {
+export function totalsOf(stages: readonly VerifiedStage[], workloads: readonly Workload[]): Totals {
   const coverages = stages.map(({ coverage }) => coverage);
   return {
     workloads: [...new Set(stages.map(({ name }) => name))],

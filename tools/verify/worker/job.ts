@@ -1,6 +1,6 @@
 /** The request that a build sends to the verifier's process, and the report that it receives. Both are JSON. */
 import type { WorkloadSpec } from "../../../decorators/schema.ts";
-import type { Findings } from "../campaign/campaign.ts";
+import type { Totals } from "../campaign/campaign.ts";
 import type { Diagram } from "../counterexample/diagram/diagram.ts";
 import type { Problem } from "../verdict.ts";
 import type { WorkloadName } from "../campaign/workloads.ts";
@@ -24,7 +24,7 @@ export interface VerificationJob {
   readonly fatal?: readonly string[];
 }
 
-export interface VerificationReport extends Findings {
+export interface VerificationReport extends Totals {
   /** The reasons why the original, or one of its workloads, could not be run. */
   readonly skipped: readonly string[];
   readonly counterexample?: FoundCounterexample;

@@ -5,7 +5,7 @@ import {
   type RewrittenSystem,
   type SystemDefinition,
 } from "../../../runtime/index.ts";
-import { type Stage, findingsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
+import { type Stage, totalsOf, MAX_STEPS, verifyStages } from "../campaign/campaign.ts";
 import {
   explainCounterexample,
   shrinkIfRepeatable,
@@ -49,7 +49,7 @@ export function verifyWithinBudget(
       continue;
     }
     const brokenOutput = findStartFailure(system, rewritten);
-    if (brokenOutput !== undefined) return { ...findingsOf([], workloads), skipped, brokenOutput };
+    if (brokenOutput !== undefined) return { ...totalsOf([], workloads), skipped, brokenOutput };
     for (const faults of [false, true]) {
       // The author's invariants may presuppose a run without faults, so run.ts decides for its own clients.
       if (faults && name === "declared" && system.simulation?.faults !== true) continue;
@@ -68,7 +68,7 @@ export function verifyWithinBudget(
     }
   }
   const verified = verifyStages(stages);
-  const report = { ...findingsOf(verified, workloads), skipped };
+  const report = { ...totalsOf(verified, workloads), skipped };
   const last = verified.at(-1);
   const violation = last?.violations[0];
   if (last === undefined || violation === undefined) return report;

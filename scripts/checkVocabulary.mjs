@@ -39,7 +39,8 @@ const EXEMPT = [/^(package-lock\.json|scripts\/checkVocabulary\.mjs|test\/script
 const ALLOWED = [
   // The colour scheme.
   {
-    files: /^(test\/)?tools\/(viz|verify\/counterexample\/render)\/|^test\/docs\/playground\/|^docs\/\.vitepress\/|\.(css|svg)$/,
+    files:
+      /^(test\/)?tools\/(viz|verify\/counterexample\/render)\/|^test\/docs\/playground\/|^docs\/\.vitepress\/|\.(css|svg)$/,
     text: /dark/gi,
   },
   { files: /./, text: /color-scheme: ?(light )?dark/g },

@@ -9,7 +9,7 @@ import { fromTaggedJson, TaggedJsonError, toTaggedJson } from "./taggedJson.ts";
 /** The protocol version, which a client may require in its hello. */
 export const RELAY_VERSION = 1;
 
-/** An invalid line. The relay reports it to the client and keeps the connection open. */
+/** An invalid line. The relay reports it to the client and, after a valid hello, keeps the connection open. */
 export class InvalidLineError extends Error {
   override readonly name = "InvalidLineError";
 }

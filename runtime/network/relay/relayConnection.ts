@@ -34,6 +34,7 @@ export class RelayConnection {
     this.#options = options;
     const reader = new LineReader(options.maxLineBytes, {
       onLine: (line) => {
+        if (socket.writableEnded) return;
         this.#lines++;
         try {
           this.#read(line);
@@ -43,6 +44,7 @@ export class RelayConnection {
         }
       },
       onInvalidLine: (problem) => {
+        if (socket.writableEnded) return;
         this.#lines++;
         this.#sendError(problem);
       },
@@ -84,7 +86,9 @@ export class RelayConnection {
   }
 
   #sendError(problem: string): void {
-    this.send({ error: problem, line: this.#lines });
+    // Any web page can POST to a loopback port. Skipping the headers as invalid lines would run the lines of its body.
+    if (this.#client === undefined) this.end(problem);
+    else this.send({ error: problem, line: this.#lines });
   }
 
   #write(line: object): void {

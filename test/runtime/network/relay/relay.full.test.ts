@@ -63,8 +63,19 @@ describe("a relay", () => {
     await Promise.all([one.end(), two.end()]);
   });
 
-  it("reports an invalid line and processes the others", async () => {
-    const client = await join_();
+  it("runs nothing from the body of an HTTP request, which any web page can send", async () => {
+    const [client, browser] = [await join_(), await join_()];
+    await client.hello("client-1");
+    const body = [{ hello: { role: "Client", id: "client-1" } }, proposal("forged")];
+    browser.write("POST / HTTP/1.1\r", "Content-Type: text/plain\r", "\r", ...body);
+    expect(await browser.read()).toHaveProperty("error");
+    await expect(browser.read()).rejects.toThrow("The relay closed the connection.");
+    client.write(proposal("genuine"));
+    expect(await client.read()).toEqual(decision("genuine"));
+    await client.end();
+  });
+
+  it("closes a connection that does not begin with a valid hello", async () => {
     const wrong: readonly (readonly [object | string, RegExp])[] = [
       ["no JSON", /^the line is not JSON: /],
       [{ to: {} }, /^the first line must be a hello$/],
@@ -78,10 +89,16 @@ describe("a relay", () => {
         /^this relay supports version 1, but the client requested 7$/,
       ],
     ];
-    for (const [index, [line, error]] of wrong.entries()) {
+    for (const [line, error] of wrong) {
+      const client = await join_();
       client.write(line);
-      expect(await client.read()).toEqual({ error: expect.stringMatching(error) as unknown, line: index + 1 });
+      expect(await client.read()).toEqual({ error: expect.stringMatching(error) as unknown });
+      await expect(client.read()).rejects.toThrow("The relay closed the connection.");
     }
+  });
+
+  it("reports an invalid line and processes the others", async () => {
+    const client = await join_();
     await client.hello("client-1");
     const leader = { role: "Leader", id: "leader" };
     const bad: readonly (readonly [object | string, RegExp])[] = [

@@ -12,6 +12,10 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
     command: tsx("test/verdicts/writeResults.ts"),
   },
   "trusted-base": { about: "the sizes in ARCHITECTURE.md", command: ["scripts/countTrustedBase.mjs"] },
+  release: {
+    about: "the package, the extension and the notes of a release; takes --tag <vX.Y.Z> and --out <folder>",
+    command: tsx("scripts/release/pack.ts"),
+  },
   vscode: {
     about: "the VS Code extension, followed by a smoke test of its language server",
     before: [["plugin/editor/vscode/package.mjs"]],

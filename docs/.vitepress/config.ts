@@ -8,7 +8,8 @@ import { SECTIONS } from "./sections.ts";
 const root = join(import.meta.dirname, "../..");
 /** The path at which the site is served, such as `/riven` on GitHub Pages. VitePress needs a slash at each end. */
 const base = `/${process.env["DOCS_BASE"] ?? ""}/`.replace(/\/+/g, "/");
-const PAGES = /^(docs\/.*|samples\/([^/]+\/)?README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|CHANGELOG)\.md$/;
+const PAGES =
+  /^(docs\/.*|samples\/([^/]+\/)?README|bench\/results\/.*|ARCHITECTURE|CONTRIBUTING|SECURITY|CHANGELOG)\.md$/;
 
 function page(path: string): DefaultTheme.SidebarItem {
   const title = /^# (.*)$/m.exec(readFileSync(join(root, `${path}.md`), "utf8"))?.[1] ?? path;
@@ -71,7 +72,7 @@ const guide = [
   {
     text: "Internals",
     collapsed: true,
-    items: [...["ARCHITECTURE", "CONTRIBUTING", "CHANGELOG"].map(page), ...pagesOf("docs/internals")],
+    items: [...["ARCHITECTURE", "CONTRIBUTING", "SECURITY", "CHANGELOG"].map(page), ...pagesOf("docs/internals")],
   },
 ];
 

@@ -1,4 +1,4 @@
-/** Draws the plots of the pages in bench/results. */
+/** Draws the plots of the README and of the pages in bench/results. */
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, View } from "vega";
@@ -6,6 +6,7 @@ import { compile, type TopLevelSpec } from "vega-lite";
 import type { Comparison } from "../tools/bench/result.ts";
 import { readResult, renderResult } from "../tools/bench/resultFiles.ts";
 import { summarise } from "../tools/bench/summary.ts";
+import { listSpeedups, METHODS } from "./readmeResults.ts";
 
 const WIDTH = 480;
 const HEIGHT = 280;
@@ -21,6 +22,44 @@ export async function renderWithPlots(directory: string): Promise<void> {
     writeFileSync(join(directory, `${name}.svg`), await renderSvg({ ...spec, data: { values: [...values] } }));
     appendFileSync(join(directory, "README.md"), `\n![${name}](${name}.svg)\n`);
   }
+}
+
+/** Draws the stored speedups beside those of the paper. */
+export function renderSpeedups(): Promise<string> {
+  const methods = Object.values(METHODS);
+  const speedup = (field: string) =>
+    ({ field, type: "quantitative", title: "speedup over the protocol as written" }) as const;
+  const scale = { domain: methods, range: ["#b4b9c2", "#3451b2", "#8fb0f0"] };
+  return renderSvg({
+    ...COMMON,
+    width: 560,
+    padding: 16,
+    data: { values: [...listSpeedups()] },
+    config: {
+      view: { stroke: null },
+      axis: {
+        labelLimit: 0,
+        labelFontSize: 13,
+        titleFontSize: 13,
+        titleFontWeight: "normal",
+        tickMinStep: 1,
+        gridColor: "#eee",
+      },
+      legend: { orient: "bottom-right", labelFontSize: 13, labelLimit: 0 },
+    },
+    encoding: {
+      y: { field: "title", type: "nominal", sort: null, title: null },
+      yOffset: { field: "method", sort: methods },
+    },
+    layer: [
+      { mark: "bar", encoding: { x: speedup("median"), color: { field: "method", title: null, scale } } },
+      { mark: "rule", encoding: { x: speedup("min"), x2: { field: "max" } } },
+      {
+        mark: { type: "text", align: "left", dx: 5, fontSize: 12 },
+        encoding: { x: speedup("max"), text: { field: "median", format: ".1f" } },
+      },
+    ],
+  });
 }
 
 async function renderSvg(spec: TopLevelSpec): Promise<string> {

@@ -8,7 +8,7 @@ dispatch(
 Benchmarks print a table and write it to bench/results. docs/internals/benchmarks.md describes the method.`,
   {
     speedup: {
-      about: "the speedups in the README, by both methods; takes twopc, paper-paxos or paxos, and --only <method>",
+      about: "updates the README; takes voting, twopc, paper-paxos or paxos, and --only <method> or --render",
       command: tsx("bench/speedup.ts"),
       takesNames: true,
     },

@@ -13,6 +13,7 @@ const HELP = `Packages the extension, installs it in VS Code, uses each feature 
   npm run test:long -- vscode --screenshots /tmp/riven-vscode
 
   --screenshots <folder>  where to save them (default: plugin/editor/vscode/dist/screenshots)
+  --picture <file>        also save the picture of a refusal, as for docs/refusal.png
   --packaged              use the extension that is already in plugin/editor/vscode/dist
   --help                  print this help
 
@@ -27,7 +28,7 @@ const STEP_MILLISECONDS = 70_000;
 const HALF_TYPED = " const n = ;";
 
 /** Returns the steps, in order. Each waits for what the editor must show. */
-function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> } {
+function stepsOf(page: Page, picture: string | undefined): { readonly [name: string]: () => Promise<unknown> } {
   const showing = (selector: string) => (text: string) => page.locator(selector, { hasText: text }).first();
   const [line, lens, hover] = [showing(".view-line"), showing(".codelens-decoration a"), showing(".monaco-hover")];
   const problems = (text: string): Locator => page.locator(".markers-panel .monaco-list-row", { hasText: text });
@@ -67,6 +68,16 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
       await word("voted").hover();
       await hover("The plan for Leader is refused").waitFor();
     },
+    "the hover of the offending statement explains the refusal": async () => {
+      const increment = line("this.decisions += 1");
+      await increment.click();
+      await page.keyboard.press("Home");
+      await page.keyboard.press("Control+K");
+      await page.keyboard.press("Control+I");
+      await hover("RVN301").waitFor();
+      await page.keyboard.press("Escape");
+      if (picture !== undefined) await takePicture(page, picture);
+    },
     "a half-typed line keeps the diagnostics, and its error appears once": async () => {
       await line("this.votes.delete").click();
       await page.keyboard.press("End");
@@ -102,6 +113,22 @@ function stepsOf(page: Page): { readonly [name: string]: () => Promise<unknown> 
   };
 }
 
+/** Opens the diagnostic at the cursor below its line, where it hides no code, and saves the handler around it. */
+async function takePicture(page: Page, path: string): Promise<void> {
+  // Without the side bar, the longest line of the diagnostic fits.
+  await page.keyboard.press("Control+B");
+  await page.keyboard.press("Alt+F8");
+  const diagnostic = page.locator(".zone-widget", { hasText: "RVN301" });
+  const top = await page.locator(".view-line", { hasText: "@On() voted" }).boundingBox();
+  const bottom = await diagnostic.boundingBox();
+  assert(top !== null && bottom !== null);
+  const y = top.y - top.height;
+  const height = bottom.y + bottom.height + 4 * top.height - y;
+  await page.screenshot({ path, clip: { x: bottom.x, y, width: bottom.width, height } });
+  await page.keyboard.press("Escape");
+  await page.keyboard.press("Control+B");
+}
+
 /** Copies the demo without its `package.json`, so that the extension uses its bundled server. */
 function copyDemo(folder: string): void {
   cpSync(join(EXTENSION, "demo"), folder, { recursive: true });
@@ -110,7 +137,7 @@ function copyDemo(folder: string): void {
   writeFileSync(protocol, readFileSync(protocol, "utf8").replace("private decisions", "decisions"));
 }
 
-async function run(screenshots: string): Promise<void> {
+async function run(screenshots: string, picture: string | undefined): Promise<void> {
   const { name, version } = JSON.parse(readFileSync(join(EXTENSION, "package.json"), "utf8")) as Record<string, string>;
   const scratch = mkdtempSync(join(tmpdir(), "riven-vscode-"));
   copyDemo(join(scratch, "demo"));
@@ -122,10 +149,10 @@ async function run(screenshots: string): Promise<void> {
       args: ["--no-sandbox"],
     });
     try {
-      const page = await browser.newPage({ viewport: { width: 1500, height: 1200 } });
+      const page = await browser.newPage({ viewport: { width: 1500, height: 1200 }, deviceScaleFactor: 1.5 });
       page.setDefaultTimeout(START_MILLISECONDS);
       await page.goto(`${server.url}/?folder=${encodeURIComponent(join(scratch, "demo"))}`);
-      for (const [i, [title, step]] of Object.entries(stepsOf(page)).entries()) {
+      for (const [i, [title, step]] of Object.entries(stepsOf(page, picture)).entries()) {
         const failure = await step().then(() => undefined, String);
         await page.screenshot({ path: join(screenshots, `${String(i + 1)}.png`) });
         process.stdout.write(`${failure === undefined ? "PASS" : "FAIL"} ${String(i + 1)}: ${title}\n`);
@@ -143,10 +170,15 @@ async function run(screenshots: string): Promise<void> {
 }
 
 const { values } = parseArgs({
-  options: { screenshots: { type: "string" }, packaged: { type: "boolean" }, help: { type: "boolean" } },
+  options: {
+    screenshots: { type: "string" },
+    picture: { type: "string" },
+    packaged: { type: "boolean" },
+    help: { type: "boolean" },
+  },
 });
 if (values.help === true) process.stdout.write(HELP);
 else {
   if (values.packaged !== true) execFileSync(process.execPath, [join(EXTENSION, "package.mjs")], { stdio: "inherit" });
-  await run(values.screenshots ?? join(EXTENSION, "dist/screenshots"));
+  await run(values.screenshots ?? join(EXTENSION, "dist/screenshots"), values.picture);
 }

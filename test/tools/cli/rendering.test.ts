@@ -186,8 +186,8 @@ To reproduce: riven verify samples/echo --seed 17`);
 
 test("does not count runs that miss quiescence as a verification", () => {
   const cutOff = { ...coverage, unfinishedRuns: 1 };
-  const text = renderVerification({ ...complete, runs: 0, unfinishedRuns: 1, coverage: cutOff }, "echo", plain);
-  expect(text).toMatch(/^not verified echo: no run that exercised the rewrite reached quiescence/);
+  const text = renderVerification({ ...complete, unfinishedRuns: 1, coverage: cutOff }, "echo", plain);
+  expect(text).toMatch(/^not verified echo: 1 run did not reach quiescence/);
 });
 
 test("does not count runs without a completed operation as a verification", () => {

@@ -24,8 +24,12 @@ import { MAX_CLIENTS, MAX_OPERATIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
 import { renderExact } from "../verify/renderExact.ts";
-import { gradeOf } from "../verify/renderReach.ts";
-import { renderUnstableRoute, renderVerification, renderViolation } from "../verify/renderVerification.ts";
+import {
+  renderUnstableRoute,
+  isInconclusive,
+  renderVerification,
+  renderViolation,
+} from "../verify/renderVerification.ts";
 import { replayFile } from "../verify/replayFile.ts";
 import { reportCounterexample } from "../verify/reportCounterexample.ts";
 
@@ -158,10 +162,10 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   if (unstableRoute !== undefined)
     return { text: renderUnstableRoute(unstableRoute, colours), result: { ...result, unstableRoute }, failed: true };
 
-  const failed = gradeOf(totals) === "not verified";
+  const summary = { ...totals, coverage, further: stages.filter((stage) => stage !== decisive) };
+  const failed = isInconclusive(summary);
   const reason = totals.unfinishedRuns > 0 ? "bound reached" : "nothing exercised";
-  const further = stages.filter((stage) => stage !== decisive);
-  const text = renderVerification({ ...totals, coverage, further }, system.name, colours);
+  const text = renderVerification(summary, system.name, colours);
   return { text, result: { ...result, verdict: failed ? reason : "refines" }, failed };
 }
 

@@ -12,16 +12,20 @@ interface Summary extends Totals {
   readonly further: readonly VerifiedStage[];
 }
 
+/** A rewrite that never settles under some schedules shows only as unfinished runs, so the main workload must have none. */
+export function isInconclusive(summary: Summary): boolean {
+  return summary.coverage.unfinishedRuns > 0 || gradeOf(summary) === "not verified";
+}
+
 /** Renders a verification that has found no counterexample. */
 export function renderVerification(summary: Summary, system: string, colours: Colours): string {
   const { coverage, further, unfinishedRuns } = summary;
-  const grade = gradeOf(summary);
-  if (grade === "not verified") {
+  if (isInconclusive(summary)) {
     const [reason, help] =
       unfinishedRuns > 0
-        ? ["no run that exercised the rewrite reached quiescence within the step limit", HOW_TO_FINISH]
+        ? [`${runs(unfinishedRuns)} did not reach quiescence within the step limit`, HOW_TO_FINISH]
         : ["no run completed an operation on a rewritten path", HOW_TO_EXERCISE];
-    const headline = `${colours.red(grade)} ${colours.bold(system)}: ${reason}.`;
+    const headline = `${colours.red("not verified")} ${colours.bold(system)}: ${reason}.`;
     return [wrap(headline), wrap(help), renderGaps(summary).join("\n")].join("\n\n");
   }
   const result =
@@ -29,7 +33,7 @@ export function renderVerification(summary: Summary, system: string, colours: Co
       ? "no role is rewritten, and no check failed"
       : "the rewritten system refined the original";
   return [
-    `${colours.green(grade)} ${colours.bold(system)}: ${result} in ${runs(comparedRuns(coverage))}.`,
+    `${colours.green(gradeOf(summary))} ${colours.bold(system)}: ${result} in ${runs(comparedRuns(coverage))}.`,
     ...renderCoverage(coverage),
     ...further.map(renderFurther),
     ...renderGaps(summary),

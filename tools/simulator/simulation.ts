@@ -354,7 +354,12 @@ class Simulation {
   }
 
   #acknowledge(instance: DeployedInstance, acknowledgement: Acknowledgement): void {
-    this.#releaseAll(instance, this.#cluster.acknowledge(instance, acknowledgement));
+    try {
+      this.#releaseAll(instance, this.#cluster.acknowledge(instance, acknowledgement));
+    } catch (error) {
+      // A sender that restarts alone under a forced plan has forgotten the forward. A real process would stop here.
+      this.#problems.push(`${instance.id} failed on an acknowledgement: ${String(error)}`);
+    }
     if (typeof acknowledgement.watermark === "number") this.#handleWoken(instance);
     this.#sendAcknowledgements(instance);
   }

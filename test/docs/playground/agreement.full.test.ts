@@ -66,6 +66,13 @@ describe("the playground's engine agrees with Node", () => {
     expect(verdict.diagnostics).toEqual(explained(diagnostics));
   });
 
+  it("on a forced plan that breaks the runtime's own channels", async () => {
+    const { files } = readPage("RVN385").wrong;
+    const { report } = verifyOutput(compile(onDisk(files), { forceUnsafe: true }));
+    const run = { problem: report?.counterexample?.problem };
+    expect(await call("verify", files, { force: true })).toMatchObject({ kind: "counterexample", run });
+  });
+
   it.each([
     ["voting with its run.ts", sample("voting")],
     ["two-phase commit, which is durable", sample("twopc", "run.ts")],

@@ -59,7 +59,14 @@ export function listSpeedups(): readonly object[] {
 export function withResults(readme: string): string {
   const [before, , after] = readme.split(/<!-- \/?results -->/);
   if (before === undefined || after === undefined) throw new Error("README.md lacks the markers of its results.");
-  return `${before}<!-- results -->\n\n${printTable()}\n\n<!-- /results -->${after}`;
+  return `${before}<!-- results -->\n\n${printTable()}\n\n${printOrigins()}\n\n<!-- /results -->${after}`;
+}
+
+/** Names every commit and machine, so that a table whose rows come from several runs says so. */
+function printOrigins(): string {
+  const machines = PROTOCOLS.map((protocol) => readResult(resultsOf(protocol)).machine);
+  const origins = machines.map(({ commit, processor, node }) => `commit ${commit} (${processor}, Node ${node})`);
+  return `Measured at ${[...new Set(origins)].join(" and ")}.`;
 }
 
 export function printTable(): string {

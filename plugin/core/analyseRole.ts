@@ -460,7 +460,7 @@ function activate(
   run.storesFunctions = true;
   run.traces = traces;
   if (handler.input === undefined && handler.replies !== true)
-    run.loopWatch = { uses: [], loops: [], requests: new Set() };
+    run.loopWatch = { uses: [], loops: [], requests: new Set(), outerObjects: new Set() };
   const usage = { discards: handler.replies !== true, awaits: true };
   try {
     const result = timer

@@ -13,16 +13,37 @@ import type { Span } from "../../model/span.ts";
 import { subterms, termsWithin, type Cell, type Term } from "../../model/term.ts";
 import { leavesOf } from "../domain/choices.ts";
 import type { Conjunct, Guard } from "../domain/guard.ts";
+import { reachable } from "../domain/heap.ts";
 import { isWithin, type Iteration } from "../domain/terms.ts";
-import type { Binding, Local, Value } from "../domain/values.ts";
+import type { Binding, HeapObject, Local, Value } from "../domain/values.ts";
 import type { Activation, Mark } from "./activation.ts";
 import { operandsOf, type Event, type LoopWatch } from "./events.ts";
 import { peek } from "./observe.ts";
 import { isDurable } from "./state.ts";
 
 /** Notes the result of one of the author's expressions, or the use of a variable that continuations share. */
-export function noteUse({ loopWatch, scope, span, control }: Activation, used: Value | Binding): void {
-  if (scope !== undefined) loopWatch?.uses.push({ used, scope, span, guard: control.guard });
+export function noteUse(run: Activation, used: Value | Binding): void {
+  const { loopWatch, scope, span, control } = run;
+  if (loopWatch === undefined) return;
+  if (scope !== undefined) loopWatch.uses.push({ used, scope, span, guard: control.guard });
+  else for (const object of heapObjectsOf(run, used)) loopWatch.outerObjects.add(object);
+}
+
+/** Lists the objects of a value that are neither local nor at a known place in the state. */
+function heapObjectsOf(run: Activation, used: Value | Binding): readonly HeapObject[] {
+  const leaves = "kind" in used ? leavesOf(run.terms, used) : [];
+  return leaves.flatMap((leaf) => (leaf.kind === "data" && leaf.place === undefined ? leaf.objects : []));
+}
+
+/**
+ * Tests for an object from before the loop whose changes no term shows. Here, each match starts where the last one ended:
+ *
+ *     const pattern = /x/g;
+ *     for (const id of this.ids) if (pattern.test(id)) …
+ */
+function sharesChangingObject(run: Activation, { outerObjects }: LoopWatch, used: Value | Binding): boolean {
+  const shared = heapObjectsOf(run, used).filter((object) => outerObjects.has(object));
+  return [...reachable(shared)].some(({ written }) => written.size > 0);
 }
 
 interface Pass {
@@ -54,7 +75,7 @@ export function noteLoop(run: Activation, watch: LoopWatch, { iteration, start, 
   };
   for (const { used, span: at } of uses) {
     const terms = "kind" in used ? termsOf(run, used, start) : used.born > start.born ? [] : undefined;
-    if (terms === undefined) couplings.push({ kind: "shares", span: at });
+    if (terms === undefined || sharesChangingObject(run, watch, used)) couplings.push({ kind: "shares", span: at });
     else enter(terms, at);
   }
   for (const event of events) if (event.kind === "effect") enter(operandsOf(event.action), event.span);

@@ -154,6 +154,8 @@ export type Event = { readonly stack: readonly Span[]; readonly span: Span; read
 export interface LoopWatch {
   /** The promises of the requests that the handler has sent. */
   readonly requests: Set<Term>;
+  /** The objects that the code outside the loops has held, and that only the heap describes. */
+  readonly outerObjects: Set<HeapObject>;
   /** The values and the shared variables that the running outermost loop has used. */
   readonly uses: {
     readonly used: Value | Binding;

@@ -52,6 +52,9 @@ it.each(
   Object.entries({
     "a write that is not idempotent": recover(each("o.tries++;")),
     "a request that depends on the write": recover(each("if (!o.open) continue; o.open = false; void this.drive(id);")),
+    "a shared pattern without state, and bytes of its own": recover(
+      `const r = /./; ${each("const b = new Uint8Array(1); b[0] = 1; if (r.test(id)) o.tries += b[0];")}`,
+    ),
     "a test of the clock": recover(
       `const now = Date.now(); ${each("if (o.due <= now) this.orders.delete(id); else setTimeout(() => o.tries++, o.due - now);")}`,
     ),
@@ -146,6 +149,12 @@ it.each(
     "a chain of promises": `let last = Promise.resolve(); ${each("last = last.then(() => this.drive(id));")}`,
     "one timer for all": `const gate = sleep(5); ${each("void gate.then(() => this.drive(id));")}`,
     "one draw for all": `const n = Math.random(); ${each(later("n"))}`,
+    "a global pattern": `const r = /./g; ${each("if (r.test(id)) o.tries++;")}`,
+    "a global pattern in a record": `const c = { r: /./g }; ${each("if (c.r.test(id)) o.tries++;")}`,
+    "a global pattern in a closure": `const r = /./g; const has = (s: string) => r.test(s); ${each("if (has(id)) o.tries++;")}`,
+    "reused bytes": `const b = new Uint8Array(1); ${each("o.tries = b[0]!; b[0] = 1;")}`,
+    "cloned bytes": `const c = structuredClone({ b: new Uint8Array(1) }); ${each("o.tries = c.b[0]!; c.b[0] = 1;")}`,
+    "a part of parsed JSON": `const c = JSON.parse('{"a":{"n":0}}') as { a: { n: number } }; ${each("o.tries = c.a.n++;")}`,
     "the size": `const n = this.orders.size; ${each(later("n"))}`,
     "the size behind a promise": `const n = (async () => this.orders.size)(); ${each("void n.then((size) => { o.tries = size; });")}`,
     "the size in a callback": each(later("this.orders.size")),

@@ -1,5 +1,6 @@
 /** Serves `/livez`, `/readyz` and `/metrics`. The metrics read the runtime's counters at scrape time. */
 import { createServer } from "node:http";
+import type { Server, Socket } from "node:net";
 import type { Registry as MetricRegistry } from "prom-client";
 import { nodeIncarnation } from "../cluster/agreement.ts";
 import { listenOn, type Address, type Security } from "../transport/connection.ts";
@@ -169,7 +170,7 @@ export async function startMonitor(address: Address, security: Security, process
       );
     }
   });
-  server.maxConnections = 64;
+  limitConnections(server);
   server.timeout = 30_000;
   await listenOn(server, address);
   return {
@@ -179,4 +180,25 @@ export async function startMonitor(address: Address, security: Security, process
       server.closeAllConnections();
     },
   };
+}
+
+const MAX_CONNECTIONS = 64;
+
+/**
+ * Makes room by closing the oldest connection of the busiest host. If the newest were refused instead, anyone could fail
+ * the liveness probe with idle connections, and so have the process killed.
+ */
+function limitConnections(server: Server): void {
+  const hosts = new Map<Socket, string | undefined>();
+  server.on("connection", (socket) => {
+    hosts.set(socket, socket.remoteAddress);
+    socket.once("close", () => hosts.delete(socket));
+    if (hosts.size <= MAX_CONNECTIONS) return;
+    const counts = new Map<string | undefined, number>();
+    for (const host of hosts.values()) counts.set(host, (counts.get(host) ?? 0) + 1);
+    const most = Math.max(...counts.values());
+    const displaced = [...hosts.keys()].find((open) => counts.get(hosts.get(open)) === most) ?? socket;
+    hosts.delete(displaced);
+    displaced.destroy();
+  });
 }

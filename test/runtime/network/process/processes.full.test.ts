@@ -1,4 +1,6 @@
 /** Runs clusters over TLS on loopback. `npm run test:faults` does the same with real processes and network faults. */
+import { once } from "node:events";
+import { createConnection } from "node:net";
 import { Gauge } from "prom-client";
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -41,6 +43,15 @@ async function expectCounts(client: Client<counter.Client>, count: number): Prom
 describe("a partitioned, durable node", () => {
   beforeEach(async () => {
     cluster = await LocalCluster.plan(program, { partitions: 2 });
+  });
+
+  it("answers its liveness probe although idle connections fill the monitor", async () => {
+    await cluster.start(FIRST);
+    const port = cluster.file.processes.find(({ name }) => name === FIRST)?.monitor ?? 0;
+    const idle = Array.from({ length: 100 }, () => createConnection(port, "127.0.0.1"));
+    await Promise.race(idle.map((socket) => once(socket, "close")));
+    expect((await cluster.get(FIRST, "/livez")).status).toBe(200);
+    for (const socket of idle) socket.destroy();
   });
 
   it("serves only after riven cluster init, and reports that on its monitor", async () => {

@@ -11,22 +11,33 @@ interface UnreachedBranch extends Pick<Site, "file" | "line" | "column" | "text"
   readonly never: "true" | "false" | "run";
 }
 
+/** The sites at which each outcome has occurred. */
+type Outcomes = Readonly<Record<"true" | "false", Set<number>>>;
+
+function noOutcomes(): Outcomes {
+  return { true: new Set(), false: new Set() };
+}
+
 export class BranchCounter {
   readonly sites: Site[] = [];
-  readonly #taken = { true: new Set<number>(), false: new Set<number>() };
-  #isCounting = false;
+  readonly #taken = noOutcomes();
+  /** The watchdog skips `finally`. The code that runs next then adds to these outcomes, which are never counted. */
+  #pending: Outcomes | undefined;
 
   readonly probe = (site: number, value: unknown): unknown => {
-    if (this.#isCounting) (value ? this.#taken.true : this.#taken.false).add(site);
+    this.#pending?.[value ? "true" : "false"].add(site);
     return value;
   };
 
   readonly cover = <T>(activation: () => T): T => {
-    this.#isCounting = true;
+    const outcomes = noOutcomes();
+    this.#pending = outcomes;
     try {
       return activation();
     } finally {
-      this.#isCounting = false;
+      this.#pending = undefined;
+      for (const site of outcomes.true) this.#taken.true.add(site);
+      for (const site of outcomes.false) this.#taken.false.add(site);
     }
   };
 

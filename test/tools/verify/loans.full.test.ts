@@ -31,7 +31,7 @@ it("accepts every schedule of an escalation and another message", () => {
 });
 
 describe("catches", () => {
-  const STALE = /has a cycle|different messages|the original reads|has stored/;
+  const STALE = /has a cycle|missed a change|different messages|the original reads|has stored/;
   const EARLY = /had already been sent|on stable storage/;
   const DISAGREEING = /but its coordinator has decided/;
   it.each<[string, Sketch, InterceptorFactory | undefined, RegExp]>([

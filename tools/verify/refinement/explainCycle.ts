@@ -17,10 +17,26 @@ export function explainShortestCycle(
   if (cycle === undefined) return undefined;
   const edges = explainCycle(run, graph, cycle);
   const trace = edges.map(({ text }) => text);
-  const summary = `The activation order has a cycle: each of these ${String(trace.length)} activations must precede the next, and the last must precede the first.`;
+  const summary =
+    describeStaleRead(run, graph, cycle) ??
+    `The activation order has a cycle: each of these ${String(trace.length)} activations must precede the next, and the last must precede the first.`;
   const problem: Problem = { kind: "cycle", summary, trace };
   attempts.push({ kind: "cycle", problem, edges });
   return problem;
+}
+
+/** Names the most common cause of a cycle: two instances have each used their own copy of a cell. */
+function describeStaleRead(run: SimulatedRun, graph: ActivationGraph, cycle: readonly number[]): string | undefined {
+  for (const [index, vertex] of cycle.entries()) {
+    const reason = graph.successors[vertex]?.get(cycle[(index + 1) % cycle.length] ?? 0);
+    if (reason?.kind !== "conflict" || reason.seen) continue;
+    const read = reason.first.access;
+    const reader = describeInstance(run, read.instance);
+    const writer = describeInstance(run, reason.second.access.instance);
+    if (read.kind === "read" && reader !== writer)
+      return `The read of ${read.cell.name} on ${reader} missed a change on ${writer}. No order of the activations explains that in the original.`;
+  }
+  return undefined;
 }
 
 /** Returns one sentence per edge. A path through external steps counts as one edge of the external order. */

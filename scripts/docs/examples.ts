@@ -6,6 +6,25 @@ import { catalog, type Code } from "../../plugin/diagnostics/catalog.ts";
 import { readPage } from "../../plugin/diagnostics/readPage.ts";
 import { menuHeadingOf } from "./playgroundLinks.ts";
 
+const STARTER = `import { Ask, Role } from "riven";
+
+@Role({ external: true })
+export abstract class Client {}
+
+@Role()
+export class Store {
+  private readonly values = new Map<string, string>();
+
+  @Ask() put(m: { key: string; value: string }): void {
+    this.values.set(m.key, m.value);
+  }
+
+  @Ask() get(m: { key: string }): string | undefined {
+    return this.values.get(m.key);
+  }
+}
+`;
+
 export function readExamples(): readonly Example[] {
   const samples = sampleExamples().map((example) => ({ ...example, group: "Protocols" }));
   return [...samples, ...(Object.keys(catalog) as Code[]).flatMap(diagnosticExamples)];
@@ -52,6 +71,13 @@ function sampleExamples(): readonly Example[] {
       title: "A durable service",
       about: "Named counters that survive a crash. The plan partitions them by name.",
       files: readSample("counter-service/counter"),
+    },
+    {
+      id: "new",
+      title: "Your own protocol",
+      about:
+        "Replace this class with yours, and list its legal rewrites. The verifier generates clients from your types.",
+      files: { [PROTOCOL]: STARTER, [PLAN]: "" },
     },
   ];
 }

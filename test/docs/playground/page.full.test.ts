@@ -91,6 +91,7 @@ describe("a first visit", () => {
   it("draws the failure after one click", async () => {
     await button("Show me the failure").click();
     await heading("The forced plan fails");
+    await shows(page.getByRole("paragraph"), /read of decisions on leader collector.\d missed a change/);
     await shows(region("Counterexample"), /collector.*serial/s);
     const position = await page.locator("output").innerText();
     await button("Previous").click();
@@ -123,6 +124,21 @@ describe("editing", () => {
     await heading("Plan accepted");
     await button("Undo").click();
     await heading("Nothing to rewrite yet");
+  });
+
+  it("verifies a protocol that has replaced an example, once its run.ts is empty", async () => {
+    const plan = `import { plan } from "riven"; import { Store } from "./protocol.ts";
+      export default plan(Store, { main: { by: "key", into: 2 } });`;
+    await open(
+      `#code=${await encodeFiles({ ...examples.get("voting"), ...examples.get("new"), "riven.plan.ts": plan })}`,
+    );
+    await button("Verify").click();
+    await shows(page.getByRole("paragraph"), "delete its text");
+    await button("run.ts").click();
+    await editor("run.ts").press("ControlOrMeta+a");
+    await page.keyboard.press("Delete");
+    await button("Verify").click();
+    await heading("Every run matches the original");
   });
 
   it("applies a fix as one step of the history", async () => {

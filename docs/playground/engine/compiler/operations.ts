@@ -69,7 +69,7 @@ export function operationsOn(project: Project, progress: Progress): Operations {
       const prepared = await prepare(project, force);
       return "kind" in prepared ? explained(prepared) : prepared;
     },
-    conclude: (json) => explained(conclude(json, engine.analyse(FOLDER))),
+    conclude: (json) => explained(conclude(json, engine.analyse(FOLDER), project.files)),
   };
 }
 

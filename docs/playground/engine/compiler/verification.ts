@@ -4,7 +4,7 @@ import { compileProject, type CompileResult } from "../../../../plugin/pipeline.
 import { diagnoseReport } from "../../../../tools/build/diagnoseReport.ts";
 import { jobForOutput } from "../../../../tools/build/verificationJob.ts";
 import { renderGaps } from "../../../../tools/cli/verify/renderReach.ts";
-import type { Verdict } from "../api.ts";
+import type { Files, Verdict } from "../api.ts";
 import type { SandboxJob, SandboxResult } from "../messages.ts";
 import { FOLDER, type Project } from "./project.ts";
 
@@ -23,11 +23,13 @@ export async function prepare({ engine, files }: Project, force: boolean): Promi
   const modules = [...sources, ...Object.entries(job.overlay)]
     .filter(([path]) => /(?<!\.d)\.m?ts$/.test(path))
     .map(([path, text]) => [path, transpile(text, path)] as const);
-  return { job, modules: Object.fromEntries(modules) };
+  // The page cannot delete a file, so an empty run.ts stands for none.
+  const runModule = hasRunFile(files) ? job.runModule : undefined;
+  return { job: { ...job, runModule }, modules: Object.fromEntries(modules) };
 }
 
 /** The visitor's code can forge a result, so only its texts and numbers are kept. The page checks the run's shape. */
-export function conclude(json: string, compiled: CompileResult): Verdict {
+export function conclude(json: string, compiled: CompileResult, files: Files): Verdict {
   try {
     const result = JSON.parse(json) as SandboxResult;
     if ("unsupported" in result) return inconclusive(asText(result.unsupported));
@@ -40,10 +42,17 @@ export function conclude(json: string, compiled: CompileResult): Verdict {
     // Node might be able to start a workload that was skipped here.
     const isComplete = [runs, steps].every(Number.isInteger) && runs > 0 && skipped.length === 0;
     if (isComplete && !diagnostics.some(isError)) return { kind: "pass", runs, steps, gaps, diagnostics };
-    return inconclusive("The verifier could not compare the rewrite with the original.", diagnostics);
+    const hint = hasRunFile(files)
+      ? " If `run.ts` belongs to another protocol, delete its text: Riven then generates the clients."
+      : "";
+    return inconclusive(`The verifier could not compare the rewrite with the original.${hint}`, diagnostics);
   } catch {
     return inconclusive("The run returned no readable report.");
   }
+}
+
+function hasRunFile(files: Files): boolean {
+  return (files["run.ts"] ?? "").trim() !== "";
 }
 
 function asText(value: unknown): string {

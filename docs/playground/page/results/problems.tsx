@@ -6,31 +6,38 @@ import { printPlace, type Span } from "../../../../plugin/model/span.ts";
 import { NotesAndHelp } from "../../../../tools/viz/page/details/steps.tsx";
 import { Prose } from "../../../../tools/viz/page/prose.tsx";
 
-interface Actions {
+interface ListOptions {
   readonly onReveal: (span: Span) => void;
   /** If omitted, no fix is offered. */
   readonly onFix?: (fix: Fix) => void;
+  /** Opens the warnings too. */
+  readonly isExpanded?: boolean;
 }
 
 export function Problems({
   diagnostics,
-  ...actions
-}: Actions & { readonly diagnostics: readonly Diagnostic[] }): JSX.Element {
+  ...options
+}: ListOptions & { readonly diagnostics: readonly Diagnostic[] }): JSX.Element {
   return (
     <ul class="diagnostics" aria-label="Problems">
       {diagnostics.map((diagnostic, index) => (
         <li key={index} class={diagnostic.severity}>
-          <Problem diagnostic={diagnostic} {...actions} />
+          <Problem diagnostic={diagnostic} {...options} />
         </li>
       ))}
     </ul>
   );
 }
 
-function Problem({ diagnostic, onFix, onReveal }: Actions & { readonly diagnostic: Diagnostic }): JSX.Element {
+function Problem({
+  diagnostic,
+  onFix,
+  onReveal,
+  isExpanded,
+}: ListOptions & { readonly diagnostic: Diagnostic }): JSX.Element {
   const { code, severity, message, span, related, scenario, fixes } = diagnostic;
   return (
-    <details open={severity === "error"}>
+    <details open={isExpanded === true || severity === "error"}>
       <summary>
         <b>{`${severity} ${code}`}</b> <Prose text={message} />
       </summary>

@@ -42,7 +42,7 @@ export function VerificationView({ verification, picture, onReveal }: Verificati
       </div>
       {recording !== null && <Run picture={picture} recording={recording} />}
       {recording === null && verdict !== undefined && (
-        <Problems diagnostics={verdict.diagnostics} onReveal={onReveal} />
+        <Problems diagnostics={verdict.diagnostics} onReveal={onReveal} isExpanded={verdict.kind !== "pass"} />
       )}
     </>
   );

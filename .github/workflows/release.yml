@@ -74,7 +74,7 @@ jobs:
           name: release
           path: plugin/editor/vscode/dist
       - run: npm ci --ignore-scripts
-      - run: npx vsce publish --packagePath dist/*.vsix
+      - run: node_modules/.bin/vsce publish --packagePath dist/*.vsix
         env:
           VSCE_PAT: ${{ secrets.VSCE_PAT }}
 

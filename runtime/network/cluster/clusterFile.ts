@@ -84,7 +84,9 @@ export function readClusterFile(path: string): ClusterFile {
     json = JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    const problem = isMissing ? "does not exist; riven cluster plan writes one" : `cannot be read: ${String(error)}`;
+    const problem = isMissing
+      ? "does not exist; riven cluster plan writes one, and riven cluster up keeps one in .riven-local while it runs"
+      : `cannot be read: ${String(error)}`;
     throw new Error(`The cluster file ${path} ${problem}.`, { cause: error });
   }
   return checkClusterFile(json, path);

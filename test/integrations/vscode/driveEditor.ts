@@ -68,15 +68,17 @@ function stepsOf(page: Page, picture: string | undefined): { readonly [name: str
       await word("voted").hover();
       await hover("The plan for Leader is refused").waitFor();
     },
-    "the hover of the offending statement explains the refusal": async () => {
-      const increment = line("this.decisions += 1");
-      await increment.click();
+    "the refusal opens below the offending statement": async () => {
+      // Without the side bar, the longest line of the diagnostic fits.
+      await page.keyboard.press("Control+B");
+      await line("this.decisions += 1").click();
       await page.keyboard.press("Home");
-      await page.keyboard.press("Control+K");
-      await page.keyboard.press("Control+I");
-      await hover("RVN301").waitFor();
+      await page.keyboard.press("Alt+F8");
+      const diagnostic = showing(".zone-widget")("RVN301");
+      await diagnostic.waitFor();
+      if (picture !== undefined) await takePicture(line("@On() voted"), diagnostic, picture);
       await page.keyboard.press("Escape");
-      if (picture !== undefined) await takePicture(page, picture);
+      await page.keyboard.press("Control+B");
     },
     "a half-typed line keeps the diagnostics, and its error appears once": async () => {
       await line("this.votes.delete").click();
@@ -113,20 +115,14 @@ function stepsOf(page: Page, picture: string | undefined): { readonly [name: str
   };
 }
 
-/** Opens the diagnostic at the cursor below its line, where it hides no code, and saves the handler around it. */
-async function takePicture(page: Page, path: string): Promise<void> {
-  // Without the side bar, the longest line of the diagnostic fits.
-  await page.keyboard.press("Control+B");
-  await page.keyboard.press("Alt+F8");
-  const diagnostic = page.locator(".zone-widget", { hasText: "RVN301" });
-  const top = await page.locator(".view-line", { hasText: "@On() voted" }).boundingBox();
+/** Saves the editor from the line above `firstLine` to the fourth line below the diagnostic. */
+async function takePicture(firstLine: Locator, diagnostic: Locator, path: string): Promise<void> {
+  const top = await firstLine.boundingBox();
   const bottom = await diagnostic.boundingBox();
   assert(top !== null && bottom !== null);
   const y = top.y - top.height;
   const height = bottom.y + bottom.height + 4 * top.height - y;
-  await page.screenshot({ path, clip: { x: bottom.x, y, width: bottom.width, height } });
-  await page.keyboard.press("Escape");
-  await page.keyboard.press("Control+B");
+  await diagnostic.page().screenshot({ path, clip: { x: bottom.x, y, width: bottom.width, height } });
 }
 
 /** Copies the demo without its `package.json`, so that the extension uses its bundled server. */

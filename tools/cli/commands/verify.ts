@@ -143,7 +143,8 @@ async function sampleRuns(folder: string, options: VerifyCommandOptions, context
   };
   const refuted = stages.find(({ violations }) => violations.length > 0);
   const exercising = stages.find(({ coverage }) => comparedRuns(coverage) > 0);
-  const decisive = (refuted ?? exercising ?? stages[0]) as VerifiedStage;
+  const unsettled = stages[0]?.verdict === "bound reached" ? stages[0] : undefined;
+  const decisive = (refuted ?? unsettled ?? exercising ?? stages[0]) as VerifiedStage;
   const { name: workload, violations, coverage } = decisive;
   const { system, faults } = decisive.options;
   const result = { ...totals, verdict: "counterexample", workload, violations, coverage, counterexample: null };

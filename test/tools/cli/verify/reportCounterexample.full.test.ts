@@ -102,6 +102,31 @@ test("prints the counterexample as JSON", async () => {
   });
 });
 
+test("fails if the declared clients never finish, although generated ones do", async () => {
+  write(
+    "echo/protocol.ts",
+    `import { On, Role, type Ref } from "riven";
+    @Role({ external: true }) export abstract class Client { abstract pong(m: { n: number }): void; }
+    @Role() export class Echo { @On() ping(m: { n: number }, from: Ref<Client>): void { from.pong(m); } }`,
+  );
+  write(
+    "echo/run.ts",
+    `import { peer } from "riven";
+    import { instances, system } from "riven/runtime";
+    import { Client, Echo } from "./protocol.ts";
+    class Endless extends Client {
+      private readonly echo = peer(() => Echo);
+      request(n: number): number { this.echo.ping({ n }); return n; }
+      pong(m: { n: number }): void { this.echo.ping(m); }
+    }
+    export default system({ name: "echo", roles: [instances(Echo, 1)], clients: { driver: Endless } });`,
+  );
+  write("echo/rewritten/index.ts", "export default { components: {}, routing: { roles: {} } };");
+  const { exitCode, out } = await verify("echo", "--seeds", "1");
+  expect(out).toContain("did not reach quiescence");
+  expect(exitCode).toBe(1);
+});
+
 itLong("fails a replay that no longer reaches quiescence", async () => {
   await verify("acks", "--save", "old.json");
   const answer = "if (client !== undefined) this.clients.at(client).stored({ op: m.op });";

@@ -42,7 +42,7 @@ describe("a relay under back-pressure", () => {
 
   it("pauses a client after reading from it, and resumes without loss", async () => {
     isEngaged = true;
-    socket.write("no JSON\n");
+    socket.write("\n");
     const throttle = jest.spyOn(backPressure, "throttle");
     await until(() => throttle.mock.calls.length > 0);
     const paused = throttle.mock.calls[0]?.[0] as Socket;

@@ -110,14 +110,15 @@ function withCounter(voting: Files): Files {
 function diagnosticExamples(code: Code): readonly Example[] {
   const group = menuHeadingOf(code);
   if (group === undefined) return [];
-  const { title, wrong, right } = readPage(code);
+  const { title, wrong, right, markdown } = readPage(code);
+  const [whyNotShown] = /^The simulator finds no counterexample.*/m.exec(markdown) ?? [];
   const fixed = `${code}-fixed`;
   return [
     {
       id: code,
       title: `${code} ${catalog[code].name}`,
       group,
-      about: title,
+      about: whyNotShown === undefined ? title : `${title} ${whyNotShown}`,
       next: { id: fixed, text: "See it fixed" },
       files: wrong.files,
     },

@@ -33,7 +33,8 @@ function describeStaleRead(run: SimulatedRun, graph: ActivationGraph, cycle: rea
     const read = reason.first.access;
     const reader = describeInstance(run, read.instance);
     const writer = describeInstance(run, reason.second.access.instance);
-    if (read.kind === "read" && reader !== writer)
+    const isStale = read.kind === "read" && reason.second.access.sequence < read.sequence;
+    if (isStale && reader !== writer)
       return `The read of ${read.cell.name} on ${reader} missed a change on ${writer}. No order of the activations explains that in the original.`;
   }
   return undefined;

@@ -103,7 +103,7 @@ export async function readHello(connection: Connection): Promise<Hello> {
   return json as Hello;
 }
 
-/** What a process presents in every handshake. */
+/** The facts that a process presents in every handshake. */
 export interface Endpoint extends Pick<LinkOwner, "slowdown"> {
   readonly deployment: Deployment;
   /** The cluster's id. */

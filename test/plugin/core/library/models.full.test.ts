@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { ts } from "ts-morph";
 import { CONTINUATION_MODELS } from "../../../../plugin/core/library/continuationModels.ts";
 import { MODELS } from "../../../../plugin/core/library/models.ts";
 import { NODE_MODELS } from "../../../../plugin/core/library/nodeLibrary.ts";
@@ -190,7 +191,7 @@ describe("the models", () => {
   });
 
   it("type-check", () => {
-    const [file] = openInMemory({ "protocol.ts": MODELS + CONTINUATION_MODELS + NODE_MODELS }).sources;
-    expect(file?.getPreEmitDiagnostics().map((one) => one.getMessageText())).toEqual([]);
+    const { program, sources } = openInMemory({ "protocol.ts": MODELS + CONTINUATION_MODELS + NODE_MODELS });
+    expect(ts.getPreEmitDiagnostics(program, sources[0]?.compilerNode).map((one) => one.messageText)).toEqual([]);
   });
 });

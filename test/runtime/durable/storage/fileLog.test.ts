@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -296,7 +296,9 @@ async function play({ batches, segmentBytes, keepEarlier }: History): Promise<{
 }
 
 function sizes(directory: string): Map<string, number> {
-  return new Map(segmentsIn(directory).map((name) => [name, readFileSync(join(directory, name)).length]));
+  // An open log removes superseded segments in the background, so a listed one may be gone.
+  const sizeOf = (name: string): number => statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0;
+  return new Map(segmentsIn(directory).map((name) => [name, sizeOf(name)]));
 }
 
 function isPrefix(prefix: readonly Uint8Array[], whole: readonly Uint8Array[]): boolean {

@@ -175,9 +175,10 @@ test("a relay answers wrong input with an error, with the schema that it finds b
     const ask = (line: object | string): Promise<unknown> => (client.write(line), client.read());
     const claim = (payload: unknown): object => ({ to: { role: "Names", id: "n" }, handler: "claim", payload });
     const error = (text: string): object => ({ error: expect.stringContaining(text) as unknown });
-    expect(await ask(`{"hello":0,"riven":${"[".repeat(1e5)}${"]".repeat(1e5)}}`)).toMatchObject(
-      error("the client requested"),
-    );
+    const refused = await ForeignClient.connect(running.relayPort ?? 0);
+    refused.write(`{"hello":0,"riven":${"[".repeat(1e5)}${"]".repeat(1e5)}}`);
+    expect(await refused.read()).toMatchObject(error("the client requested"));
+    await expect(refused.read()).rejects.toThrow("closed the connection");
     await client.hello("client-1");
     expect(await ask(claim({ name: 1 }))).toMatchObject(error(NUMBER_AS_NAME));
     expect(await ask(claim({ name: "1", admin: true }))).toMatchObject(error("payload.admin is not declared"));

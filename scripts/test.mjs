@@ -1,5 +1,5 @@
 /**
- * `node scripts/test.mjs TIER[,TIER] [argument...]` runs tiers of tests: `standard` for `npm test`, and `full` for
+ * `node scripts/test.mjs TIER [argument...]` runs a tier of tests: `standard` for `npm test`, and `full` for
  * `npm run test:full`. Further arguments go to Jest, and leave out the static checks. The last line counts each test and
  * each static check.
  */
@@ -57,14 +57,12 @@ function countFile({ name, status, assertionResults }) {
 }
 
 if (!ensureInstalled(root)) process.exit(1);
-const [tiers, ...args] = process.argv.slice(2);
+const [tier, ...args] = process.argv.slice(2);
 const isWhole = args.length === 0;
 // The tests that need dist would build it too, but other workers might have to wait for them.
 const results = isWhole && !ensureBuilt() ? [{ passed: 0, failed: 1 }] : [];
-for (const tier of tiers.split(",")) {
-  if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
-  results.push(...runTier(args, { RIVEN_TIER: tier }));
-}
+if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
+results.push(...runTier(args, { RIVEN_TIER: tier }));
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
 process.exitCode = total("failed") === 0 ? 0 : 1;

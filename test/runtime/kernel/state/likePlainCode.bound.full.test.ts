@@ -265,13 +265,15 @@ const textOf = (value: unknown): string => JSON.stringify(describeValue(value));
 function outcomeOf(run: () => unknown): string {
   printed = "";
   try {
-    return textOf(run()) + printed;
+    return (textOf(run()) + printed).replaceAll(HIDDEN_STACK, "[stack]: [Getter/Setter]");
   } catch (error) {
     const { name, message } = error as Error;
     return NAMES_A_FIX.test(message) ? REFUSED : `throws ${name}`;
   }
 }
 
+/** With `showHidden`, Node 24 prints the stack of a plain error as an accessor, and that of a stored error as its text. */
+const HIDDEN_STACK = /\[stack\]: 'RangeError: too low\\+n {4}at here'/g;
 const NAMES_A_FIX = /\. (Freeze a copy|Change a copy|Copy the collection|Assign the property|Store it in a field)/;
 const REFUSED = "refused";
 

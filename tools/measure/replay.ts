@@ -202,7 +202,7 @@ class PlayedTransport extends TcpTransport {
 
   override flush(backlog: Backlog): void {
     this.#advance();
-    super.flush({ depth: backlog.depth + this.#player.backlog, held: backlog.held });
+    super.flush({ depth: backlog.depth + this.#player.backlog, held: backlog.held, unsynced: backlog.unsynced });
   }
 }
 

@@ -10,7 +10,7 @@ import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
 /** A process that rarely sends would otherwise receive the whole recording at once. */
 const MOST_UNHANDLED_BYTES = 1024 * 1024;
 const CONNECT_MILLISECONDS = 60_000;
-const IDLE = { depth: 0, held: 0 };
+const IDLE = { depth: 0, held: 0, unsynced: 0 };
 
 export class StandIns {
   readonly #deployment: Deployment;

@@ -284,6 +284,11 @@ export class NodeRuntime implements Backlog {
     return held;
   }
 
+  /** See {@link Backlog.unsynced}. */
+  get unsynced(): number {
+    return this.hosts.reduce((sum, host) => sum + host.held, 0);
+  }
+
   #countsOf(handler: string): { activations: number; failures: number } {
     let counts = this.handled.get(handler);
     if (counts === undefined) this.handled.set(handler, (counts = { activations: 0, failures: 0 }));

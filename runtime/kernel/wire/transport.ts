@@ -45,6 +45,8 @@ export interface Backlog {
   readonly depth: number;
   /** The weight, in bytes, of the messages that wait for a sync, for a sibling or at a fence. */
   readonly held: number;
+  /** The part of {@link held} that waits for a sync. */
+  readonly unsynced: number;
 }
 
 /** The end of a link. Messages that were on their way, in either direction, may be lost. */

@@ -2,7 +2,7 @@
  * The budget of a process for queued input and output. Credit alone cannot keep it, because 400 tiny requests may each
  * have a reply of 2 MB. Input that would cause more output is therefore postponed, in the order of its peer.
  */
-import type { Delivery } from "../../kernel/wire/transport.ts";
+import type { Backlog, Delivery } from "../../kernel/wire/transport.ts";
 import { ACKNOWLEDGE_BYTES, type Link, type Streams } from "./link.ts";
 
 /** The input of a client waits while this part of the budget is queued for that client. */
@@ -64,9 +64,9 @@ export class Budget {
   }
 
   /** Keeps a message for {@link resume} if it must wait. */
-  postpones(delivery: Delivery, held: number): boolean {
+  postpones(delivery: Delivery, backlog: Backlog): boolean {
     const name = sourceOf(delivery)?.peer.name;
-    const waits = (this.hasPostponed && this.#postponed.has(name)) || this.#mustWait(delivery, held);
+    const waits = (this.hasPostponed && this.#postponed.has(name)) || this.#mustWait(delivery, backlog);
     if (waits) this.#add(name, delivery);
     return waits;
   }
@@ -78,11 +78,11 @@ export class Budget {
   }
 
   /** Handles postponed messages, with the peers taking turns. Returns true if the time ran out before the budget. */
-  resume(handle: (delivery: Delivery) => void, held: () => number): boolean {
+  resume(handle: (delivery: Delivery) => void, backlog: Backlog): boolean {
     const end = performance.now() + RESUME_MILLISECONDS;
     for (const [name, queue] of this.#postponed) {
       const { item, next } = queue.first;
-      if (typeof item !== "function" && this.#mustWait(item, held())) continue;
+      if (typeof item !== "function" && this.#mustWait(item, backlog)) continue;
       this.#postponed.delete(name);
       if (next !== undefined) this.#postponed.set(name, { first: next, last: queue.last });
       if (typeof item === "function") item();
@@ -106,14 +106,15 @@ export class Budget {
   }
 
   /**
-   * Input from a server waits only for the queues of links, because held output may need that very input, such as a
+   * Input from a server waits only for links and syncs, because other held output may need that very input, such as a
    * vote. Two servers that wait for each other make no progress, which frees both after a second.
    */
-  #mustWait(delivery: Delivery, held: number): boolean {
+  #mustWait(delivery: Delivery, backlog: Backlog): boolean {
     const source = sourceOf(delivery);
     if (source?.peer.kind !== "client")
-      return this.#output > this.limit && (delivery.ask ?? delivery.expires) !== undefined;
-    return this.#output + held > this.limit || (!source.hasEnded && source.queue.bytes > this.limit * CLIENT_PART);
+      return (delivery.ask ?? delivery.expires) !== undefined && this.#output + backlog.unsynced > this.limit;
+    const isClientBehind = !source.hasEnded && source.queue.bytes > this.limit * CLIENT_PART;
+    return isClientBehind || this.#output + backlog.held > this.limit;
   }
 
   #add(name: string | undefined, item: Postponed["item"]): void {

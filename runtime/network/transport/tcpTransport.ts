@@ -232,11 +232,11 @@ export class TcpTransport implements Transport {
   }
 
   postpones(delivery: Delivery, backlog: Backlog): boolean {
-    return !this.#owner.isClient && this.flow.budget.postpones(delivery, backlog.held);
+    return !this.#owner.isClient && this.flow.budget.postpones(delivery, backlog);
   }
 
   resume(handle: (delivery: Delivery) => void, backlog: Backlog): void {
-    if (this.flow.budget.hasPostponed && this.flow.budget.resume(handle, () => backlog.held)) this.#options.wake();
+    if (this.flow.budget.hasPostponed && this.flow.budget.resume(handle, backlog)) this.#options.wake();
   }
 
   flush(backlog: Backlog): void {

@@ -2,6 +2,7 @@
 import { connect } from "node:net";
 import { instances, start, system, type Client, type Program } from "riven/runtime";
 import type { RoleClass } from "../../../../decorators/binding.ts";
+import { FileLog } from "../../../../runtime/durable/storage/fileLog.ts";
 import type { RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
 import { TcpTransport } from "../../../../runtime/network/transport/tcpTransport.ts";
 import { serveRelay } from "../../../../tools/deploy/processCommands.ts";
@@ -262,4 +263,19 @@ it.each([
   expect(new Set(lengths)).toEqual(new Set([1e6]));
   expect(most).toBeLessThan(32e6);
   await until(() => [...transports].every(({ flow }) => flow.budget.used === 0));
+});
+
+it("postpones the requests of a server while their replies wait for a stalled disk", async () => {
+  await up("partitions");
+  const sync = jest.spyOn(FileLog.prototype, "sync").mockImplementation(() => undefined);
+  const budgets = [...transports].map(({ flow }) => flow.budget);
+  const replies = Promise.all(Array.from({ length: 40 }, (_, n) => at("Gateway").read({ id: String(n) })));
+  await until(() => budgets.some(({ used, limit, hasPostponed }) => hasPostponed || used > 2 * limit));
+  const most = Math.max(...budgets.map(({ used }) => used));
+
+  const { calls, contexts } = sync.mock;
+  sync.mockRestore();
+  for (const [n, [done]] of calls.entries()) (contexts[n] as FileLog).sync(done);
+  expect(await replies).toHaveLength(40);
+  expect(most).toBeLessThan(10e6);
 });

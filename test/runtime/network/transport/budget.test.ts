@@ -6,7 +6,7 @@ import { banking } from "../../kernel/host/banking.ts";
 import { Network, send, until, type TestProcess } from "./network.ts";
 
 const deployment = deploy(banking, { clients: 2 });
-const IDLE = { depth: 0, held: 0 };
+const IDLE = { depth: 0, held: 0, unsynced: 0 };
 const blocks = (count: number): readonly Uint8Array[] => Array.from({ length: count }, () => new Uint8Array(100_000));
 const linkOf = ({ transport }: TestProcess, { name }: TestProcess): Link =>
   [...transport.links].find(({ peer }) => peer.name === name) as Link;

@@ -57,7 +57,7 @@ export class Network {
       if (level === undefined) lines.push(line);
     };
     const flush = (): void =>
-      runtime === undefined ? transport.flush({ depth: member.depth, held: 0 }) : runtime.wake();
+      runtime === undefined ? transport.flush({ depth: member.depth, held: 0, unsynced: 0 }) : runtime.wake();
     const common = {
       deployment,
       instances,

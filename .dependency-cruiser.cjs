@@ -24,6 +24,7 @@ const entries = {
 /** The subfolders of a folder, lowest layer first. A layer may import only the layers before it. */
 const layers = {
   plugin: [
+    "loader",
     "model",
     "core",
     "analysis",
@@ -36,6 +37,7 @@ const layers = {
     "describe",
     "bundle",
     "editor",
+    "transformer",
   ],
   "plugin/frontend": [
     "syntax",
@@ -72,26 +74,21 @@ const layers = {
   "runtime/durable": ["storage", "durability"],
   "runtime/network": ["cluster", "transport", "relay", "process"],
   tools: [
-    "loader",
-    "workload",
     "simulator",
-    "linearizability",
     "repartition",
     "cluster",
     "maintenance",
     "deploy",
-    "measure",
-    "bench",
-    "optimizer",
+    "performance",
     "verify",
     "testing",
     "build",
     "viz",
-    "bundler",
     "cli",
   ],
+  "tools/performance": ["measure", "bench", "optimizer"],
   "tools/verify": ["durability", "refinement", "campaign", "counterexample", "exhaustive", "worker"],
-  "tools/simulator": ["host", "modelcheck", "trace", "schedulers", "faults"],
+  "tools/simulator": ["workload", "host", "modelcheck", "trace", "schedulers", "faults"],
 };
 
 const exactly = (paths) => paths.map((path) => `^${path.replaceAll(".", "\\.")}$`);
@@ -195,7 +192,7 @@ module.exports = {
       "ts-morph may not follow the native TypeScript compiler, so only three folders and the adapter for tsc depend on it.",
       {
         path: "^(plugin|tools|samples|bench)/",
-        pathNot: ["^plugin/(frontend|emit|editor)/", "^tools/bundler/patchProgram"],
+        pathNot: ["^plugin/(frontend|emit|editor)/", "^plugin/transformer/patchProgram"],
       },
       { path: typescript },
     ),

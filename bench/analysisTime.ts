@@ -9,7 +9,7 @@ import { readPlans } from "../plugin/frontend/read/readPlans.ts";
 import { readProtocol } from "../plugin/frontend/read/readProtocol.ts";
 import { roleDeclarations } from "../plugin/frontend/syntax/riven/roleDeclarations.ts";
 import { applyPlans } from "../plugin/planner/applyPlans.ts";
-import { describeMachine } from "../tools/bench/machine.ts";
+import { describeMachine } from "../tools/performance/bench/machine.ts";
 import { PLAN, SHAPES } from "./analysisTime/shapes.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);

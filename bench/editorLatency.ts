@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { describeMachine } from "../tools/bench/machine.ts";
+import { describeMachine } from "../tools/performance/bench/machine.ts";
 import { EditedProtocol } from "./editorLatency/editedProtocol.ts";
 import { TypeScriptServer } from "./editorLatency/typescriptServer.ts";
 import { createProject } from "./latency/project.ts";

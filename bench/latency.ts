@@ -5,8 +5,8 @@
 import { execFileSync } from "node:child_process";
 import { rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { describeMachine } from "../tools/bench/machine.ts";
-import { median } from "../tools/measure/statistics.ts";
+import { describeMachine } from "../tools/performance/bench/machine.ts";
+import { median } from "../tools/performance/measure/statistics.ts";
 import { createProject, type ProtocolName } from "./latency/project.ts";
 
 interface Case {

@@ -15,7 +15,7 @@ import {
 import { createBundle } from "../tools/deploy/bundle.ts";
 import { issueCertificates } from "../tools/deploy/issueCertificates.ts";
 import { planCluster } from "../tools/deploy/planCluster.ts";
-import { nodeOn } from "../tools/measure/cores.ts";
+import { nodeOn } from "../tools/performance/measure/cores.ts";
 
 export interface LocalClusterOptions {
   /** The protocol's folder, and the path from there to the module that exports the system. */

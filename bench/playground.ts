@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { buildPlayground } from "../scripts/docs/playground.ts";
 import { launchChromium, serve } from "../scripts/lib/browser.ts";
-import { describeMachine } from "../tools/bench/machine.ts";
+import { describeMachine } from "../tools/performance/bench/machine.ts";
 
 const ROUNDS = Number(process.env["BENCH_ROUNDS"] ?? 5);
 

@@ -3,9 +3,9 @@ import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, View } from "vega";
 import { compile, type TopLevelSpec } from "vega-lite";
-import type { Comparison } from "../tools/bench/result.ts";
-import { readResult, renderResult } from "../tools/bench/resultFiles.ts";
-import { summarise } from "../tools/bench/summary.ts";
+import type { Comparison } from "../tools/performance/bench/result.ts";
+import { readResult, renderResult } from "../tools/performance/bench/resultFiles.ts";
+import { summarise } from "../tools/performance/bench/summary.ts";
 import { listSpeedups, METHODS } from "./readmeResults.ts";
 
 const WIDTH = 480;

@@ -1,7 +1,7 @@
 /** Renders the README's table and the data of its plot from the results of `npm run bench -- speedup`. */
-import { printEstimate, renderMarkdownTable } from "../tools/bench/renderSummary.ts";
-import { readResult } from "../tools/bench/resultFiles.ts";
-import { summarise, type Estimate, type Latency, type Row } from "../tools/bench/summary.ts";
+import { printEstimate, renderMarkdownTable } from "../tools/performance/bench/renderSummary.ts";
+import { readResult } from "../tools/performance/bench/resultFiles.ts";
+import { summarise, type Estimate, type Latency, type Row } from "../tools/performance/bench/summary.ts";
 
 interface Protocol {
   readonly name: string;

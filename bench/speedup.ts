@@ -10,7 +10,7 @@ import { printTable, PROTOCOLS, resultsOf, withResults } from "./readmeResults.t
 
 /** The logs are in memory, because processes that would each have a disk would contend for one. */
 const SETTINGS = ["--partitions", "5", "--plain-tcp", "--data", "/dev/shm"];
-const RIVEN = ["--import", "tsx", "--import", "./tools/loader/register.ts", "tools/cli/riven.ts"];
+const RIVEN = ["--import", "tsx", "--import", "./plugin/loader/register.ts", "tools/cli/riven.ts"];
 
 const { positionals: names, values } = parseArgs({
   allowPositionals: true,

@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { compileProject, openProject } from "../../plugin/internal.ts";
-import { describeMachine } from "../../tools/bench/machine.ts";
-import type { ReplayableProcess } from "../../tools/measure/recordedSystem.ts";
-import { programOf } from "../../tools/optimizer/profile.ts";
+import { describeMachine } from "../../tools/performance/bench/machine.ts";
+import type { ReplayableProcess } from "../../tools/performance/measure/recordedSystem.ts";
+import { programOf } from "../../tools/performance/optimizer/profile.ts";
 import { builtFiles, costsOf, withRecording } from "../prices/observe.ts";
 
 /** A prime, so that the escalated messages reach all slots. */

@@ -1,17 +1,17 @@
 /**
- * `npm run bench -- prices` fits the prices of tools/optimizer/price.ts, and writes them to bench/results/prices.json. It
+ * `npm run bench -- prices` fits the prices of tools/performance/optimizer/price.ts, and writes them to bench/results/prices.json. It
  * compares the priced cost of each busy component with its measured capacity over TLS, and that of each hot
  * handler with its profile. Protocols whose time goes to encryption say nothing about the prices, and are omitted.
  */
 import { writeFileSync } from "node:fs";
 import { renderTable } from "../../plugin/diagnostics/index.ts";
-import { describeMachine } from "../../tools/bench/machine.ts";
-import { median } from "../../tools/measure/statistics.ts";
-import type { Prices } from "../../tools/measure/measurements.ts";
-import { priceExisting } from "../../tools/optimizer/optimize.ts";
-import { cost, PRICES } from "../../tools/optimizer/price.ts";
+import { describeMachine } from "../../tools/performance/bench/machine.ts";
+import { median } from "../../tools/performance/measure/statistics.ts";
+import type { Prices } from "../../tools/performance/measure/measurements.ts";
+import { priceExisting } from "../../tools/performance/optimizer/optimize.ts";
+import { cost, PRICES } from "../../tools/performance/optimizer/price.ts";
 import { total } from "../../tools/collections.ts";
-import { HOT } from "../../tools/optimizer/profile.ts";
+import { HOT } from "../../tools/performance/optimizer/profile.ts";
 import { observe } from "./observe.ts";
 
 const FOLDERS = ["samples/voting", "samples/twopc", "samples/paxos"];

@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { compileProject, compileWithoutPlan, compileWithPlan, openProject } from "../../plugin/internal.ts";
 import { outputIndex, type CompileResult } from "../../plugin/internal.ts";
-import { chooseCores } from "../../tools/measure/cores.ts";
-import { withMeasuringProgram, type ProgramOptions } from "../../tools/measure/measuringProgram.ts";
-import { recordSystem, replayInTurns, type ReplayableProcess } from "../../tools/measure/recordedSystem.ts";
-import type { Conditions } from "../../tools/optimizer/allocate.ts";
-import { profiledRoles } from "../../tools/optimizer/optimize.ts";
-import { profile, programOf } from "../../tools/optimizer/profile.ts";
+import { chooseCores } from "../../tools/performance/measure/cores.ts";
+import { withMeasuringProgram, type ProgramOptions } from "../../tools/performance/measure/measuringProgram.ts";
+import { recordSystem, replayInTurns, type ReplayableProcess } from "../../tools/performance/measure/recordedSystem.ts";
+import type { Conditions } from "../../tools/performance/optimizer/allocate.ts";
+import { profiledRoles } from "../../tools/performance/optimizer/optimize.ts";
+import { profile, programOf } from "../../tools/performance/optimizer/profile.ts";
 
 const CLIENTS = 64;
 const SETTINGS = { inFlight: 2048, recordingSeconds: 30, warmUpSeconds: 2.5, replaySeconds: 0.5, data: "/dev/shm" };

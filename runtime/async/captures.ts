@@ -1,6 +1,6 @@
 /**
  * Decides whether the callback of a timer can reach an object of the state without a view; see
- * tools/loader/binding/listCaptures.ts.
+ * plugin/loader/binding/listCaptures.ts.
  */
 import { OPAQUE } from "../../decorators/ambient.ts";
 import { isBound } from "../../decorators/binding.ts";

@@ -130,7 +130,7 @@ function sleep(delay?: number, value?: unknown, options?: { readonly signal?: un
   });
 }
 
-/** tools/loader/binding/bindReferences.ts lists the same names. */
+/** plugin/loader/binding/bindReferences.ts lists the same names. */
 export const ASYNC_GLOBALS: object = Object.freeze({
   ...HOSTED_GLOBALS,
   ...timers,

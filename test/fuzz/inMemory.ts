@@ -5,7 +5,7 @@
 import { transformSync } from "@swc/core";
 import * as riven from "riven";
 import * as runtime from "riven/runtime";
-import { bindModule } from "../../tools/loader/bindModule.ts";
+import { bindModule } from "../../plugin/loader/bindModule.ts";
 
 export class ModulesInMemory {
   readonly #files: ReadonlyMap<string, string>;

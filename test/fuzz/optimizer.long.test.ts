@@ -2,8 +2,8 @@
 import { openInMemory } from "../support/openInMemory.ts";
 import { compileProject } from "../../plugin/pipeline.ts";
 import type { SystemDefinition } from "../../runtime/index.ts";
-import { Stalled } from "../../tools/measure/steadyRun.ts";
-import { plannerFor, type Planner } from "../tools/optimizer/fixedProfile.ts";
+import { Stalled } from "../../tools/performance/measure/steadyRun.ts";
+import { plannerFor, type Planner } from "../tools/performance/optimizer/fixedProfile.ts";
 import { verifyTree, violationOf, Workbench } from "./examine.ts";
 import { generateProtocol } from "./generate/generateProtocol.ts";
 import { ModulesInMemory } from "./inMemory.ts";

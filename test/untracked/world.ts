@@ -7,7 +7,7 @@ import type { Deployment } from "../../runtime/kernel/system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../../runtime/kernel/wire/address.ts";
 import type { Incoming, Outgoing } from "../../runtime/kernel/wire/message.ts";
 import { isBound } from "../../decorators/binding.ts";
-import { seededInputs } from "../../tools/measure/seededInputs.ts";
+import { seededInputs } from "../../tools/performance/measure/seededInputs.ts";
 import { Random } from "../fuzz/generate/random.ts";
 
 class Log {

@@ -15,7 +15,7 @@ import { jobFor } from "../build/verificationJob.ts";
 import { defaultOf } from "../cluster/supervisor/childProgram.ts";
 import type { BranchCounter } from "../verify/branches.ts";
 import { openProgram } from "../verify/worker/openProgram.ts";
-import { generateSystem } from "../workload/generateSystem.ts";
+import { generateSystem } from "../simulator/workload/generateSystem.ts";
 import type { Diagnostic } from "../../plugin/diagnostics/index.ts";
 import {
   compareEmitted,

@@ -5,8 +5,8 @@ import type { ProtocolSchema } from "../../decorators/schema.ts";
 import { digest, temporaryDirectory } from "../../runtime/index.ts";
 import { BUNDLE_URL, bundleModules } from "../cluster/supervisor/bundleModules.ts";
 import { childMainPath } from "../cluster/supervisor/childMainPath.ts";
-import { isProjectModule, withInlineMap } from "../loader/bindModule.ts";
-import { selectSources } from "../loader/sourceMaps.ts";
+import { isProjectModule, withInlineMap } from "../../plugin/loader/bindModule.ts";
+import { selectSources } from "../../plugin/loader/sourceMaps.ts";
 
 export interface BundleSources {
   /** The absolute path of the module whose default export is the system. */

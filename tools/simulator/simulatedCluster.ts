@@ -25,7 +25,7 @@ import { SimulatedStorage } from "./host/simulatedStorage.ts";
 import { currentGuard, isRunaway } from "./host/watchdog.ts";
 import type { DurableFields, Step } from "./trace/run.ts";
 import { SimulatedInputs, type RecordedInput } from "./host/simulatedInputs.ts";
-import { simulatePort } from "../workload/simulatePort.ts";
+import { simulatePort } from "./workload/simulatePort.ts";
 
 const COUNTED = ["held", "parked", "predicted", "unpredicted"] as const;
 type Counted = (typeof COUNTED)[number];

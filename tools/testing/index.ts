@@ -26,7 +26,7 @@ export {
   type EventMeaning,
   type Model,
   type Operation,
-} from "../linearizability/index.ts";
+} from "./linearizability/index.ts";
 // The built-in models.
 export {
   appendOnlyList,
@@ -39,4 +39,4 @@ export {
   set,
   type KeyValueInput,
   type KeyValueOutput,
-} from "../linearizability/index.ts";
+} from "./linearizability/index.ts";

@@ -1,5 +1,5 @@
 /** Counts the branches that the original takes while it is compared with the rewritten system. */
-import type { Site } from "../loader/probeBranches.ts";
+import type { Site } from "../../plugin/loader/probeBranches.ts";
 
 /** The branches of the functions that ran. The call of any other function lies in an unreached branch or handler. */
 export interface Branches {

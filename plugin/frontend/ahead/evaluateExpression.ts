@@ -124,7 +124,7 @@ export function readProperty(
   const isInitial = object?.kind === "known" && !run.usesMessage(object.text);
   if (isInitial && declaration && run.surroundings.isState(declaration)) return undefined;
   if (!isInitial || declaration === undefined || !name.startsWith("#")) return propertyOf(object, name, dot);
-  // The loader keeps `#` fields in a record; see tools/loader/binding/exposeState.ts.
+  // The loader keeps `#` fields in a record; see plugin/loader/binding/exposeState.ts.
   return propertyOf(propertyOf(object, HIDDEN + nameOf(declaration.parent)), `$${name.slice(1)}`);
 }
 

@@ -76,7 +76,7 @@ function methodsOf({ prototype }: MapConstructor | SetConstructor): { readonly p
   return { prototype: Object.fromEntries(names) };
 }
 
-/** tools/loader/binding/bindReferences.ts lists these names, and those that the async part adds. */
+/** plugin/loader/binding/bindReferences.ts lists these names, and those that the async part adds. */
 export const HOSTED_GLOBALS = {
   Date: HostedDate,
   Math: { random: (): number => runningScope().inputs.draw("random") },

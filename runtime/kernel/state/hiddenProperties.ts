@@ -1,4 +1,4 @@
-/** The properties in which the loader exposes `#` fields and entries; see tools/loader/binding/exposeState.ts. */
+/** The properties in which the loader exposes `#` fields and entries; see plugin/loader/binding/exposeState.ts. */
 import { ambient, ENTRIES, HIDDEN } from "../../../decorators/ambient.ts";
 import { classOf } from "../wire/codec/plainData.ts";
 import { BOUND } from "../../../decorators/binding.ts";

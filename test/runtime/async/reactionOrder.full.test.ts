@@ -5,7 +5,7 @@ import { Continuations } from "../../../runtime/async/continuations.ts";
 import { ASYNC_GLOBALS } from "../../../runtime/async/hostedTimers.ts";
 import { HostScope } from "../../../runtime/kernel/scope/hostScope.ts";
 import { machineInputs } from "../../../runtime/kernel/scope/inputs.ts";
-import { bindModule } from "../../../tools/loader/bindModule.ts";
+import { bindModule } from "../../../plugin/loader/bindModule.ts";
 import { byTier } from "../../support/tier.ts";
 import { fail } from "node:assert";
 

@@ -8,7 +8,7 @@ import { digestOf, voteText, type Proposal } from "../../../samples/pbft/message
 import rewritten from "../../../samples/pbft/rewritten/index.ts";
 import { pbft, SECRET } from "../../../samples/pbft/run.ts";
 import { sign } from "../../../samples/pbft/signatures.ts";
-import { Station } from "../../../tools/measure/station.ts";
+import { Station } from "../../../tools/performance/measure/station.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
 import { itLong } from "../../support/tier.ts";
 

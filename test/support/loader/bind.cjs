@@ -5,9 +5,9 @@ const { join, relative } = require("node:path");
 const { pathToFileURL } = require("node:url");
 
 const root = join(__dirname, "../../..");
-const file = join(root, "tools/loader/bindModule.ts");
-const parts = readdirSync(join(root, "tools/loader/binding")).map((name) => join(root, "tools/loader/binding", name));
-const others = ["decorators/ambient.ts", "tools/loader/sourceMaps.ts"].map((name) => join(root, name));
+const file = join(root, "plugin/loader/bindModule.ts");
+const parts = readdirSync(join(root, "plugin/loader/binding")).map((name) => join(root, "plugin/loader/binding", name));
+const others = ["decorators/ambient.ts", "plugin/loader/sourceMaps.ts"].map((name) => join(root, name));
 const source = [file, ...parts, ...others].map((one) => readFileSync(one, "utf8")).join("");
 
 /** Other tests run as written, and some of them check what happens without the loader. */

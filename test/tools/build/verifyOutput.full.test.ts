@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } 
 import { dirname, join } from "node:path";
 import { openCacheEntry, type CacheEntry } from "../../../tools/build/verificationCache.ts";
 import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
-import { BuiltProtocols } from "../../../tools/bundler/builtProtocols.ts";
+import { BuiltProtocols } from "../../../plugin/transformer/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { describeLong, itLong } from "../../support/tier.ts";
 import { riven, type CommandResult } from "../cli/riven.ts";

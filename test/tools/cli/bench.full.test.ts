@@ -6,7 +6,7 @@ import { RivenCommand } from "../../../tools/cli/command.ts";
 import { declare } from "../../../tools/cli/commands/bench.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 
-const RIVEN = ["--import", "tsx", "--import", "./tools/loader/register.ts", "tools/cli/riven.ts"];
+const RIVEN = ["--import", "tsx", "--import", "./plugin/loader/register.ts", "tools/cli/riven.ts"];
 
 /** Returns the parsed value of `riven bench --cpu`. */
 function cpuOf(...args: readonly string[]): unknown {

@@ -21,7 +21,7 @@ it("ends although a module of the protocol has started an interval", async () =>
       @Role() export class Store { private n = 0; @Ask() hit(_m: object): number { return ++this.n; } }
       setInterval(() => undefined, 60_000);`,
   });
-  const loaders = ["--import", "tsx", "--import", "./tools/loader/register.ts"];
+  const loaders = ["--import", "tsx", "--import", "./plugin/loader/register.ts"];
   const argv = ["run", folder, "--json", "--seconds", "0.05", "--warm-up", "0.01"];
   const child = spawn(process.execPath, [...loaders, "tools/cli/riven.ts", ...argv], {
     cwd: repository,

@@ -11,7 +11,7 @@ import { riven } from "../cli/riven.ts";
 import { writeFiles } from "../../support/writeFiles.ts";
 
 const cwd = join(process.cwd(), "test/.tmp", `debugging-${String(process.pid)}`);
-const LOADERS = ["--import", "tsx", "--import", pathToFileURL("tools/loader/register.ts").href];
+const LOADERS = ["--import", "tsx", "--import", pathToFileURL("plugin/loader/register.ts").href];
 const PRELUDE = `
 import { connect, start } from "riven/runtime";
 import { Client, Locks } from "./locks/protocol.ts";

@@ -1,6 +1,6 @@
 import { runInNewContext } from "node:vm";
 import { BranchCounter } from "../../../tools/verify/branches.ts";
-import { probeBranches } from "../../../tools/loader/probeBranches.ts";
+import { probeBranches } from "../../../plugin/loader/probeBranches.ts";
 
 it("does not count the code that runs after a covered activation was terminated", () => {
   const counter = new BranchCounter();

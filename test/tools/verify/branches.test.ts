@@ -1,5 +1,5 @@
 import { runInNewContext } from "node:vm";
-import { PROBE, probeBranches } from "../../../tools/loader/probeBranches.ts";
+import { PROBE, probeBranches } from "../../../plugin/loader/probeBranches.ts";
 import { BranchCounter } from "../../../tools/verify/branches.ts";
 
 it.each([

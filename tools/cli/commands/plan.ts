@@ -12,9 +12,9 @@ import {
   storePrediction,
   suggestUnordered,
 } from "../../../plugin/internal.ts";
-import { MOST_MACHINES } from "../../optimizer/allocate.ts";
-import { optimize } from "../../optimizer/optimize.ts";
-import { profile, programOf } from "../../optimizer/profile.ts";
+import { MOST_MACHINES } from "../../performance/optimizer/allocate.ts";
+import { optimize } from "../../performance/optimizer/optimize.ts";
+import { profile, programOf } from "../../performance/optimizer/profile.ts";
 import { UsageError } from "../../usageError.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";

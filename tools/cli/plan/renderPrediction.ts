@@ -2,7 +2,7 @@
 import { count, renderTable, wrap, type Colours } from "../../../plugin/diagnostics/index.ts";
 import type { Limit, PredictedComponent, PredictedPlan, Prediction, Suggestion } from "../../../plugin/internal.ts";
 import { printPlace, type Span } from "../../../plugin/model/index.ts";
-import { printComponent, printSpeedup } from "../../optimizer/describeAllocation.ts";
+import { printComponent, printSpeedup } from "../../performance/optimizer/describeAllocation.ts";
 
 export interface RenderOptions {
   readonly showsCurve: boolean;

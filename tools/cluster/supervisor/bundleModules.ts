@@ -8,9 +8,9 @@ import { basename, dirname, extname, isAbsolute, join, relative, resolve } from 
 import { pathToFileURL } from "node:url";
 import type { BuildFailure, Loader, Plugin } from "esbuild";
 import { childMainPath } from "./childMainPath.ts";
-import { withCheapNames } from "../../loader/binding/keepNames.ts";
-import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../loader/bindModule.ts";
-import { markCurrent } from "../../loader/markCurrent.ts";
+import { withCheapNames } from "../../../plugin/loader/binding/keepNames.ts";
+import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../../plugin/loader/bindModule.ts";
+import { markCurrent } from "../../../plugin/loader/markCurrent.ts";
 
 export interface BundleOptions {
   /** The source of the entry module, which imports by absolute paths. */

@@ -18,7 +18,7 @@ import {
   ALL_PARTS,
 } from "../../../runtime/index.ts";
 import { ProcessMeter } from "../processMeter.ts";
-import { generateSystem } from "../../workload/generateSystem.ts";
+import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 import {
   RUN_CLUSTER,
   type FromChild,

@@ -30,7 +30,7 @@ import { SimulatedStorage } from "../host/simulatedStorage.ts";
 import { canonicalText } from "./canonicalText.ts";
 import { type Input, describeInput } from "./input.ts";
 import type { Departure } from "./wire.ts";
-import { simulatePort } from "../../workload/simulatePort.ts";
+import { simulatePort } from "../workload/simulatePort.ts";
 
 /** Bounds the moves that an instance makes on its own. */
 export interface LocalLimits {

@@ -3,7 +3,7 @@ import type { WorkloadSpec } from "../../../decorators/schema.ts";
 import { allInvariants, deploy, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
 import { errorText } from "../../errorText.ts";
 import { SimulatedCluster, withHostTraps, withoutHostCalls, withWatchdog } from "../../simulator/index.ts";
-import { generateSystem } from "../../workload/generateSystem.ts";
+import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 
 /** `declared` has the clients of `run.ts`. The others have generated clients; see `ClientStyle`. */
 export const WORKLOADS = ["declared", "generated", "boundary", "long"] as const;

@@ -2,7 +2,7 @@
 import { describeDependencies, type Dependency } from "../../../decorators/markers.ts";
 import { decodePayload, printPayload } from "../../../runtime/index.ts";
 import type { LogicalMessage, SimulatedRun } from "../../simulator/index.ts";
-import { printDeterminant } from "../../workload/assumptions.ts";
+import { printDeterminant } from "../../simulator/workload/assumptions.ts";
 import { describeMessage } from "../describe.ts";
 import type { Problem } from "../verdict.ts";
 

@@ -4,8 +4,8 @@ import { createRequire, isBuiltin } from "node:module";
 import { dirname, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { bundleModules } from "../../cluster/supervisor/bundleModules.ts";
-import { isProjectModule } from "../../loader/bindModule.ts";
-import { PROBE, probeBranches } from "../../loader/probeBranches.ts";
+import { isProjectModule } from "../../../plugin/loader/bindModule.ts";
+import { PROBE, probeBranches } from "../../../plugin/loader/probeBranches.ts";
 import { BranchCounter } from "../branches.ts";
 import { loadProgram, type Loader, type Program, type Sources } from "./loadProgram.ts";
 

@@ -2,8 +2,8 @@
 import * as parser from "@babel/parser";
 import * as mapping from "@jridgewell/trace-mapping";
 import { ts } from "ts-morph";
-import { bindModule } from "../../../../tools/loader/bindModule.ts";
-import { markCurrent } from "../../../../tools/loader/markCurrent.ts";
+import { bindModule } from "../../../../plugin/loader/bindModule.ts";
+import { markCurrent } from "../../../../plugin/loader/markCurrent.ts";
 import { requirable } from "../node/builtins.ts";
 
 requirable.set("@babel/parser", parser).set("@jridgewell/trace-mapping", mapping);

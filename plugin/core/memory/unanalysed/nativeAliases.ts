@@ -1,5 +1,5 @@
 /**
- * The loader binds the clock and the timers where code names them; see tools/loader/bindModule.ts. No host runs while a
+ * The loader binds the clock and the timers where code names them; see plugin/loader/bindModule.ts. No host runs while a
  * module loads, so a value that the module keeps is Node's own, which the library table does not describe.
  */
 import { SCHEDULERS } from "../../../../decorators/ambient.ts";

@@ -38,7 +38,7 @@ mkdirSync(join(repository, "test/.tmp"), { recursive: true });
 const folder = mkdtempSync(join(repository, "test/.tmp/constants-"));
 
 function node(...argv: readonly string[]): string {
-  const loaders = ["--import", "tsx", "--import", "./tools/loader/register.ts"];
+  const loaders = ["--import", "tsx", "--import", "./plugin/loader/register.ts"];
   return execFileSync(process.execPath, [...loaders, ...argv], {
     cwd: repository,
     encoding: "utf8",

@@ -3,7 +3,7 @@ import type { Definitions, Schema } from "../../../../decorators/schema.ts";
 import { createValidator, findMismatch, type Strictness } from "../../../../runtime/kernel/schema/findMismatch.ts";
 import { matchesText } from "../../../../runtime/kernel/schema/matchesText.ts";
 import { printMismatch } from "../../../../runtime/kernel/schema/printMismatch.ts";
-import { withoutUndeclared } from "../../../../tools/workload/withoutUndeclared.ts";
+import { withoutUndeclared } from "../../../../tools/simulator/workload/withoutUndeclared.ts";
 
 const STRING: Schema = { kind: "string" };
 const NUMBER: Schema = { kind: "number" };

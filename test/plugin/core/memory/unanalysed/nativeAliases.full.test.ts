@@ -1,7 +1,7 @@
 /** Compares the aliases that the analysis accepts with those that the loader binds. */
 import { buildSync } from "esbuild";
 import { runInNewContext } from "node:vm";
-import { bindModule } from "../../../../../tools/loader/bindModule.ts";
+import { bindModule } from "../../../../../plugin/loader/bindModule.ts";
 import { removeScratchFolder } from "../../../../support/fixtures.ts";
 import { codesOf, expectVerified } from "../../../../support/serverFixture.ts";
 

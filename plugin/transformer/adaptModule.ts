@@ -1,0 +1,80 @@
+/**
+ * The module transformations that bundlers and test runners share: `run.ts` exports its system with the rewrite
+ * attached, and generated files get source maps to the original protocol.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import MagicString from "magic-string";
+import { findModule, isNamed, OUTPUT_FOLDER, outputIndex, PLAN_FILE } from "../internal.ts";
+
+/** Options of `riven/unplugin` and `riven/transformer`. */
+export interface RivenOptions {
+  /**
+   * Set to `false` to run systems as written, without building `rewritten/`.
+   *
+   * @defaultValue true
+   */
+  readonly rewrite?: boolean;
+}
+
+export interface AdaptOptions extends RivenOptions {
+  /** True if Node will resolve the imports among compiled files. Bundlers and Jest resolve them among the sources. */
+  readonly importsJavaScript?: boolean;
+}
+
+export interface AdaptedModule {
+  readonly code: string;
+  /** A source map, as JSON. */
+  readonly map?: string | undefined;
+}
+
+/** Tests whether a module is the `run.ts` of a protocol with a plan. */
+export function describesSystem(file: string): boolean {
+  return isNamed(basename(file), "run.ts") && findModule(dirname(file), PLAN_FILE) !== undefined;
+}
+
+/**
+ * Attaches the rewrite to the default export of `run.ts`.
+ *
+ * @throws Error unless exactly one line begins with `export default`.
+ */
+export function adaptSystem(text: string, file: string, options: AdaptOptions): AdaptedModule {
+  const code = disableRunWhenExecuted(new MagicString(text));
+  if (options.rewrite !== false) {
+    const [found, another] = text.matchAll(/^export default /gm);
+    if (found === undefined || another !== undefined) {
+      throw new Error(`${file} needs one line that begins with "export default", followed by the system.`);
+    }
+    code.update(found.index, found.index + found[0].length, "const systemAsWritten = ");
+    code.append(
+      `\n${printImport("rewrittenSystem", `./${OUTPUT_FOLDER}/${basename(outputIndex(dirname(file)))}`, options)}\n` +
+        "export default { ...systemAsWritten, rewritten: rewrittenSystem } as typeof systemAsWritten;\n",
+    );
+  }
+  return withMap(code, file);
+}
+
+export function printImport(clause: string, path: string, { importsJavaScript = false }: AdaptOptions): string {
+  if (importsJavaScript) return `import ${clause} from ${JSON.stringify(path.replace(/tsx?$/, "js"))};`;
+  // Every bundler resolves a path that ends with `.ts`, but a loader that checks types may not allow one (TS5097).
+  return `\n// @ts-ignore\nimport ${clause} from ${JSON.stringify(path)};`;
+}
+
+/**
+ * Disables `runWhenExecuted`. All modules of a bundle share the program's URL, so this module would otherwise act as
+ * the entry point and start a load test.
+ */
+export function disableRunWhenExecuted(code: MagicString): MagicString {
+  return code.replace(/(?<=\brunWhenExecuted\(\s*)import\.meta\.url/g, '""');
+}
+
+export function withMap(code: MagicString, file: string): AdaptedModule {
+  const map = code.generateMap({ source: basename(file), includeContent: true, hires: "boundary" });
+  return { code: code.toString(), map: map.toString() };
+}
+
+/** Pairs a generated file with its source map, if it has one. */
+export function adaptGenerated(text: string, file: string): AdaptedModule {
+  if (!existsSync(`${file}.map`)) return { code: text };
+  return { code: text.replace(/^\/\/# sourceMappingURL=.*$/m, ""), map: readFileSync(`${file}.map`, "utf8") };
+}

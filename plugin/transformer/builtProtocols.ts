@@ -1,0 +1,56 @@
+import { join } from "node:path";
+import { verifyOutput } from "../../tools/build/verifyOutput.ts";
+import type { Diagnostic } from "../diagnostics/index.ts";
+import { Engine } from "../editor/index.ts";
+import {
+  changesBetween,
+  type InputFiles,
+  OUTPUT_FOLDER,
+  readInputFiles,
+  relativePath,
+  writeEmitted,
+} from "../internal.ts";
+
+export interface BuiltProtocol {
+  /** Absolute path of the protocol's folder. */
+  readonly folder: string;
+  /** The absolute folder that the diagnostics' file names are relative to. */
+  readonly root: string;
+  readonly diagnostics: readonly Diagnostic[];
+  /** False if an error prevented writing the output. */
+  readonly isWritten: boolean;
+  /** The roles that are not external, each with the absolute path of its module. */
+  readonly roles: readonly { readonly name: string; readonly file: string }[];
+  /** Absolute paths of the input files. */
+  readonly inputs: readonly string[];
+  /** Absolute paths of the generated modules, if they are written. */
+  readonly outputs: readonly string[];
+}
+
+/** Builds protocols incrementally for a bundler or test runner, and writes any output that is out of date. */
+export class BuiltProtocols {
+  readonly #engine = new Engine();
+  readonly #known = new Map<string, InputFiles>();
+
+  /**
+   * @param folder Absolute path of the protocol's folder.
+   * @throws Error if the output would replace a file that Riven did not generate.
+   */
+  build(folder: string): BuiltProtocol {
+    const inputs = readInputFiles(folder);
+    this.#engine.changedOnDisk(changesBetween(this.#known.get(folder) ?? inputs, inputs));
+    this.#known.set(folder, inputs);
+    const compiled = this.#engine.check(folder);
+    const { root, files, protocol } = compiled;
+    const diagnostics = [...compiled.diagnostics, ...verifyOutput(compiled).diagnostics];
+    const isWritten = !diagnostics.some(({ severity }) => severity === "error");
+    if (isWritten) {
+      writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files);
+    }
+    const roles = protocol.roles.flatMap(({ name, file, external }) =>
+      external ? [] : [{ name, file: join(root, file) }],
+    );
+    const outputs = files.flatMap(({ path }) => (isWritten && !path.endsWith(".map") ? [join(root, path)] : []));
+    return { folder, root, diagnostics, isWritten, roles, outputs, inputs: [...inputs.keys()] };
+  }
+}

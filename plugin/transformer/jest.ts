@@ -1,0 +1,142 @@
+/**
+ * Adapts the transform to Jest. It wraps ts-jest rather than joining its `astTransformers`, because Jest's cache must
+ * also depend on the plan, which no test imports.
+ */
+import { createHash } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { buildSync } from "esbuild";
+import { hashFiles, isGenerated, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../internal.ts";
+import { adaptationOf } from "./adaptationOf.ts";
+import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
+import { bindModule, isProjectModule } from "../loader/bindModule.ts";
+import { finishCompiled, prepareSource, renderAll, splitInlineMap, textOf } from "./transform.ts";
+import { transpile } from "./transpile.ts";
+
+/** The subset of Jest's transform options that the transformer reads. */
+export interface JestOptions {
+  readonly configString: string;
+  readonly collectCoverage?: boolean;
+  readonly instrument: boolean;
+  readonly supportsStaticESM: boolean;
+  readonly config?: { readonly rootDir: string };
+  readonly transformerConfig?: RivenOptions & {
+    /** The transformer that compiles TypeScript, written as in Jest's `transform`. The default is esbuild. */
+    readonly compiler?: string | readonly [name: string, options: object];
+  };
+}
+
+/** Another transformer, such as ts-jest. */
+interface Compiler {
+  process(text: string, file: string, options: JestOptions): { readonly code: string };
+  getCacheKey(text: string, file: string, options: JestOptions): string;
+}
+
+interface CompilerModule {
+  readonly default?: CompilerModule;
+  createTransformer(options: object): Compiler;
+}
+
+const { version } = createRequire(import.meta.url)("riven/package.json") as { readonly version: string };
+/** Each project of a run has its own configuration, and so its own compiler. */
+const compilers = new Map<string, Compiler>();
+
+export const jestTransformer = {
+  /** @throws Error if a protocol or its plan has errors. */
+  process(text: string, file: string, options: JestOptions): { readonly code: string; readonly map: object | null } {
+    const source = prepareSource(text, file, options.transformerConfig ?? {}) ?? { code: text, built: [] };
+    const errors = renderAll(source.built, "error");
+    if (errors !== "") throw new Error(errors);
+    const compiler = compilerOf(options);
+    const { code, map } =
+      compiler === undefined ? compileWithEsbuild(source, file, options) : compileWith(compiler, source, file, options);
+    // Istanbul would ignore a source map that is text.
+    return { code: `${code}\n${PROTECT_AMBIENT}\n`, map: map === undefined ? null : (JSON.parse(map) as object) };
+  },
+
+  getCacheKey(text: string, file: string, options: JestOptions): string {
+    const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
+    const others = dependencies(text, file, transformerConfig);
+    const parts = [
+      version,
+      text,
+      file,
+      configString,
+      instrument,
+      options.collectCoverage,
+      supportsStaticESM,
+      compilerOf(options)?.getCacheKey(text, file, options),
+      ...others,
+    ];
+    return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
+  },
+};
+
+/**
+ * Returns the other inputs of the cache key. They include the generated output, so that deleting it triggers a rebuild.
+ */
+function dependencies(text: string, file: string, options: RivenOptions): readonly (string | undefined)[] {
+  const config = nearestConfig(dirname(file));
+  const always = [config && readFileSync(config, "utf8"), adaptGenerated(text, file).map];
+  const { folders = [], asWritten = [] } = adaptationOf(text, file, options) ?? {};
+  return [
+    ...always,
+    ...folders.flatMap(inputAndOutput),
+    ...asWritten.map((folder) => hashFiles(readInputFiles(folder))),
+  ];
+}
+
+function inputAndOutput(folder: string): readonly string[] {
+  const output = join(folder, OUTPUT_FOLDER);
+  const built = existsSync(output) ? readdirSync(output).filter((name) => /\.(m?ts|map)$/.test(name)) : [];
+  const texts = built.sort().map((name) => readFileSync(join(output, name), "utf8"));
+  return [hashFiles(readInputFiles(folder)), ...texts];
+}
+
+function compilerOf({ config, configString, transformerConfig }: JestOptions): Compiler | undefined {
+  const named = transformerConfig?.compiler;
+  if (named === undefined) return undefined;
+  const key = JSON.stringify(named) + configString;
+  if (!compilers.has(key)) {
+    const [name, options] = typeof named === "string" ? [named, {}] : named;
+    const loaded = createRequire(join(config?.rootDir ?? process.cwd(), "package.json"))(name) as CompilerModule;
+    compilers.set(key, (loaded.default ?? loaded).createTransformer(options));
+  }
+  return compilers.get(key);
+}
+
+function compileWith(compiler: Compiler, source: AdaptedModule, file: string, options: JestOptions): AdaptedModule {
+  // ts-jest would check a generated file against the siblings that it read before the build. The directive replaces a
+  // line of the header, so that the source map still holds.
+  const text = isGenerated(source.code) ? source.code.replace(/^.*\r?\n/, "// @ts-nocheck\n/*") : source.code;
+  const { code } = compiler.process(text, file, { ...options, instrument: false });
+  return finishCompiled(splitInlineMap(code), file, source, options.collectCoverage);
+}
+
+function compileWithEsbuild(source: AdaptedModule, file: string, options: JestOptions): AdaptedModule {
+  const binding = { buildSync, isCovered: options.collectCoverage === true, tsconfig: nearestConfig(dirname(file)) };
+  const bound = isProjectModule(file) ? bindModule(textOf(source), file, binding) : undefined;
+  const { code, map } = toJavaScript(bound ?? source, file, options.supportsStaticESM);
+  // Istanbul would count esbuild's getters of the exports as functions.
+  return { code: code.replace(/^__export\(\w+_exports/m, "/* istanbul ignore next */ $&"), map };
+}
+
+/**
+ * After a test file, Jest empties the objects that it has stored in `globalThis`, although a timer of the file may
+ * still run.
+ */
+const PROTECT_AMBIENT =
+  ';globalThis.Object(globalThis[globalThis.Symbol.for("riven.ambient")])[globalThis.Symbol.for("$$jest-protect-from-deletion")] = [];';
+
+function toJavaScript(source: AdaptedModule, file: string, isModule: boolean): AdaptedModule {
+  // CommonJS has no `import.meta`, and is not strict by itself.
+  const define = { "import.meta.url": JSON.stringify(pathToFileURL(file).href) };
+  const banner = { js: /(?:^|; )(?:import|export) /m.test(source.code) ? '"use strict";' : "" };
+  return transpile(textOf(source), file, {
+    ...(isModule ? { format: "esm" } : { format: "cjs", define, banner }),
+    platform: "node",
+    target: "node20",
+  });
+}

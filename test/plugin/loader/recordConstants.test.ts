@@ -1,0 +1,34 @@
+import { transformSync } from "esbuild";
+import { runInThisContext } from "node:vm";
+import { ts } from "ts-morph";
+import { freezeConstants } from "../../../runtime/kernel/constants/freezeConstants.ts";
+import type { ModuleConstant } from "../../../runtime/kernel/constants/moduleConstant.ts";
+import { bindModule } from "../../../plugin/loader/bindModule.ts";
+
+const SOURCE = "const SIZES = [1]; export const LIMITS = { max: 1 }; export const sizes = () => SIZES;";
+
+it.each([
+  ["tsc", ts.transpile(SOURCE, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2020 })],
+  ["esbuild", transformSync(SOURCE, { format: "cjs" }).code],
+  ["tsx", transformSync(SOURCE, { format: "cjs", minifyWhitespace: true, banner: "(()=>{", footer: "})()" }).code],
+])("records the constants of a CommonJS module as %s compiles it", (_, compiled) => {
+  const code = bindModule(compiled, "/limits.js")?.code ?? "";
+  const loaded: unknown = runInThisContext(
+    `((module) => { const { exports } = module; ${code}; return module.exports; })({ exports: {} })`,
+  );
+  const { LIMITS, sizes } = loaded as { readonly LIMITS: object; readonly sizes: () => object };
+  freezeConstants([
+    { name: "LIMITS", file: "limits.ts", value: LIMITS },
+    { name: "SIZES", file: "limits.ts", beside: sizes },
+  ]);
+  expect([LIMITS, sizes()].map(Object.isFrozen)).toEqual([true, true]);
+});
+
+it("refuses a bundle that has run to its end before the start", () => {
+  const bundle = `const LIMITS = { max: 1 };
+    const constants = [{ name: "LIMITS", file: "limits.ts", value: LIMITS }];
+    LIMITS.max = 0;`;
+  const code = bindModule(bundle, "/bundle.js")?.code ?? "";
+  const constants = runInThisContext(`(() => { ${code}; return constants; })()`) as readonly ModuleConstant[];
+  expect(() => freezeConstants(constants)).toThrow("A bundler needs riven/unplugin");
+});

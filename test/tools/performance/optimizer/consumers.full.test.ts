@@ -1,0 +1,75 @@
+/** The editor, the viewer and the cluster planner use the stored result of `riven plan`. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { predictionLensesOf } from "../../../../plugin/editor/engine/notes.ts";
+import { compile, readPrediction, storePrediction } from "../../../../plugin/internal.ts";
+import rewritten from "../../../../samples/voting/rewritten/index.ts";
+import voting from "../../../../samples/voting/run.ts";
+import { planCluster } from "../../../../tools/deploy/planCluster.ts";
+import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
+import { riven } from "../../cli/riven.ts";
+import { openFolder, plannerFor } from "./fixedProfile.ts";
+
+it("shows the bottleneck, its limit and the loads until the protocol changes", async () => {
+  const fixture = join(__dirname, "../../../fixtures/optimizer/size-limit/protocol.ts");
+  const text = readFileSync(fixture, "utf8");
+  const cwd = writeTemporaryProject({ "protocol.ts": text });
+  try {
+    mkdirSync(join(cwd, "node_modules"));
+    const { prediction } = await plannerFor(openFolder(cwd), { module: (await import(fixture)) as object })({
+      machines: 4,
+    });
+    const compiled = compile(cwd, { emit: false });
+    storePrediction(cwd, cwd, compiled.protocol, prediction);
+    const lenses = predictionLensesOf(compiled, "protocol.ts").map((lens) => [
+      text.slice(lens.span.start, lens.span.end),
+      lens.text,
+    ]);
+    expect(lenses).toMatchInlineSnapshot(`
+     [
+       [
+         "put",
+         "bottleneck of the best plan for 4 machines, which has a speedup of 1.0",
+       ],
+       [
+         "this.values.size",
+         "this keeps the bottleneck in one process",
+       ],
+     ]
+    `);
+    expect(JSON.parse((await riven(["viz", "--json"], { cwd })).out)).toMatchObject({
+      result: {
+        picture: { forecast: { shown: { components: [{ role: "Store", load: 1 }] }, curve: prediction.curve } },
+      },
+    });
+    writeFileSync(join(cwd, "protocol.ts"), `${text}\n`);
+    expect(readPrediction(cwd)).toBeUndefined();
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
+});
+
+it("gives spare hosts to the busiest node, and never lets two nodes share one", async () => {
+  const { prediction } = await plannerFor(openFolder("samples/voting"), voting)({ machines: "existing" });
+  const nodesByHost = (count: number, known: typeof prediction | undefined): readonly string[] => {
+    const hosts = Array.from({ length: count }, (_, i) => `host-${String(i)}`);
+    const { processes } = planCluster({ system: voting, rewritten }, { target: "systemd", hosts, prediction: known });
+    const on = (host: string) =>
+      processes.filter(({ address }) => address.startsWith(`${host}:`)).flatMap(({ instances }) => instances);
+    return hosts.map((host) =>
+      [
+        ...new Set(on(host).map((instance) => instance.replace(/\/.*/, "") + (/-(\d)#/.exec(instance)?.[1] ?? ""))),
+      ].join("+"),
+    );
+  };
+  expect(nodesByHost(6, prediction)).toEqual([
+    "Leader",
+    "Leader",
+    "Leader",
+    "Participant1",
+    "Participant2",
+    "Participant3",
+  ]);
+  expect(nodesByHost(6, undefined)).toEqual(["Leader", "Participant1", "Participant2", "Participant3", "", ""]);
+  expect(nodesByHost(16, prediction)).not.toContain("");
+});

@@ -1,0 +1,91 @@
+/**
+ * Stands in for all peers of a measured process. Each has a real transport and socket, but runs no handlers: it sends
+ * what it sent in the recording, once the messages that caused this have arrived.
+ */
+import { setTimeout as elapse } from "node:timers/promises";
+import { type DeployedInstance, type Deployment, serverInstances, TcpTransport } from "../../../runtime/index.ts";
+import { readTrafficTurn, type Traffic } from "./recording.ts";
+import { endpointOf, HOST, standInName, SUBJECT } from "./replayLinks.ts";
+
+/** A process that rarely sends would otherwise receive the whole recording at once. */
+const MOST_UNHANDLED_BYTES = 1024 * 1024;
+const CONNECT_MILLISECONDS = 60_000;
+const IDLE = { depth: 0, held: 0, unsynced: 0 };
+
+export class StandIns {
+  readonly #deployment: Deployment;
+  readonly #traffic: Traffic;
+  readonly #subject: DeployedInstance;
+  readonly #transports: readonly TcpTransport[];
+  /** By instance number. All clients share one transport, as they do in a run. */
+  readonly #transportOf: TcpTransport[] = [];
+  #received = 0;
+  #next = 0;
+  #isScheduled = false;
+
+  /** Begins to connect to the measured process. */
+  constructor(deployment: Deployment, traffic: Traffic, port: number, tls: string | undefined) {
+    this.#deployment = deployment;
+    this.#traffic = traffic;
+    this.#subject = deployment.instances[traffic.instance] as DeployedInstance;
+    const servers = serverInstances(deployment);
+    const clients = deployment.instances.filter((instance) => !servers.includes(instance));
+    const groups = [...servers.filter((one) => one !== this.#subject).map((one) => [one]), clients];
+    const endpoint = endpointOf(deployment, tls);
+    this.#transports = groups.map((instances) => {
+      const transport = new TcpTransport({
+        ...endpoint,
+        name: standInName(instances[0]?.number ?? 0),
+        instances,
+        incarnation: 0,
+        receive: () => this.#received++,
+        wake: () => this.#wake(),
+      });
+      for (const { number } of instances) this.#transportOf[number] = transport;
+      transport.flow.serve();
+      transport.place([{ name: SUBJECT, instances: [this.#subject], address: { host: HOST, port } }]);
+      return transport;
+    });
+  }
+
+  /** @throws Error when a connection is still missing after a minute. */
+  async connected(): Promise<void> {
+    const deadline = performance.now() + CONNECT_MILLISECONDS;
+    for (;;) {
+      const missing = this.#transports
+        .flatMap(({ neighbours }) => neighbours)
+        .find(({ link }) => link.status === undefined);
+      if (missing === undefined) return;
+      if (performance.now() > deadline)
+        throw new Error(`A stand-in cannot connect: ${missing.problem?.message ?? "no answer"}.`);
+      await elapse(5);
+    }
+  }
+
+  close(): void {
+    for (const transport of this.#transports) transport.abort();
+  }
+
+  #wake(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#sendDueTurns();
+      for (const transport of this.#transports) transport.flush(IDLE);
+    });
+  }
+
+  #sendDueTurns(): void {
+    const links = this.#transports.flatMap((transport) => [...transport.links]);
+    const unhandled = (): number => links.reduce((bytes, link) => bytes + link.queuedBytes, 0);
+    for (let turn = this.#traffic.turns[this.#next]; turn !== undefined; turn = this.#traffic.turns[++this.#next]) {
+      if (turn.after > this.#received || unhandled() > MOST_UNHANDLED_BYTES) return;
+      for (const one of readTrafficTurn(turn, this.#deployment, this.#subject)) {
+        const transport = this.#transportOf[one.sender];
+        if ("message" in one) transport?.send([one.message]);
+        else transport?.acknowledge(one.acknowledgement);
+      }
+    }
+  }
+}

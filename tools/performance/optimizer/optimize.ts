@@ -1,0 +1,319 @@
+/**
+ * The optimizer's passes, in order: profile, find candidates, enumerate legal plans, price and allocate. The optimizer
+ * is not trusted. Its result is the text of an ordinary plan, which the compiler reads and checks like any other.
+ */
+import { basename } from "node:path";
+import { setImmediate as yieldToSignals } from "node:timers/promises";
+import { count } from "../../../plugin/diagnostics/index.ts";
+import {
+  type CompileResult,
+  compileWithFix,
+  compileWithPlan,
+  type OpenProject,
+  planFile,
+  type PlanFile,
+  type Prediction,
+} from "../../../plugin/internal.ts";
+import type { Protocol } from "../../../plugin/model/index.ts";
+import { total } from "../../collections.ts";
+import { UsageError } from "../../usageError.ts";
+import {
+  allocate,
+  curveOf,
+  evaluate,
+  fasterBeyond,
+  rank,
+  TOLERANCE,
+  unchanged,
+  type Allocation,
+  type Conditions,
+  type RoleOption,
+} from "./allocate.ts";
+import { describeAllocation, plannedRoles, printComponent, printSpeedup } from "./describeAllocation.ts";
+import type { Profile } from "../measure/measurements.ts";
+import type { ProgramOptions } from "../measure/measuringProgram.ts";
+import { busiestPartition, FITTED_MACHINES } from "./price.ts";
+import { entriesOf, optionOf, searchRole, type ProfiledRole, type SearchedRole } from "./search.ts";
+import { findLimit, suggest, type Fixer } from "./suggest.ts";
+import { RARE_ONE_IN } from "../../simulator/workload/generateDriver.ts";
+
+/** Ends a search in which the compiler refuses one plan after another. */
+const MOST_CAVEATS = 10;
+/** A candidate relieves its role if the role keeps at most this share of its work. */
+const RELIEF = 0.95;
+/** A smaller speedup is not worth a machine and a hop. */
+const LEAST_SPEEDUP = TOLERANCE ** 2;
+/** With more partitions than this, the few keys of generated clients load them unevenly. */
+const EVEN_PARTITIONS = 16;
+/** Without a budget, the curve extends to this many machines for each node, and to no fewer than `least`. */
+const CURVE = { perNode: 8, least: 32 };
+
+export interface Request {
+  readonly open: OpenProject;
+  readonly protocol: Protocol;
+  /** The compilation of the existing plan, if there is a legal one. */
+  readonly existing: CompileResult | undefined;
+  readonly profile: Profile;
+  readonly program: Pick<ProgramOptions, "workload" | "signal">;
+  /** If undefined, the budget is the number of machines of the existing plan, or else the end of the curve. */
+  readonly machines: number | "existing" | undefined;
+  readonly inFlight: number;
+  readonly oneAddress: boolean;
+  /** Applies quick fixes in memory, which costs several compilations for each suggestion. */
+  readonly triesFixes: boolean;
+  readonly progress: (text: string) => void;
+}
+
+export interface Optimized {
+  readonly prediction: Prediction;
+  /** The best plan, which the compiler has accepted. Undefined if the existing plan is the best, or no plan helps. */
+  readonly file: PlanFile | undefined;
+  /** True if the existing plan is better than all that the search found. */
+  readonly keepsExisting: boolean;
+  /** A sentence that says how the existing plan violates the request, if it does. */
+  readonly violation: string | undefined;
+}
+
+/** @throws UsageError when the budget is below the number of nodes. */
+export async function optimize(request: Request): Promise<Optimized> {
+  const { open, protocol, profile, program, inFlight, oneAddress, progress } = request;
+  const conditions: Conditions = { calibration: profile.calibration, inFlight, hops: profile.hops };
+  const profiled = profiledRoles(protocol, profile, oneAddress);
+  const nodes = total(profiled, (one) => one.profile.nodes);
+  const existing = request.existing && priceExisting(profiled, request.existing, conditions);
+  const widest = Math.max(CURVE.least, CURVE.perNode * nodes);
+  const budget = request.machines === "existing" ? (existing?.machines ?? nodes) : (request.machines ?? widest);
+  if (budget < nodes) throw tooFewMachines(budget, profiled);
+
+  const roles: SearchedRole[] = [];
+  let trials = 0;
+  for (const one of profiled) {
+    await yieldToSignals();
+    program.signal?.throwIfAborted();
+    roles.push(
+      searchRole(one, () => progress(`searching the plans of ${one.role.name}: ${count(++trials, "trial")} ...`)),
+    );
+  }
+  const options = roles.map((one) => one.options);
+  const caveats = [...caveatsOf(roles, profile, program.workload.generated?.spec.rare)];
+  const original = unchanged(options, conditions);
+  const accepted = firstAccepted(request, original, allocate(options, budget, conditions), caveats);
+  const found = preferred(original, accepted === undefined ? [] : [accepted]);
+  const horizon = request.machines === undefined ? widest : Math.max(widest, 2 * budget);
+  const curve = curveOf(options, horizon, conditions);
+  const current = existing !== undefined && signatureOf(existing) === signatureOf(found) ? found : existing;
+  const violation = existing && violationOf(existing, budget, profiled);
+  // An author may know a plan that the search does not.
+  const winner = current === undefined || violation !== undefined ? found : preferred(original, [current, found]);
+  const best = describeAllocation(winner, original, profile);
+
+  progress("looking for the next change ...");
+  await yieldToSignals();
+  program.signal?.throwIfAborted();
+  const fix = request.triesFixes ? fixerFor(open, protocol) : undefined;
+  const speedupOf = ({ peak }: Allocation): number => original.peak / peak;
+  const last = curve.at(-1) ?? found;
+  const worthwhile = Math.min(found.peak, winner.peak) / LEAST_SPEEDUP;
+  const larger =
+    last.machines > budget && last.peak < worthwhile ? last : fasterBeyond(options, horizon, worthwhile, conditions);
+  if (Math.max(best.machines, larger?.machines ?? 0) > FITTED_MACHINES)
+    caveats.push(
+      `Figures for more than ${String(FITTED_MACHINES)} machines are extrapolated, and their range does not cover that error.`,
+    );
+  if (budget === nodes && larger === undefined)
+    caveats.push("The budget leaves no machine for a rewrite. Raise it to see what prevents one.");
+  if (best.range[0] < 1) caveats.push("The range includes a slowdown, so measure this plan with riven bench first.");
+  if (
+    existing !== undefined &&
+    routedCalls(existing, profiled).length === 0 &&
+    routedCalls(winner, profiled).length > 0
+  )
+    caveats.push(
+      "Unlike the existing plan, this plan needs clients that can route. If they cannot, pass --one-address.",
+    );
+  if (profile.hasGeneratedClients && winner.processes.some(({ partitions }) => partitions > EVEN_PARTITIONS))
+    caveats.push(
+      "The few keys of the generated clients cannot load this many partitions evenly. Describe the real keys.",
+    );
+  const suggestions = suggest({ roles, best: found, speedup: speedupOf(found), budget, conditions, fix });
+  const prediction: Prediction = {
+    nodes,
+    budget,
+    workload: profile.hasGeneratedClients ? null : basename(program.workload.systemModule ?? ""),
+    inFlight,
+    oneAddress,
+    original: describeAllocation(original, original, profile),
+    best,
+    existing: current === undefined ? null : current === winner ? best : describeAllocation(current, original, profile),
+    curve: curve
+      .map((point) => ({ machines: point.machines, speedup: speedupOf(point) }))
+      .filter(({ speedup }, i) => i === 0 || speedup >= LEAST_SPEEDUP),
+    withMoreMachines:
+      larger !== undefined && larger.machines > budget
+        ? { machines: larger.machines, speedup: speedupOf(larger) }
+        : null,
+    notChosen: notChosen(roles, winner),
+    limit: winner === found ? findLimit(roles, found) : null,
+    suggestions: suggestions.filter(({ speedup }) => speedup > best.speedup),
+    caveats,
+  };
+  const text = { summary: summaryOf(prediction), roles: plannedRoles(protocol, found, best) };
+  const keepsExisting = winner !== found && winner !== original;
+  const file = keepsExisting || winner === original ? undefined : planFile(open, protocol, text);
+  return { prediction, file, keepsExisting, violation };
+}
+
+/** Returns the best of the plans that help, or else the original. Among equals, it returns the first. */
+function preferred(original: Allocation, plans: readonly Allocation[]): Allocation {
+  const helping = plans.filter(({ peak }) => original.peak / peak >= LEAST_SPEEDUP);
+  return rank(helping)[0] ?? original;
+}
+
+function violationOf(existing: Allocation, budget: number, roles: readonly ProfiledRole[]): string | undefined {
+  if (existing.machines > budget)
+    return `The existing plan needs ${String(existing.machines)} machines, and the budget is ${String(budget)}.`;
+  const routed = roles.some(({ oneAddress }) => oneAddress) ? routedCalls(existing, roles) : [];
+  if (routed.length === 0) return undefined;
+  return `The existing plan violates --one-address, because clients must route their calls to ${routed.join(", ")}.`;
+}
+
+/** Lists the handlers that clients call, and that a plan moves or partitions. */
+function routedCalls({ choices }: Allocation, roles: readonly ProfiledRole[]): readonly string[] {
+  return roles.flatMap((one, i) => {
+    const entries = entriesOf({ ...one, oneAddress: true });
+    const { option, partitions = [] } = choices[i] ?? {};
+    return (option?.trial.components ?? [])
+      .filter(({ name }, j) => name !== "main" || partitions[j] !== 1)
+      .flatMap((component) => (component.ahead ?? component).handlers.filter((name) => entries.includes(name)))
+      .map((name) => `${one.role.name}.${name}`);
+  });
+}
+
+/** Returns the first plan that the static checker accepts, whatever its trials said. Each refusal adds a caveat. */
+function firstAccepted(
+  { open, protocol, progress }: Request,
+  original: Allocation,
+  ranked: readonly Allocation[],
+  caveats: string[],
+): Allocation | undefined {
+  for (const plan of ranked) {
+    if (signatureOf(plan) === signatureOf(original)) continue;
+    if (plan.peak > original.peak * TOLERANCE || caveats.length > MOST_CAVEATS) break;
+    progress("checking a plan ...");
+    const file = planFile(open, protocol, { summary: [], roles: plannedRoles(protocol, plan) });
+    const error = compileWithPlan(open, protocol, file).diagnostics.find(({ severity }) => severity === "error");
+    if (error === undefined) return plan;
+    caveats.push(`A plan was skipped, because the compiler refused it: ${error.message} (${error.code}).`);
+  }
+  return undefined;
+}
+
+export function profiledRoles(
+  protocol: Protocol,
+  { roles, calibration }: Profile,
+  oneAddress: boolean,
+): readonly ProfiledRole[] {
+  return protocol.roles.flatMap((role) => {
+    const profile = Object.hasOwn(roles, role.name) ? roles[role.name] : undefined;
+    return profile === undefined ? [] : [{ protocol, role, profile, calibration, oneAddress }];
+  });
+}
+
+/** Prices a compiled plan with its own numbers of partitions. */
+export function priceExisting(
+  roles: readonly ProfiledRole[],
+  { rewrite, plans }: CompileResult,
+  conditions: Conditions,
+): Allocation {
+  const choices = roles.map((profiled) => {
+    const { name } = profiled.role;
+    const components = rewrite.roles.find(({ role }) => role === name)?.components ?? [];
+    const requests = (plans.find(({ role }) => role === name)?.components ?? []).map((one) => ({
+      name: one.name,
+      ...(one.moves && { moves: one.moves.map(({ text }) => text) }),
+    }));
+    return {
+      option: optionOf(profiled, { requests, components, refusals: [] }),
+      partitions: components.map(({ partitioning }) => partitioning?.partitions ?? 1),
+    };
+  });
+  return evaluate(choices, conditions);
+}
+
+/** Identifies the code, the keys and the partitions of each component. */
+function signatureOf({ choices }: Allocation): string {
+  return JSON.stringify(
+    choices.map(({ option, partitions }) =>
+      option.trial.components
+        .map(({ name, handlers, forwards, ahead, partitioning }, i) =>
+          JSON.stringify([
+            name,
+            ahead ?? handlers,
+            forwards.map(({ handler, effects }) => [handler, effects]),
+            partitions[i],
+            partitions[i] !== 1 && partitioning?.keys,
+          ]),
+        )
+        .sort(),
+    ),
+  );
+}
+
+function tooFewMachines(budget: number, roles: readonly ProfiledRole[]): UsageError {
+  const nodes = total(roles, ({ profile }) => profile.nodes);
+  const each = roles.map(({ role, profile }) => `${String(profile.nodes)} of ${role.name}`).join(", ");
+  return new UsageError(
+    `A budget of ${count(budget, "machine")} is too small: the system has ${count(nodes, "node")} (${each}).`,
+    `Every node needs a machine, including standbys. Use --machines ${String(nodes + 1)} or more to leave room for a rewrite.`,
+  );
+}
+
+function fixerFor(open: OpenProject, protocol: Protocol): Fixer {
+  return (name, components) => {
+    const roles = protocol.roles.filter((role) => role.name === name).map((role) => ({ role, components }));
+    return compileWithFix(open, planFile(open, protocol, { summary: [], roles }));
+  };
+}
+
+/** Lists the unused candidates that would relieve their role. Others are not worth mentioning. */
+function notChosen(roles: readonly SearchedRole[], { choices }: Allocation): Prediction["notChosen"] {
+  return roles.flatMap(({ role, options: [whole, ...options], calibration }, i) => {
+    if (whole === undefined || whole.loads.every(({ isDivisible }) => isDivisible)) return [];
+    const used = choices[i]?.option.trial.requests.flatMap(({ moves = [] }) => moves) ?? [];
+    const peakOf = ({ loads }: RoleOption): number =>
+      Math.max(...loads.map((load) => (load.isDivisible ? 0 : busiestPartition(load, 1, calibration).microseconds)));
+    return options
+      .filter((option) => option.loads.length === 2 && peakOf(option) < peakOf(whole) * RELIEF)
+      .map(({ trial }) => ({ role: role.name, moves: trial.requests.flatMap(({ moves = [] }) => moves) }))
+      .filter(({ moves }) => moves.length > 0 && !moves.some((move) => used.includes(move)));
+  });
+}
+
+function* caveatsOf(
+  roles: readonly SearchedRole[],
+  { problem, coversPeriod, hasGeneratedClients }: Profile,
+  rare: readonly string[] | undefined,
+): Generator<string> {
+  if (hasGeneratedClients && rare !== undefined)
+    yield `These handlers name no key, so generated clients give them only 1 in ${String(RARE_ONE_IN)} calls: ${rare.join(", ")}.`;
+  const idle = roles.flatMap(({ role, profile }) =>
+    role.handlers
+      .filter(({ name, trigger }) => trigger.kind !== "recover" && !profile.ran.includes(name))
+      .map(({ name }) => `${role.name}.${name}`),
+  );
+  if (idle.length > 0) yield `These handlers never ran, and count as free: ${idle.join(", ")}.`;
+  if (!coversPeriod && !hasGeneratedClients)
+    yield "The profile saw fewer than 100 operations of each client. If the driver's mix depends on `n`, pass --clients 6.";
+  if (problem !== undefined) yield `The profile includes ${problem}`;
+  for (const { role, isTruncated } of roles) {
+    if (isTruncated) yield `${role.name} has too many legal plans to try them all, so only the cheapest were extended.`;
+  }
+}
+
+function summaryOf({ best, budget, workload, inFlight, oneAddress }: Prediction): readonly string[] {
+  const load = `${workload ?? "generated clients"}, ${String(inFlight)} commands in flight`;
+  return [
+    `Predicted speedup: ${printSpeedup(best)}, of a budget of ${String(budget)}. Bottleneck: ${printComponent(best, best.bottleneck)}.`,
+    `Workload: ${load}${oneAddress ? ", one address for clients" : ""}.`,
+  ];
+}

@@ -1,0 +1,190 @@
+/**
+ * Suggests changes to the bottleneck's role. Each has been made in memory: the rules have accepted the result, and its
+ * speedup is priced like that of any plan.
+ */
+import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
+import {
+  type ComponentRequest,
+  type Concessions,
+  describeFragments,
+  type Limit,
+  named,
+  printOptions,
+  type Suggestion,
+  tryPlan,
+} from "../../../plugin/internal.ts";
+import { type Component, contains, findHandler, type Protocol } from "../../../plugin/model/index.ts";
+import { total } from "../../collections.ts";
+import { allocate, type Allocation, type Conditions, type Process, type RoleOption } from "./allocate.ts";
+import { requestsOf } from "./describeAllocation.ts";
+import type { ComponentLoad } from "./price.ts";
+import { activationsWith, handlerProfile, skewOf } from "./profile.ts";
+import { optionOf, searchRole, type SearchedRole } from "./search.ts";
+
+/** The number of keys, and of refused moves, for which a quick fix is sought. */
+const FIXES_TRIED = 3;
+/** A smaller gain is within the error of the prices. */
+const LEAST_GAIN = 1.1;
+
+/** The options that give up a guarantee, so that only the author may choose them. */
+const CONCESSIONS: readonly { readonly options: Concessions; readonly price: string }[] = [
+  { options: { order: "any" }, price: "Handlers then see the entries in any order, not in that of their insertion." },
+  { options: { checked: "at run time" }, price: "An activation that leaves its key then fails." },
+];
+
+/** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
+export type Fixer = (
+  role: string,
+  requests: readonly ComponentRequest[],
+) => { readonly title: string; readonly refusal: Diagnostic; readonly protocol: Protocol } | undefined;
+
+export interface Situation {
+  readonly roles: readonly SearchedRole[];
+  /** The best legal allocation. */
+  readonly best: Allocation;
+  /** The speedup that is reported for `best`. Gains are relative to it. */
+  readonly speedup: number;
+  readonly budget: number;
+  readonly conditions: Conditions;
+  readonly fix?: Fixer | undefined;
+}
+
+interface Bottleneck {
+  readonly index: number;
+  readonly searched: SearchedRole;
+  readonly load: ComponentLoad;
+  readonly components: readonly Component[];
+  /** Returns the chosen plan, with this component partitioned. */
+  readonly partitioned: (options: Omit<ComponentRequest, "name">) => readonly ComponentRequest[];
+}
+
+export function suggest(situation: Situation): readonly Suggestion[] {
+  const { roles, best, speedup, budget, conditions, fix } = situation;
+  const bottleneck = bottleneckOf(roles, best);
+  if (bottleneck === undefined) return [];
+  const { index, searched, partitioned } = bottleneck;
+  const { protocol, role } = searched;
+  const ifFaster = (own: readonly RoleOption[]): readonly Allocation[] =>
+    allocate(roles.map(({ options }) => options).with(index, own), budget, conditions, false)
+      .slice(0, 1)
+      .filter(({ peak }) => best.peak / peak >= LEAST_GAIN);
+  const outcomeOf = (allocation: Allocation): Omit<Suggestion, "change" | "span"> => {
+    const { load, name } = busiestOf(allocation);
+    const choice = allocation.choices[index];
+    const components = (choice ? requestsOf(choice) : []).map((one) => `${one.name}: { ${printOptions(one)} }`);
+    const plan = `plan(${role.name}, { ${components.join(", ")} })`;
+    return {
+      role: role.name,
+      plan,
+      speedup: (speedup * best.peak) / allocation.peak,
+      nextBottleneck: `${load.role}.${name}`,
+    };
+  };
+  const conceded = CONCESSIONS.flatMap(({ options, price }) => {
+    const isLegal = tryPlan(protocol, role, partitioned(options)).refusals.length === 0;
+    const span = tryPlan(protocol, role, partitioned({})).refusals[0]?.span ?? role.nameSpan;
+    const change = `Write \`${printOptions({ name: "", ...options })}\` in the plan. ${price}`;
+    const found = isLegal && !scales(bottleneck.load) ? ifFaster(searchRole(searched, undefined, options).options) : [];
+    return found.map((allocation) => ({ ...outcomeOf(allocation), change, span }));
+  });
+  const promising =
+    fix === undefined ? [] : refusedPlans(bottleneck, (option) => ifFaster([...searched.options, option]).length > 0);
+  for (const requests of promising) {
+    const fixed = fix?.(role.name, requests);
+    const changed = fixed?.protocol.roles.find(({ name }) => name === role.name);
+    if (fixed === undefined || changed === undefined) continue;
+    const [allocation] = ifFaster(searchRole({ ...searched, protocol: fixed.protocol, role: changed }).options);
+    if (allocation === undefined) continue;
+    const suggestion = { ...outcomeOf(allocation), change: `${fixed.title}.`, span: fixed.refusal.span };
+    return [...conceded, suggestion].sort((a, b) => b.speedup - a.speedup);
+  }
+  return conceded.sort((a, b) => b.speedup - a.speedup);
+}
+
+function bottleneckOf(roles: readonly SearchedRole[], best: Allocation): Bottleneck | undefined {
+  const { load } = busiestOf(best);
+  const index = roles.findIndex(({ role }) => role.name === load.role);
+  const [searched, chosen] = [roles[index], best.choices[index]];
+  if (searched === undefined || chosen === undefined) return undefined;
+  const partitioned: Bottleneck["partitioned"] = (options) =>
+    requestsOf(chosen).map((one) => (one.name === load.name ? { ...one, ...options, into: 2 } : one));
+  return { index, searched, load, components: chosen.option.trial.components, partitioned };
+}
+
+function busiestOf({ processes }: Allocation): Process {
+  return processes.reduce((a, b) => (b.microseconds > a.microseconds ? b : a));
+}
+
+function scales({ isDivisible, coordinator }: ComponentLoad): boolean {
+  return isDivisible && (coordinator?.pauses ?? []).every(({ rounds }) => rounds === 0);
+}
+
+/** Lists the plans for which a quick fix is worth seeking. A fix for a partitioning needs to know the key. */
+function refusedPlans(
+  { searched, load, partitioned }: Bottleneck,
+  wouldGain: (option: RoleOption) => boolean,
+): readonly (readonly ComponentRequest[])[] {
+  const { protocol, role, profile, candidates } = searched;
+  const columns = (scales(load) ? [] : load.tasks)
+    .flatMap(({ handler }) =>
+      Object.keys(handlerProfile(profile, handler)?.columns ?? {}).map((by) => ({
+        by,
+        skew: skewOf(profile, handler, by),
+      })),
+    )
+    .sort((a, b) => a.skew - b.skew)
+    .map(({ by }) => by);
+  const partitionings = [...new Set(columns)]
+    .slice(0, FIXES_TRIED)
+    .map((by) => partitioned({ by, borrows: false }))
+    .filter((requests) => tryPlan(protocol, role, requests).refusals.length > 0);
+  const moves = candidates.refused
+    .map((candidate) => tryPlan(protocol, role, named(protocol, role, [candidate]), true))
+    .filter((forced) => forced.components.length > 1 && wouldGain(optionOf(searched, forced)));
+  return [...partitionings, ...moves.slice(0, FIXES_TRIED).map(({ requests }) => requests)];
+}
+
+/** Says why the busiest component has one partition, unless only the budget or `--one-address` is the reason. */
+export function findLimit(roles: readonly SearchedRole[], best: Allocation): Limit | null {
+  const bottleneck = bottleneckOf(roles, best);
+  if (bottleneck === undefined) return null;
+  const { searched, load, partitioned } = bottleneck;
+  const { protocol, role } = searched;
+  if (scales(load) || best.processes.some((one) => one.load === load && one.partitions > 1)) return null;
+  const [pause] = load.coordinator?.pauses.toSorted((a, b) => b.rounds - a.rounds) ?? [];
+  if (pause !== undefined) {
+    const rate = String(Number((100 * pause.rounds).toPrecision(2)));
+    const message = `\`${pause.handler}\` would pause all partitions ${rate} times in 100 commands`;
+    return { message, code: null, span: pause.cause ?? (findHandler(role, pause.handler) ?? role).nameSpan };
+  }
+  const [refusal] = tryPlan(protocol, role, partitioned({})).refusals;
+  if (refusal === undefined) return null;
+  const { message, code, span } = refusal;
+  // A trial's requests are located at the role's name, so a refusal there is about a plan that the author has not seen.
+  return findSequentialWork(bottleneck) ?? (contains(role.nameSpan, span) ? null : { message, code, span });
+}
+
+/** Finds state without a key that most commands change. The first refusal may only concern a rare election. */
+function findSequentialWork({ searched: { role, profile }, load, components }: Bottleneck): Limit | undefined {
+  const changes = describeFragments(role, components)
+    .filter(({ component }) => component === load.name)
+    .flatMap(({ handler, writes }) => {
+      const counted = handlerProfile(profile, handler);
+      const keyless = (findHandler(role, handler)?.body?.effects ?? [])
+        .filter((effect) => effect.kind === "write")
+        .filter(({ cell, operation }) => cell.keys.length <= (operation === "append" ? 1 : 0));
+      return writes.flatMap((field) => {
+        const span = keyless.find(({ cell }) => cell.field === field)?.span;
+        return span && counted ? [{ field, span, rate: activationsWith(counted, [`change ${field}`]) }] : [];
+      });
+    });
+  const isCollection = (field: string): boolean =>
+    role.fields.some(({ name, is }) => name === field && is.kind === "state" && ["map", "set"].includes(is.shape.kind));
+  const rateOf = (field: string): number => total(changes, (one) => (one.field === field ? one.rate : 0));
+  const change = changes
+    .toSorted((a, b) => b.rate - a.rate)
+    .find(({ field }) => !isCollection(field) && rateOf(field) > 0.5);
+  return (
+    change && { message: `most commands change \`${change.field}\`, which has no key`, code: null, span: change.span }
+  );
+}

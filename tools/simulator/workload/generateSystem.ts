@@ -1,0 +1,120 @@
+/** Builds a runnable system from a protocol's classes alone, so that no command needs a `run.ts`. */
+import type { RoleClass } from "../../../decorators/binding.ts";
+import { describeRole } from "../../../decorators/markers.ts";
+import type { NamedSchema, WorkloadSpec } from "../../../decorators/schema.ts";
+import {
+  type ClientStyle,
+  defaultIds,
+  externalClientsOf,
+  type NodeClass,
+  type RoleInstances,
+  roleOf,
+  system,
+  type SystemDefinition,
+} from "../../../runtime/index.ts";
+import { operationsOfLongRun } from "./bursts.ts";
+import { generateDriver } from "./generateDriver.ts";
+import { generateValue, UninhabitedError, type ValueSource } from "./generateValue.ts";
+
+/** Enough for a write, a conflicting write and a read of the same key, from each client. */
+const OPERATIONS = 5;
+
+/**
+ * Creates a system whose clients are generated from the protocol's payload types.
+ *
+ * @param modules The namespaces of the modules that export the roles.
+ * @param declared The system of `run.ts`, if there is one. Its nodes and constructor arguments replace the defaults.
+ * @throws Error when a role is not exported, or a constructor parameter has no default.
+ */
+export function generateSystem(
+  spec: WorkloadSpec,
+  modules: readonly object[],
+  style: ClientStyle,
+  declared?: SystemDefinition,
+): SystemDefinition {
+  const described = Object.entries(spec.schema.roles);
+  const roles =
+    declared?.roles ??
+    described.flatMap(([name, { external }]) => (external ? [] : [defaultInstances(name, spec, modules, style)]));
+  const internal = roles.map(({ role }) => role);
+  const declaredClients = declared === undefined ? [] : externalClientsOf(declared);
+  const clients = described
+    .filter(([, { external, isPort }]) => external && !isPort)
+    .map(([name]) => {
+      const nodes = declaredClients.find(({ driver }) => roleOf(driver).name === name)?.nodes ?? spec.nodes[name];
+      const driver = generateDriver(findClass(name, modules), internal, spec, style);
+      return { driver, ...(nodes !== undefined && { nodes }) };
+    });
+  const definition: SystemDefinition = {
+    name: declared?.name ?? spec.name,
+    roles,
+    clients,
+    schema: spec.schema,
+    simulation: {
+      operations: style === "long" ? operationsOfLongRun(spec) : OPERATIONS,
+      faults: style !== "long" && (declared?.simulation?.faults ?? false),
+    },
+    generated: { spec, style },
+  };
+  // A protocol that only timers drive has no client that issues operations, which `system` would refuse.
+  system({ ...definition, clients: [] });
+  return definition;
+}
+
+function findClass(name: string, modules: readonly object[]): RoleClass {
+  const exported = modules.flatMap((module): unknown[] => Object.values(module));
+  const classes = exported.filter((value): value is RoleClass => typeof value === "function");
+  const found = classes.find((value) => describeRole(value)?.name === name && value.name === name);
+  const inherited = found ?? classes.find((value) => describeRole(value)?.name === name);
+  if (inherited === undefined) throw new Error(`The role ${name} is not exported. Write "export" before its class.`);
+  return inherited;
+}
+
+function defaultInstances(
+  name: string,
+  spec: WorkloadSpec,
+  modules: readonly object[],
+  style: ClientStyle,
+): RoleInstances {
+  const parameters = spec.schema.roles[name]?.parameters ?? [];
+  const ids = defaultIds(name, spec.nodes[name] ?? 1);
+  const argumentsOf = (node: number): readonly unknown[] =>
+    parameters.map((parameter) => defaultArgument(name, parameter, spec, style, node));
+  // No rewrite may rely on equal arguments, so the boundary workload gives each node others.
+  const differs = style === "boundary" && parameters.length > 0 && ids.length > 1;
+  return {
+    role: findClass(name, modules) as NodeClass,
+    ids,
+    configuration: argumentsOf(0),
+    ...(differs && { configurations: Object.fromEntries(ids.map((id, node) => [id, argumentsOf(node)])) }),
+  };
+}
+
+/** The author's own default is the most meaningful value, so only the boundary workload replaces it. */
+function defaultArgument(
+  role: string,
+  parameter: NamedSchema,
+  spec: WorkloadSpec,
+  style: ClientStyle,
+  node: number,
+): unknown {
+  const optional = parameter.optional === true;
+  if (optional && style !== "boundary") return undefined;
+  // Two is a majority of the default three nodes, and a limit that a few operations reach.
+  const source: ValueSource = {
+    choose: () => 0,
+    definitions: spec.schema.definitions,
+    string: () => (10 + node).toString(36),
+    number: () => 2 + (node % 2),
+  };
+  try {
+    return generateValue(parameter.schema, source);
+  } catch (error) {
+    if (!(error instanceof UninhabitedError)) throw error;
+    if (optional) return undefined;
+    throw new Error(
+      `The parameter ${parameter.name} of ${role}'s constructor has no default. ${error.message} ` +
+        `Give the parameter a default value, or pass one in run.ts: instances(${role}, 1, ${parameter.name}).`,
+    );
+  }
+}

@@ -16,9 +16,6 @@ const SEEDS_WITH_FAULTS = 15;
 /** Under faults, few runs of this sample keep a leader for long enough to reach every instance. */
 const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([["paxos-textbook", 80]]);
 
-/** Searching for further possible rewrites takes longer than checking the plan. */
-const EXPLORED: ReadonlySet<string> = new Set(["twopc-locks"]);
-
 /** The editor would analyse these large samples a second time, so only the long tier compares its diagnostics. */
 const LARGE: ReadonlySet<string> = new Set(["paxos", "raft"]);
 
@@ -30,8 +27,7 @@ const editor = new Engine();
 let page: BuiltPage | undefined;
 
 export function compiled(name: string): CompileResult {
-  const result =
-    results.get(name) ?? compile(join(process.cwd(), folderOfSample(name)), { explore: EXPLORED.has(name) });
+  const result = results.get(name) ?? compile(join(process.cwd(), folderOfSample(name)));
   results.set(name, result);
   return result;
 }

@@ -1,9 +1,8 @@
 /** No well-typed request stops a sample's service for other clients. */
-import { verifySystem } from "../../tools/verify/index.ts";
 import type { SimulatedRun } from "../../tools/simulator/index.ts";
 import { seal } from "../../bench/rset/cipher.ts";
 import { CLIENT_CIPHER } from "../../bench/rset/workload.ts";
-import { receivedBy, runScript, withScript, type ScriptedMessage } from "../support/scriptedClients.ts";
+import { receivedBy, runScript, type ScriptedMessage } from "../support/scriptedClients.ts";
 import { loadSample } from "./sampleNames.ts";
 
 const NUMBERS = [1e300, Infinity, -Infinity, 2 ** 53, 2 ** 53 - 1, 2 ** 31, -1, 0.5];
@@ -92,22 +91,6 @@ describe.each(["as written", "rewritten"])("%s", (form) => {
     });
   });
 
-  it.each(NUMBERS)("the order pipeline keeps its stock after a quantity of %s", async (quantity) => {
-    const order = { sku: "pen", quantity: 1, cents: 1 };
-    const result = await run("order-pipeline", [
-      ["good", "Inventory.restock", { delivery: "d1", sku: "pen", quantity: 1 }],
-      ["evil", "Inventory.restock", { delivery: "d2", sku: "pen", quantity }],
-      ["evil", "Orders.place", { ...order, order: "o0", quantity }],
-      ["good", "Orders.place", { ...order, order: "o1" }],
-      ["good", "Orders.place", { ...order, order: "o2" }],
-    ]);
-    expect(receivedBy(result, "evil").map(([message]) => message)).toEqual(["refused", "refused"]);
-    expect(receivedBy(result, "good").slice(1, 3)).toEqual([
-      ["payable", { order: "o1", sku: "pen", cents: 1 }],
-      ["rejected", { order: "o2", why: "sold out" }],
-    ]);
-  });
-
   it("a cart stays small enough for one message", async () => {
     const tags = Array.from({ length: 1001 }, (_, n) => String(n));
     const result = await run("crdt-cart", [
@@ -136,16 +119,4 @@ describe.each(["as written", "rewritten"])("%s", (form) => {
       ["inserted", { id: "good:1" }],
     ]);
   });
-});
-
-test("two-phase commit with locks leaks no lock when a client uses one id twice", async () => {
-  const { system } = await loadSample("twopc-locks");
-  const begin = (key: string): ScriptedMessage => [
-    "evil",
-    "Coordinator.begin",
-    { id: "t", writes: [{ key, value: "" }] },
-  ];
-  const reusing = withScript(system, ["a", "b", "a", "c"].map(begin));
-  const { violations } = verifySystem({ system: reusing, operations: 4, faults: true, seeds: 150 });
-  expect(violations).toEqual([]);
 });

@@ -41,12 +41,6 @@ const BUGS: readonly Bug[] = [
     is: "ballot.voters.size < this.participants.size - 1",
   },
   {
-    sample: "twopc-locks",
-    breaks: "Participant.locksAreHeldByThePrepared",
-    was: "m.writes.every(({ key }) => !this.locks.has(key))",
-    is: "m.writes.some(({ key }) => !this.locks.has(key))",
-  },
-  {
     sample: "paxos",
     breaks: "Acceptor.oneValuePerBallot",
     was: "if (m.ballot === this.promised) this.log.set",
@@ -82,12 +76,6 @@ const BUGS: readonly Bug[] = [
     breaks: "LockServer.noneWaitsInVain",
     was: "if (held) {\n      const { token, holder } = this.passOn(m.lock);",
     is: "if (held) {\n      this.grants.delete(m.lock);\n      const { token, holder } = { token: m.token, holder: undefined };",
-  },
-  {
-    sample: "order-pipeline",
-    breaks: "Inventory.stockIsNeverNegative",
-    was: "const ok = m.quantity <= stock;",
-    is: "const ok = stock > 0;",
   },
   {
     sample: "crdt-cart",

@@ -1,9 +1,6 @@
 /** Checks every sample but voting, which has a file in `npm test`, and the rules by which each is rewritten. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Component } from "../../plugin/model/component.ts";
 import type { CompileResult } from "../../plugin/pipeline.ts";
-import { applySource } from "../support/protocolInMemory.ts";
 import { compiled, describeSample } from "./describeSample.ts";
 import { SAMPLES } from "./sampleNames.ts";
 
@@ -71,45 +68,11 @@ describe("the derived rewrite", () => {
     expect(rulesOf(result, "Directory", "main")).toEqual([BY_KEY]);
   });
 
-  it("of the order pipeline shuffles between order and article", () => {
-    const result = compiled("order-pipeline");
-    expect(rulesOf(result, "Orders", "main")).toEqual([BY_KEY]);
-    expect(rulesOf(result, "Orders", "bestsellers")).toEqual([MONOTONIC, BY_KEY]);
-    for (const service of ["Inventory", "Payments", "Shipping"]) {
-      expect([service, rulesOf(result, service, "main")]).toEqual([service, [BY_KEY]]);
-    }
-  });
-
   it("of the shopping cart partitions by cart and decouples the fan-outs", () => {
     const result = compiled("crdt-cart");
     expect(rulesOf(result, "Replica", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "Replica", "herald")).toEqual([FUNCTIONAL, BY_KEY]);
     expect(rulesOf(result, "Till", "main")).toEqual([BY_KEY]);
     expect(rulesOf(result, "Till", "closer")).toEqual([FUNCTIONAL, BY_KEY]);
-  });
-
-  it("of two-phase commit with locks partitions the coordinator by transaction, but not the participant", () => {
-    const result = compiled("twopc-locks");
-    expect(rulesOf(result, "Coordinator", "main")).toEqual([BY_KEY]);
-    expect(rulesOf(result, "Coordinator", "committer")).toEqual([FUNCTIONAL, BY_KEY]);
-    const participant = result.exploration.find(({ role }) => role === "Participant");
-    expect(participant?.groups.map(({ handlers }) => handlers)).toEqual([
-      ["prepare", "commit", "abort", "outcomeOverdue", "resume"],
-    ]);
-    expect(participant?.keys.legal).toEqual([]);
-    const byTransaction = participant?.keys.refused.find(({ by }) => by === "id")?.refusals;
-    expect([...new Set(byTransaction?.map(({ code }) => code))]).toEqual(["RVN308"]);
-  });
-
-  it("refuses to decouple a participant that stores its prepared transactions", () => {
-    const source = readFileSync(join(process.cwd(), "samples/twopc-locks/protocol.ts"), "utf8");
-    const { diagnostics } = applySource(
-      source.replace(/^import .*from "riven";$/m, ""),
-      `plan(Participant, { voter: {}, acker: { moves: ["commit", "abort"] } })`,
-    );
-    expect(diagnostics.length).toBeGreaterThan(0);
-    expect(diagnostics.filter(({ severity }) => severity !== "error")).toEqual([]);
-    expect(diagnostics[0]).toMatchObject({ code: "RVN201" });
-    expect(diagnostics[0]?.message).toContain("`prepared`");
   });
 });

@@ -12,7 +12,7 @@ export type ScriptedMessage = readonly [client: string, target: string, payload?
 type Receiver = { readonly id: string } & Readonly<Record<string, (payload: unknown) => void>>;
 
 /** Replaces the clients by one whose n-th operation sends the n-th message of its script. */
-export function withScript(system: SystemDefinition, script: readonly ScriptedMessage[]): SystemDefinition {
+function withScript(system: SystemDefinition, script: readonly ScriptedMessage[]): SystemDefinition {
   const [external] = externalClientsOf(system);
   if (external === undefined) throw new Error("The system has no clients.");
   const Driver: new () => object = external.driver;

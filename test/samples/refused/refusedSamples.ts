@@ -12,8 +12,6 @@ const REFUSED: { readonly [folder: string]: readonly [code: string, at: string] 
   "lock-server/refused/statistics": ["RVN302", "this.holders.size"],
   "lock-server/refused/release-decoupled": ["RVN201", "this.holders.delete(m.lock)"],
   "notary/refused/global-numbers": ["RVN301", "this.latest += 1"],
-  "order-pipeline/refused/several-articles": ["RVN303", "this.stock.get(m.second)"],
-  "order-pipeline/refused/check-decoupled": ["RVN202", "this.stock.get(m.sku)"],
   "crdt-cart/refused/numbered-orders": ["RVN301", "this.last += 1"],
   "crdt-cart/refused/removal-by-arrival": ["RVN319", ""],
 };

@@ -12,9 +12,9 @@ import {
   type Program,
   type RewrittenSystem,
 } from "../runtime/index.ts";
-import { createBundle } from "../tools/deploy/bundle.ts";
-import { issueCertificates } from "../tools/deploy/issueCertificates.ts";
-import { planCluster } from "../tools/deploy/planCluster.ts";
+import { createBundle } from "../tools/cluster/deploy/bundle.ts";
+import { issueCertificates } from "../tools/cluster/deploy/issueCertificates.ts";
+import { planCluster } from "../tools/cluster/deploy/planCluster.ts";
 import { nodeOn } from "../tools/performance/measure/cores.ts";
 
 export interface LocalClusterOptions {

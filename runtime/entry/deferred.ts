@@ -1,7 +1,7 @@
 /** The functions of `riven/runtime` whose code is imported by their first call. */
 import type { RoleClass } from "../../decorators/binding.ts";
-import type { RunOptions } from "../../tools/cluster/runInMemory.ts";
-import type { RunResult } from "../../tools/cluster/runResult.ts";
+import type { RunOptions } from "../../tools/cluster/load/runInMemory.ts";
+import type { RunResult } from "../../tools/cluster/load/runResult.ts";
 import type { Client } from "../kernel/client/client.ts";
 import { PART_MODULES } from "../loading/loadParts.ts";
 import { OnDemand } from "../loading/onDemand.ts";
@@ -13,7 +13,7 @@ import type { InstanceAddress } from "../kernel/wire/address.ts";
 export const DEFERRED = {
   client: new OnDemand(() => import("../network/process/connect.ts")),
   server: new OnDemand(() => import("../network/process/startNode.ts")),
-  loadGenerator: new OnDemand(() => import("../../tools/cluster/runInMemory.ts")),
+  loadGenerator: new OnDemand(() => import("../../tools/cluster/load/runInMemory.ts")),
 };
 
 /**

@@ -2,7 +2,7 @@
  * `riven/runtime` for `require` and for bundlers, with everything imported at once. There, `import()` fails in Jest,
  * gives tsx a second copy of the kernel, and makes Rollup split the bundle.
  */
-import * as loadGenerator from "../../tools/cluster/runInMemory.ts";
+import * as loadGenerator from "../../tools/cluster/load/runInMemory.ts";
 import "../loading/allParts.ts";
 import * as client from "../network/process/connect.ts";
 import * as server from "../network/process/startNode.ts";

@@ -4,8 +4,8 @@
  * @module riven/runtime
  */
 export type { ProtocolSchema } from "../../decorators/schema.ts";
-export type { RunOptions } from "../../tools/cluster/runInMemory.ts";
-export type { RunResult } from "../../tools/cluster/runResult.ts";
+export type { RunOptions } from "../../tools/cluster/load/runInMemory.ts";
+export type { RunResult } from "../../tools/cluster/load/runResult.ts";
 export {
   NotSent,
   type Answer,

@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import type { RunOptions } from "../../tools/cluster/runInMemory.ts";
+import type { RunOptions } from "../../tools/cluster/load/runInMemory.ts";
 import { readBuiltSchema } from "../kernel/schema/builtSchema.ts";
 import type { SystemDefinition } from "../kernel/system/system.ts";
 import { DEFERRED } from "./deferred.ts";

@@ -8,8 +8,8 @@ const { scripts } = JSON.parse(read("package.json")) as { readonly scripts: obje
 
 /** The generated programs have their usage text in these files. */
 const USAGES = {
-  "bundle.mjs": read("tools/deploy/bundleMain.ts"),
-  "cluster.sh": read("tools/deploy/clusterScript.ts"),
+  "bundle.mjs": read("tools/cluster/process/bundleMain.ts"),
+  "cluster.sh": read("tools/cluster/deploy/clusterScript.ts"),
 };
 
 function commandsOf(page: string): readonly string[] {

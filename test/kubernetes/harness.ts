@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { main } from "../../tools/cli/main.ts";
-import { bundleModules } from "../../tools/cluster/supervisor/bundleModules.ts";
+import { bundleModules } from "../../tools/cluster/bundleModules.ts";
 
 export const { values } = parseArgs({
   options: { load: { type: "string" }, base: { type: "string" }, only: { type: "string" }, help: { type: "boolean" } },

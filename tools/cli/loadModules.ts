@@ -12,7 +12,7 @@ import {
 } from "../../runtime/index.ts";
 import { compileCached } from "../build/compilation.ts";
 import { jobFor } from "../build/verificationJob.ts";
-import { defaultOf } from "../cluster/supervisor/childProgram.ts";
+import { defaultOf } from "../cluster/importedModule.ts";
 import type { BranchCounter } from "../verify/branches.ts";
 import { openProgram } from "../verify/worker/openProgram.ts";
 import { generateSystem } from "../simulator/workload/generateSystem.ts";

@@ -1,4 +1,4 @@
-import type { RunResult } from "../../../tools/cluster/runResult.ts";
+import type { RunResult } from "../../../tools/cluster/load/runResult.ts";
 import type { RunningSystem } from "../../../tools/cluster/supervisor/runningSystem.ts";
 
 type Condition = (result: RunResult) => boolean;

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readClusterFile } from "../../../runtime/network/cluster/clusterFile.ts";
-import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
+import { readPartitionState } from "../../../tools/cluster/repartition/partitionState.ts";
 import { freePort, withFreePorts } from "../../runtime/network/process/localCluster.ts";
 import { ForeignClient } from "../../runtime/network/relay/foreignClient.ts";
 import { until } from "../../runtime/network/transport/network.ts";

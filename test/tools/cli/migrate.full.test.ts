@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readPartitionState } from "../../../tools/repartition/partitionState.ts";
+import { readPartitionState } from "../../../tools/cluster/repartition/partitionState.ts";
 import { riven, type CommandResult } from "./riven.ts";
 
 const FIXTURES = "test/fixtures/migration";

@@ -3,7 +3,7 @@ import { renderRun } from "../../../tools/cli/run/renderRun.ts";
 import { renderVerification, renderViolation } from "../../../tools/cli/verify/renderVerification.ts";
 import { coloursFor } from "../../../plugin/diagnostics/renderText.ts";
 import type { Coverage } from "../../../tools/verify/index.ts";
-import type { ProcessResult, RunResult } from "../../../tools/cluster/runResult.ts";
+import type { ProcessResult, RunResult } from "../../../tools/cluster/load/runResult.ts";
 
 const plain = coloursFor(false);
 

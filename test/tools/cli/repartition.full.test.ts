@@ -2,7 +2,7 @@
 import { rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
-import { EXAMPLE, library, rewrittenLibrary, store } from "../repartition/library.ts";
+import { EXAMPLE, library, rewrittenLibrary, store } from "../cluster/repartition/library.ts";
 import { riven, type CommandResult } from "./riven.ts";
 
 let folder: string;

@@ -1,8 +1,8 @@
 /** `riven cluster init`, `status` and `replace`, which ask the running processes, and `reconcile`. */
 import { resolve } from "node:path";
-import { init, replace, status } from "../../deploy/processCommands.ts";
-import { replaceLogs } from "../../maintenance/replaceLogs.ts";
-import { reconcile } from "../../repartition/reconcile.ts";
+import { init, replace, status } from "../../cluster/process/processCommands.ts";
+import { replaceLogs } from "../../cluster/data/replaceLogs.ts";
+import { reconcile } from "../../cluster/repartition/reconcile.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import type { Outcome } from "../outcome.ts";

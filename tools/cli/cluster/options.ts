@@ -9,7 +9,7 @@ import {
   readClusterFile,
   replaceFile,
 } from "../../../runtime/index.ts";
-import { createBundle, type Bundle, type BundleSources } from "../../deploy/bundle.ts";
+import { createBundle, type Bundle, type BundleSources } from "../../cluster/deploy/bundle.ts";
 import { UsageError } from "../../usageError.ts";
 import type { RivenCommand } from "../command.ts";
 import { displayPath, existingFolder } from "../folder.ts";

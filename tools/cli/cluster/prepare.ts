@@ -6,11 +6,17 @@ import { Option } from "commander";
 import { count, renderTable } from "../../../plugin/diagnostics/index.ts";
 import { readPrediction } from "../../../plugin/internal.ts";
 import { readClusterFile, type ClusterFile } from "../../../runtime/index.ts";
-import { CERTIFICATE_DAYS } from "../../cluster/certificates.ts";
-import { compareVersions } from "../../deploy/diff.ts";
-import { issueCertificates } from "../../deploy/issueCertificates.ts";
-import { planCluster, restartGroups, TARGETS, type RestartGroup, type Target } from "../../deploy/planCluster.ts";
-import type { Version } from "../../deploy/processCommands.ts";
+import { CERTIFICATE_DAYS } from "../../cluster/deploy/certificates.ts";
+import { compareVersions } from "../../cluster/deploy/diff.ts";
+import { issueCertificates } from "../../cluster/deploy/issueCertificates.ts";
+import {
+  planCluster,
+  restartGroups,
+  TARGETS,
+  type RestartGroup,
+  type Target,
+} from "../../cluster/deploy/planCluster.ts";
+import type { Version } from "../../cluster/process/processCommands.ts";
 import { UsageError } from "../../usageError.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";

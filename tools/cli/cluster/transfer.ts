@@ -1,8 +1,8 @@
 /** `riven cluster move`, `backup`, `restore` and `reshard`, which work on the data of processes. */
 import { resolve } from "node:path";
 import { nodeOfInstance } from "../../../runtime/index.ts";
-import { backup, type ConversionOptions, reshard, restore } from "../../deploy/dataCommands.ts";
-import { moveInstance } from "../../maintenance/transfer.ts";
+import { backup, type ConversionOptions, reshard, restore } from "../../cluster/data/dataCommands.ts";
+import { moveInstance } from "../../cluster/data/transfer.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import type { Io } from "../io.ts";

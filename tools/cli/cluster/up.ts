@@ -1,7 +1,7 @@
 /** `riven cluster up`. */
 import { renderTable } from "../../../plugin/diagnostics/index.ts";
-import { LOCAL_DIRECTORY, LOCAL_FILE, type LocalOptions, runLocalCluster } from "../../deploy/localCluster.ts";
-import { planCluster } from "../../deploy/planCluster.ts";
+import { LOCAL_DIRECTORY, LOCAL_FILE, type LocalOptions, runLocalCluster } from "../../cluster/local/localCluster.ts";
+import { planCluster } from "../../cluster/deploy/planCluster.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import type { Outcome } from "../outcome.ts";

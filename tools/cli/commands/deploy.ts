@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { Argument } from "commander";
-import { generateFiles } from "../../deploy/targets.ts";
+import { generateFiles } from "../../cluster/deploy/kubernetes.ts";
 import { readCluster, withClusterOption, writeWhole, type ClusterOption } from "../cluster/options.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";

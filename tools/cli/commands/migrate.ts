@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { digest } from "../../../runtime/index.ts";
-import { migrate, type MigrateResult, type Migration, type RoleMigration } from "../../maintenance/migrate.ts";
+import { migrate, type MigrateResult, type Migration, type RoleMigration } from "../../cluster/data/migrate.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
 import { RunningSystem } from "../../cluster/supervisor/runningSystem.ts";
-import { serveRelay } from "../../deploy/processCommands.ts";
+import { serveRelay } from "../../cluster/process/processCommands.ts";
 import { accessOf, loadProgram, readCluster, withTlsOptions, type AccessCommandOptions } from "../cluster/options.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { repartition } from "../../repartition/repartition.ts";
+import { repartition } from "../../cluster/repartition/repartition.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder } from "../folder.ts";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { Option } from "commander";
-import { runInMemory } from "../../cluster/runInMemory.ts";
-import { hasFailed } from "../../cluster/runResult.ts";
+import { runInMemory } from "../../cluster/load/runInMemory.ts";
+import { hasFailed } from "../../cluster/load/runResult.ts";
 import { launch } from "../../cluster/supervisor/launch.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { requireProcess } from "../../../runtime/index.ts";
-import { serve } from "../../deploy/serve.ts";
+import { serve } from "../../cluster/process/serve.ts";
 import {
   accessOf,
   bundleProgram,

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { MaintenanceRefusal } from "../../repartition/refusal.ts";
+import { MaintenanceRefusal } from "../../cluster/repartition/refusal.ts";
 import {
   CLUSTER_FILE,
   deploy,
@@ -11,7 +11,7 @@ import {
   readClusterFile,
   readProcessRecord,
 } from "../../../runtime/index.ts";
-import { keepMembership } from "../../deploy/planCluster.ts";
+import { keepMembership } from "../../cluster/deploy/planCluster.ts";
 import type { Context } from "../context.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import type { Outcome } from "../outcome.ts";

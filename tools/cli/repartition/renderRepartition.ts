@@ -1,6 +1,6 @@
 /** Renders the result of a repartitioning as text. */
 import { type Colours, count, renderTable } from "../../../plugin/diagnostics/index.ts";
-import { listWarnings, type RepartitionResult } from "../../repartition/repartition.ts";
+import { listWarnings, type RepartitionResult } from "../../cluster/repartition/repartition.ts";
 
 export function renderRepartition({ moves, backup }: RepartitionResult, dryRun: boolean, colours: Colours): string {
   const rows = moves.map(({ component, from, to, entries, journalRecords }) => [

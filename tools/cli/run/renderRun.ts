@@ -1,7 +1,7 @@
 /** Renders the measurements of a run as text. */
 import { type Colours, count, renderTable } from "../../../plugin/diagnostics/index.ts";
-import { printRunResult } from "../../cluster/printRunResult.ts";
-import type { ProcessResult, RunResult } from "../../cluster/runResult.ts";
+import { printRunResult } from "../../cluster/load/printRunResult.ts";
+import type { ProcessResult, RunResult } from "../../cluster/load/runResult.ts";
 
 export function renderRun(run: RunResult, colours: Colours): string {
   return [

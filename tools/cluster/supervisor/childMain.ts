@@ -2,7 +2,8 @@
 import type { Server } from "node:net";
 import { SIGNALS } from "../heldSignals.ts";
 import { holdLock } from "../../../runtime/index.ts";
-import { type ImportModule, initializeChild } from "./childProgram.ts";
+import type { ImportModule } from "../importedModule.ts";
+import { initializeChild } from "./childProgram.ts";
 import type { FromChild, ToChild, ChildCommands, StoreStep } from "./ipc.ts";
 
 function send(message: FromChild): void {

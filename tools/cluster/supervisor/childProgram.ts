@@ -1,5 +1,5 @@
 /** Runs the instances that the supervisor assigns to one child process. */
-import { ClientPool } from "../clients/clientPool.ts";
+import { ClientPool } from "../load/clientPool.ts";
 import {
   BackPressure,
   contractOf,
@@ -17,7 +17,7 @@ import {
   type TcpRuntime,
   ALL_PARTS,
 } from "../../../runtime/index.ts";
-import { ProcessMeter } from "../processMeter.ts";
+import { ProcessMeter } from "../load/processMeter.ts";
 import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 import {
   RUN_CLUSTER,
@@ -28,10 +28,8 @@ import {
   type Assignment,
   type StoreStep,
 } from "./ipc.ts";
+import { defaultOf, type ImportModule } from "../importedModule.ts";
 import { profileProcess } from "./profile.ts";
-
-/** Imports the module at an absolute path. */
-export type ImportModule = (path: string) => Promise<{ readonly default?: unknown }>;
 
 interface Supervisor {
   readonly send: (message: FromChild) => void;
@@ -213,9 +211,4 @@ async function loadSystem(
   // A `run.ts` without a driver is among the modules, and supplies the nodes.
   const run = modules[generated.modules.indexOf(modulePath)];
   return generateSystem(generated.spec, modules, generated.style, run && (defaultOf(run) as SystemDefinition));
-}
-
-/** Returns a module's default export, unwrapping the extra layer of an imported CommonJS module. */
-export function defaultOf({ default: exported }: { readonly default?: unknown }): unknown {
-  return typeof exported === "object" && exported !== null && "default" in exported ? exported.default : exported;
 }

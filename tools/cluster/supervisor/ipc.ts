@@ -1,8 +1,8 @@
 /** The IPC messages between the supervisor and its child processes. */
 import type { ProtocolSchema } from "../../../decorators/schema.ts";
-import type { ClientLoad } from "../clients/clientPool.ts";
-import type { LoadMeasurement } from "../clients/loadMeter.ts";
-import type { ProcessMeasurement } from "../runResult.ts";
+import type { ClientLoad } from "../load/clientPool.ts";
+import type { LoadMeasurement } from "../load/loadMeter.ts";
+import type { ProcessMeasurement } from "../load/runResult.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
 import type { ProfileEntry } from "./profile.ts";
 

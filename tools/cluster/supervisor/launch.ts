@@ -1,5 +1,5 @@
-import { RUN_DEFAULTS } from "../runInMemory.ts";
-import type { RunResult } from "../runResult.ts";
+import { RUN_DEFAULTS } from "../load/runInMemory.ts";
+import type { RunResult } from "../load/runResult.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
 import { RunningSystem, type LaunchOptions } from "./runningSystem.ts";
 

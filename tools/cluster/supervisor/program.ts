@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 import { temporaryDirectory, type TemporaryDirectory } from "../../../runtime/index.ts";
-import { bundleModules } from "./bundleModules.ts";
+import { bundleModules } from "../bundleModules.ts";
 import { childMainPath } from "./childMainPath.ts";
 
 /** A bundled program, which is deleted when the run ends. */

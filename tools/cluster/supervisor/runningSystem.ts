@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
-import { createAuthority, writeCertificate } from "../certificates.ts";
-import { shareOf, type ClientLoad } from "../clients/clientPool.ts";
+import { createAuthority, writeCertificate } from "../deploy/certificates.ts";
+import { shareOf, type ClientLoad } from "../load/clientPool.ts";
 import {
   type DataDirectory,
   deploy,
@@ -12,14 +12,14 @@ import {
   type SystemDefinition,
   takeDataDirectory,
 } from "../../../runtime/index.ts";
-import { logToStandardError, RUN_DEFAULTS, type RunOptions } from "../runInMemory.ts";
-import { summariseRun, type Load, type RunResult } from "../runResult.ts";
+import { logToStandardError, RUN_DEFAULTS, type RunOptions } from "../load/runInMemory.ts";
+import { summariseRun, type Load, type RunResult } from "../load/runResult.ts";
 import { ChildHandle } from "./childHandle.ts";
 import { ProcessGroup } from "./processGroup.ts";
 import { RUN_CLUSTER, type ProcessAddress, type ProcessPlan, type RunPlan, type StoreStep } from "./ipc.ts";
 import { planProcesses } from "./planProcesses.ts";
 import type { ProfileEntry } from "./profile.ts";
-import { manifestIn } from "./bundleModules.ts";
+import { manifestIn } from "../bundleModules.ts";
 import { writeProgram, type Program } from "./program.ts";
 
 /** The options of {@link launch} and {@link RunningSystem.start}. */

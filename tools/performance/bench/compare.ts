@@ -5,7 +5,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { deploy } from "../../../runtime/index.ts";
-import { countComponents } from "../../cluster/runResult.ts";
+import { countComponents } from "../../cluster/load/runResult.ts";
 import { errorText } from "../../errorText.ts";
 import { measureCapacity, type CapacityOptions } from "./capacity.ts";
 import type { Contender } from "./contenders.ts";

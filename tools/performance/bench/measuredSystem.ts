@@ -3,7 +3,7 @@
  * compilation take a minute, during which the speed of a shared machine can change by a third, whereas a trial takes
  * seconds.
  */
-import type { ClientLoad } from "../../cluster/clients/clientPool.ts";
+import type { ClientLoad } from "../../cluster/load/clientPool.ts";
 import { RunningSystem } from "../../cluster/supervisor/runningSystem.ts";
 import type { Contender } from "./contenders.ts";
 import type { CpuGroups } from "./cpuGroups.ts";

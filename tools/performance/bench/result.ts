@@ -1,9 +1,9 @@
 /**
  * The format of `result.json`, which is written after every trial and from which all tables are rendered.
  */
-import type { LatencySummary } from "../../cluster/clients/loadMeter.ts";
-import type { ClientLoad } from "../../cluster/clients/clientPool.ts";
-import type { ComponentCount } from "../../cluster/runResult.ts";
+import type { LatencySummary } from "../../cluster/load/loadMeter.ts";
+import type { ClientLoad } from "../../cluster/load/clientPool.ts";
+import type { ComponentCount } from "../../cluster/load/runResult.ts";
 import type { ProfileEntry } from "../../cluster/supervisor/profile.ts";
 import type { ReplayedCost } from "../measure/measurements.ts";
 import type { Machine } from "./machine.ts";

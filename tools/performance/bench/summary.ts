@@ -1,5 +1,5 @@
 /** Summarises a comparison. Speedups are computed against the baseline of the same round, then aggregated. */
-import type { LatencySummary } from "../../cluster/clients/loadMeter.ts";
+import type { LatencySummary } from "../../cluster/load/loadMeter.ts";
 import type { Comparison, ProcessReplay, ProcessWindow, Purpose, Trial, Window } from "./result.ts";
 import { median } from "../measure/statistics.ts";
 

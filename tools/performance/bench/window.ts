@@ -1,6 +1,6 @@
 /** Converts the readings of one measurement window into a result, and checks its validity. */
-import type { ClientLoad } from "../../cluster/clients/clientPool.ts";
-import type { ProcessResult, RunResult } from "../../cluster/runResult.ts";
+import type { ClientLoad } from "../../cluster/load/clientPool.ts";
+import type { ProcessResult, RunResult } from "../../cluster/load/runResult.ts";
 import type { MachineUse } from "./machineMeter.ts";
 import type { ProcessWindow, Purpose, Window } from "./result.ts";
 

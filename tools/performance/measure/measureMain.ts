@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { deploy, type Deployment, type RewrittenSystem, type SystemDefinition } from "../../../runtime/index.ts";
-import { defaultOf, type ImportModule } from "../../cluster/supervisor/childProgram.ts";
+import { defaultOf, type ImportModule } from "../../cluster/importedModule.ts";
 import { errorText } from "../../errorText.ts";
 import { generateSystem } from "../../simulator/workload/generateSystem.ts";
 import { calibrate } from "./calibrate.ts";

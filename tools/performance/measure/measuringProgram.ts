@@ -6,7 +6,7 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { temporaryDirectory } from "../../../runtime/index.ts";
-import { bundleModules } from "../../cluster/supervisor/bundleModules.ts";
+import { bundleModules } from "../../cluster/bundleModules.ts";
 import { UsageError, withUsageErrors } from "../../usageError.ts";
 import { nodeOn } from "./cores.ts";
 import type { Job, Report, Results, Workload } from "./measurements.ts";

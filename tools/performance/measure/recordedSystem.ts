@@ -1,7 +1,7 @@
 /** A system whose traffic has been recorded, so that each of its processes can be measured alone. */
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
-import { createAuthority, writeCertificate } from "../../cluster/certificates.ts";
+import { createAuthority, writeCertificate } from "../../cluster/deploy/certificates.ts";
 import { RUN_CLUSTER } from "../../cluster/supervisor/ipc.ts";
 import type { Cores } from "./cores.ts";
 import type { Configuration, RecordedProcess, Recordings, Replay, Workload } from "./measurements.ts";

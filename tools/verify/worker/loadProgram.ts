@@ -1,6 +1,6 @@
 /** Loads the workloads and the rewritten system from an author's compiled modules. */
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
-import { defaultOf } from "../../cluster/supervisor/childProgram.ts";
+import { defaultOf } from "../../cluster/importedModule.ts";
 import type { LoadedCode } from "../../simulator/index.ts";
 import { generateWorkload, workloadsOf, type Workload } from "../campaign/workloads.ts";
 import type { VerificationJob } from "./job.ts";

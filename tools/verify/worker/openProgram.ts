@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { createRequire, isBuiltin } from "node:module";
 import { dirname, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { bundleModules } from "../../cluster/supervisor/bundleModules.ts";
+import { bundleModules } from "../../cluster/bundleModules.ts";
 import { isProjectModule } from "../../../plugin/loader/bindModule.ts";
 import { PROBE, probeBranches } from "../../../plugin/loader/probeBranches.ts";
 import { BranchCounter } from "../branches.ts";

@@ -1,8 +1,8 @@
 /** Loads a protocol and its unwritten output, and verifies one against the other within a budget of steps. */
 import { pathToFileURL } from "node:url";
 import type { RewrittenSystem, RoutingTable } from "../../../runtime/index.ts";
-import { bundleModules } from "../../cluster/supervisor/bundleModules.ts";
-import { defaultOf } from "../../cluster/supervisor/childProgram.ts";
+import { bundleModules } from "../../cluster/bundleModules.ts";
+import { defaultOf } from "../../cluster/importedModule.ts";
 import type { VerificationJob, VerificationReport } from "./job.ts";
 import type { Program } from "./loadProgram.ts";
 import { openProgram } from "./openProgram.ts";

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
-import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
-import { readPartitionState } from "../../../../tools/repartition/partitionState.ts";
-import { overwrite } from "../../../tools/repartition/library.ts";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
+import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
+import { overwrite } from "../../../tools/cluster/repartition/library.ts";
 import { start } from "../../durable/storage/dataFiles.ts";
 import { register, rewrittenRegister } from "./register.ts";
 

@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { printRunResult } from "../../../../tools/cluster/printRunResult.ts";
-import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
+import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { hub, rewrittenHub } from "./hub.ts";
 import { longOnly } from "../../../support/tier.ts";

@@ -16,9 +16,9 @@ import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDi
 import { diskFiles } from "../../../../runtime/durable/storage/fileOperations.ts";
 import { readLayout, writeLayout } from "../../../../runtime/durable/storage/layout.ts";
 import { instanceDirectory } from "../../../../runtime/durable/storage/instanceDirectory.ts";
-import { replaceLogs } from "../../../../tools/maintenance/replaceLogs.ts";
+import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
-import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { partitionedSaving, saving } from "./vault.ts";
 import { contentsOf, start } from "../storage/dataFiles.ts";
 

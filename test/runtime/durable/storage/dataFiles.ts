@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Deployment } from "../../../../runtime/kernel/system/deployment.ts";
 import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDirectory.ts";
 import type { FileOperations } from "../../../../runtime/durable/storage/fileOperations.ts";
-import { quickFiles } from "../../../tools/repartition/library.ts";
+import { quickFiles } from "../../../tools/cluster/repartition/library.ts";
 
 /** Takes a directory as a run would, and releases it. */
 export async function start(deployment: Deployment, data: string): Promise<void> {

@@ -2,7 +2,7 @@
  * once that has stored some records. */
 import { fileURLToPath } from "node:url";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
-import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { launch } from "../../../../tools/cluster/supervisor/launch.ts";
 import { saving } from "../durability/vault.ts";
 

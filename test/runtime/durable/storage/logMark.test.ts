@@ -2,13 +2,13 @@
 import { cpSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { migrate } from "../../../../tools/maintenance/migrate.ts";
-import { replaceLogs } from "../../../../tools/maintenance/replaceLogs.ts";
-import { repartition } from "../../../../tools/repartition/repartition.ts";
+import { migrate } from "../../../../tools/cluster/data/migrate.ts";
+import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
+import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { takeDataDirectory } from "../../../../runtime/durable/durability/dataDirectory.ts";
 import { FileLog } from "../../../../runtime/durable/storage/fileLog.ts";
-import { deployVersion, runVersion, storedPartitions } from "../../../tools/maintenance/counts.ts";
-import { quickFiles } from "../../../tools/repartition/library.ts";
+import { deployVersion, runVersion, storedPartitions } from "../../../tools/cluster/data/counts.ts";
+import { quickFiles } from "../../../tools/cluster/repartition/library.ts";
 import { contentsOf, start } from "./dataFiles.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "riven-marks-"));

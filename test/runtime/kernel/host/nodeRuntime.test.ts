@@ -7,7 +7,7 @@ import { nextTurn } from "../../../../runtime/kernel/host/mailbox.ts";
 import { NodeRuntime } from "../../../../runtime/kernel/host/nodeRuntime.ts";
 import { ProcessClock } from "../../../../runtime/kernel/host/processClock.ts";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
-import { runInMemory } from "../../../../tools/cluster/runInMemory.ts";
+import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { MemoryTransport } from "../../../../runtime/kernel/wire/memoryTransport.ts";
 import type { DeployedInstance } from "../../../../runtime/kernel/wire/address.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";

@@ -5,7 +5,7 @@ import { createMembrane } from "../../../../runtime/kernel/host/createMembrane.t
 import { FieldDependencies } from "../../../../runtime/kernel/state/fieldDependencies.ts";
 import type { StateMembrane } from "../../../../runtime/kernel/state/membrane.ts";
 import type { CellPath } from "../../../../runtime/kernel/state/stateObserver.ts";
-import { encodePartitionState } from "../../../../tools/repartition/partitionState.ts";
+import { encodePartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
 
 class Account {
   private cents = 0;

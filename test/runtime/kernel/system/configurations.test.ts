@@ -3,7 +3,7 @@ import { checkClusterFile } from "../../../../runtime/network/cluster/clusterFil
 import { declaredMembership, deployMembership } from "../../../../runtime/kernel/system/membership.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { instances, system } from "../../../../runtime/kernel/system/system.ts";
-import { planCluster } from "../../../../tools/deploy/planCluster.ts";
+import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { randomScheduler, simulate } from "../../../../tools/simulator/index.ts";
 
 @Role({ external: true })

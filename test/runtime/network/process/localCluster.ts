@@ -17,8 +17,8 @@ import {
 import type { RoleClass } from "../../../../decorators/binding.ts";
 import { nodeOfProcess, readClusterFile, requireProcess } from "../../../../runtime/network/cluster/clusterFile.ts";
 import { initCluster, queryCluster, type ProcessStatus } from "../../../../runtime/network/process/operator.ts";
-import { issueCertificates } from "../../../../tools/deploy/issueCertificates.ts";
-import { planCluster, type PlanOptions } from "../../../../tools/deploy/planCluster.ts";
+import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
+import { planCluster, type PlanOptions } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { until } from "../transport/network.ts";
 
 let nextPort = 10_000 + (process.pid % 100) * 200;

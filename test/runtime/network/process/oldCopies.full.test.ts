@@ -8,10 +8,10 @@ import * as counter from "../../../../samples/counter-service/counter/protocol.t
 import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import system from "../../../../samples/counter-service/counter/run.ts";
 import { deployOnData } from "../../../../tools/cli/repartition/maintainData.ts";
-import { compareVersions } from "../../../../tools/deploy/diff.ts";
-import { describeVersion } from "../../../../tools/deploy/processCommands.ts";
-import { repartition } from "../../../../tools/repartition/repartition.ts";
-import { gather, scatter } from "../../../../tools/maintenance/transfer.ts";
+import { compareVersions } from "../../../../tools/cluster/deploy/diff.ts";
+import { describeVersion } from "../../../../tools/cluster/process/processCommands.ts";
+import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
+import { gather, scatter } from "../../../../tools/cluster/data/transfer.ts";
 import { until } from "../transport/network.ts";
 import { LocalCluster } from "./localCluster.ts";
 

@@ -5,7 +5,7 @@ import type { RoleClass } from "../../../../decorators/binding.ts";
 import { FileLog } from "../../../../runtime/durable/storage/fileLog.ts";
 import type { RewrittenSystem } from "../../../../runtime/kernel/system/system.ts";
 import { TcpTransport } from "../../../../runtime/network/transport/tcpTransport.ts";
-import { serveRelay } from "../../../../tools/deploy/processCommands.ts";
+import { serveRelay } from "../../../../tools/cluster/process/processCommands.ts";
 import { loadProtocol } from "../../../support/startedProtocol.ts";
 import { closed, until } from "../transport/network.ts";
 import { freePort, LocalCluster } from "./localCluster.ts";

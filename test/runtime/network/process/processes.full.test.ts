@@ -15,12 +15,12 @@ import { initCluster, queryCluster, replaceProcesses } from "../../../../runtime
 import * as counter from "../../../../samples/counter-service/counter/protocol.ts";
 import counterRewrite from "../../../../samples/counter-service/counter/rewritten/index.ts";
 import counterSystem from "../../../../samples/counter-service/counter/run.ts";
-import { createAuthority, writeCertificate } from "../../../../tools/cluster/certificates.ts";
-import { issueCertificates } from "../../../../tools/deploy/issueCertificates.ts";
-import { planCluster } from "../../../../tools/deploy/planCluster.ts";
-import { reshard } from "../../../../tools/deploy/dataCommands.ts";
-import { moveInstance } from "../../../../tools/maintenance/transfer.ts";
-import { repartition } from "../../../../tools/repartition/repartition.ts";
+import { createAuthority, writeCertificate } from "../../../../tools/cluster/deploy/certificates.ts";
+import { issueCertificates } from "../../../../tools/cluster/deploy/issueCertificates.ts";
+import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
+import { reshard } from "../../../../tools/cluster/data/dataCommands.ts";
+import { moveInstance } from "../../../../tools/cluster/data/transfer.ts";
+import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { historyInvariants } from "../../../../runtime/kernel/system/invariants.ts";
 import { runWorker, Session, WORKLOADS } from "../../../faults/workloads.ts";
 import { closed, jsonFrame, until } from "../transport/network.ts";

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readJournal } from "../../../../runtime/durable/durability/readJournal.ts";
-import type { RunResult } from "../../../../tools/cluster/runResult.ts";
+import type { RunResult } from "../../../../tools/cluster/load/runResult.ts";
 import { launch } from "../../../../tools/cluster/supervisor/launch.ts";
 import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { banking, rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";

@@ -5,7 +5,7 @@ import { predictionLensesOf } from "../../../../plugin/editor/engine/notes.ts";
 import { compile, readPrediction, storePrediction } from "../../../../plugin/internal.ts";
 import rewritten from "../../../../samples/voting/rewritten/index.ts";
 import voting from "../../../../samples/voting/run.ts";
-import { planCluster } from "../../../../tools/deploy/planCluster.ts";
+import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
 import { writeTemporaryProject } from "../../../support/temporaryProject.ts";
 import { riven } from "../../cli/riven.ts";
 import { openFolder, plannerFor } from "./fixedProfile.ts";

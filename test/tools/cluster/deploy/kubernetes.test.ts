@@ -1,0 +1,51 @@
+import { spawnSync } from "node:child_process";
+import type { ClusterFile } from "riven/runtime";
+import rewritten from "../../../../samples/counter-service/counter/rewritten/index.ts";
+import system from "../../../../samples/counter-service/counter/run.ts";
+import { planCluster } from "../../../../tools/cluster/deploy/planCluster.ts";
+import { generateFiles } from "../../../../tools/cluster/deploy/kubernetes.ts";
+
+const planned = planCluster({ system, rewritten }, { target: "kubernetes", partitions: 2 });
+const OPTIONS = { image: "counter:1", storage: "1Gi", cpu: "2", requireSpread: false };
+const fileOf = (path: string, file = planned): string => generateFiles("kubernetes", file, OPTIONS)[path] ?? "";
+const templatesOf = (file: ClusterFile): readonly string[] =>
+  fileOf("nodes/counters.yaml", file).match(/template:.*?volumeClaimTemplates/gs) ?? [];
+
+it("changes the pod template of every sibling when the configuration changes", () => {
+  const configured = { ...planned, roles: { Counters: { nodes: ["counters"], configuration: [1] } } };
+  expect(new Set([planned, planned, configured].flatMap(templatesOf)).size).toBe(4);
+});
+
+it("requests CPU, refers to a Secret, and spreads siblings", () => {
+  const [template] = templatesOf(planned);
+  expect(template).toContain('cpu: "2"');
+  expect(template).toMatch(/secretRef:\s+name: counter-env/);
+  expect(template).toMatch(/podAntiAffinity:.*matchLabels:\s+riven\/cluster: counter\s+riven\/node: counters/s);
+});
+
+it("mounts the volume of no process in a Job", () => {
+  const jobs = ["backup", "restore", "reshard"].map((name) => fileOf(`jobs/${name}.yaml`));
+  expect(new Set(jobs.join().match(/claimName: .*/g))).toEqual(new Set(["claimName: counter-backups"]));
+});
+
+it("does not apply files whose placement differs from that of the cluster", () => {
+  const env = { ...process.env, KUBECTL: "echo" };
+  const result = spawnSync("sh", ["-c", fileOf("cluster.sh"), "cluster.sh", "apply"], { env, encoding: "utf8" });
+  expect([result.status, result.stdout]).toEqual([2, ""]);
+  expect(result.stderr).toContain("Run: sh cluster.sh reshard");
+});
+
+it("changes the pod templates when the budget changes", () => {
+  const changed = { ...planned, processes: planned.processes.map((one) => ({ ...one, budgetMiB: 8 })) };
+  expect(new Set([planned, changed].flatMap(templatesOf)).size).toBe(4);
+});
+
+it.each([
+  ["restore", ["logs", "nodes/counters.yaml", "rollout", "rollout", "cluster.yaml"]],
+  ["backup", ["logs", "rollout", "rollout"]],
+])("follows the Job of %s with the steps %j", (command, steps) => {
+  const stubs = 'sleep() { :; }; fake() { case "$*" in "get job"*) echo Complete ;; *) echo "$*" >&2 ;; esac; }';
+  const script = `${stubs}; KUBECTL=fake\n${fileOf("cluster.sh")}`;
+  const { status, stderr } = spawnSync("sh", ["-c", script, "cluster.sh", command, "monday"], { encoding: "utf8" });
+  expect([status, stderr.match(/logs|nodes\/\S+|rollout|cluster\.yaml/g)]).toEqual([0, steps]);
+});

@@ -1,0 +1,234 @@
+/**
+ * Compiles an author's modules into one ES module. The result behaves the same whether the project is CommonJS or ESM,
+ * and on every version of Node, because Node's own loader sees no TypeScript.
+ */
+import { existsSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { BuildFailure, Loader, Plugin } from "esbuild";
+import { withCheapNames } from "../../plugin/loader/binding/keepNames.ts";
+import { bindModule, isProjectModule, isRivenFile, withInlineMap } from "../../plugin/loader/bindModule.ts";
+import { markCurrent } from "../../plugin/loader/markCurrent.ts";
+
+export interface BundleOptions {
+  /** The source of the entry module, which imports by absolute paths. */
+  readonly entry: string;
+  /** The absolute path of the `.mjs` file to write. */
+  readonly outfile: string;
+  /** The configuration for all modules. If undefined, each module uses its nearest `tsconfig.json`. */
+  readonly tsconfig: string | undefined;
+  /** Changes the text of a module before it is compiled. */
+  readonly rewrite?: (path: string, text: string) => Promise<string>;
+  /** TypeScript sources by absolute path. They override the files on disk, which need not exist. */
+  readonly overlay?: { readonly [path: string]: string };
+  /** Also bundles installed packages other than Riven. */
+  readonly withPackages?: boolean;
+  /** Keeps Riven external even where it is TypeScript, as in its own repository. */
+  readonly sharesRiven?: boolean;
+  /**
+   * Bundles every package, including Riven, for use on another machine. The result does not refer to its source map,
+   * and names modules only relative to this directory.
+   */
+  readonly standaloneRoot?: string;
+  /** The packages that a standalone bundle omits. It loads them from a `node_modules` folder beside or above itself. */
+  readonly external?: readonly string[] | undefined;
+}
+
+/**
+ * Writes the bundle. Installed JavaScript remains external and is loaded from its own location.
+ *
+ * @returns the absolute paths of the files that the bundle contains or loads, and of the installed packages' manifests.
+ * @throws Error with the source location when a module cannot be compiled.
+ */
+export async function bundleModules(options: BundleOptions): Promise<readonly string[]> {
+  const { entry, outfile, tsconfig, overlay = {}, standaloneRoot } = options;
+  const inputs = new Set<string>();
+  const { build } = await import(/* webpackIgnore: true */ "esbuild"); // loaded lazily, because most applications never bundle
+  try {
+    const { outputFiles } = await build({
+      stdin: { contents: entry, resolveDir: dirname(fileURLToPath(import.meta.url)), sourcefile: "program" },
+      outfile,
+      bundle: true,
+      format: "esm",
+      platform: "node",
+      conditions: ["module-sync"], // Node's conditions, without the bundler-only `module`
+      target: standaloneRoot === undefined ? `node${process.versions.node}` : "node20.19",
+      keepNames: true, // roles are identified by class name
+      sourcemap: standaloneRoot === undefined ? "linked" : "external",
+      sourcesContent: false,
+      logLevel: "silent",
+      write: false,
+      define: {
+        "import.meta": IMPORT_META,
+        __dirname: `${IMPORT_META}.dirname`,
+        __filename: `${IMPORT_META}.filename`,
+      },
+      banner: { js: REQUIRE },
+      plugins: [overlaid(overlay), installedPackages(inputs, options), sources(options, inputs)],
+      ...(standaloneRoot !== undefined && { absWorkingDir: standaloneRoot }),
+      ...(tsconfig !== undefined && { tsconfig }),
+    });
+    for (const { path, text } of outputFiles) writeFileSync(path, withCheapNames(text));
+    const files = [...inputs].sort();
+    if (standaloneRoot === undefined) linkPackages(files, dirname(outfile));
+    return files;
+  } catch (error) {
+    throw describe(error);
+  }
+}
+
+/**
+ * Makes the project's packages visible from the bundle's temporary folder. A library may resolve its plugins from the
+ * file of its caller, as pino does for a transport.
+ */
+function linkPackages(inputs: readonly string[], folder: string): void {
+  const [riven] = inputs
+    .filter((file) => !isInstalledJavaScript(file))
+    .flatMap((file) => manifestIn(dirname(file), "node_modules/riven") ?? []);
+  try {
+    if (riven !== undefined) symlinkSync(dirname(riven), join(folder, "node_modules"), "junction");
+  } catch {
+    // The link exists, or the file system has none. Few programs need it.
+  }
+}
+
+/** The variable in which a bundle has its own URL. */
+export const BUNDLE_URL = "rivenBundleUrl";
+
+const REQUIRE =
+  'import { createRequire as rivenCreateRequire } from "node:module"; ' +
+  `const ${BUNDLE_URL} = import.meta.url, require = rivenCreateRequire(${BUNDLE_URL});`;
+
+/** Replaces `import.meta`, so that a bundled module still sees its original location. */
+const IMPORT_META = "importMeta";
+
+function overlaid(overlay: NonNullable<BundleOptions["overlay"]>): Plugin {
+  return {
+    name: "overlay",
+    setup(builder) {
+      if (Object.keys(overlay).length === 0) return;
+      builder.onResolve({ filter: /./ }, ({ path, kind, importer, resolveDir }) => {
+        const isFromOverlay = Object.hasOwn(overlay, importer);
+        if (!path.startsWith(".") && !isAbsolute(path)) return undefined;
+        const absolute = resolve(isFromOverlay ? dirname(importer) : resolveDir, path);
+        const stem = absolute.replace(/\.m?[jt]s$/, "");
+        const found = [`${stem}.ts`, `${stem}.mts`, join(stem, "index.ts")].find((file) =>
+          Object.hasOwn(overlay, file),
+        );
+        if (found !== undefined) return { path: found };
+        return isFromOverlay && !isAbsolute(path) ? builder.resolve(absolute, { kind, resolveDir }) : undefined;
+      });
+    },
+  };
+}
+
+function sources({ rewrite, overlay, standaloneRoot, tsconfig }: BundleOptions, inputs: Set<string>): Plugin {
+  return {
+    name: "sources",
+    setup(builder) {
+      builder.onLoad({ filter: /./, namespace: "file" }, async ({ path }) => {
+        if (overlay?.[path] === undefined) inputs.add(path);
+        if (!/\.[cm]?[jt]sx?$/.test(path)) return undefined;
+        const written = (overlay?.[path] ?? (await readFile(path, "utf8"))).replace(/^\uFEFF?#!/, "//");
+        // A command has compared the rewrite with its protocol before it runs or ships it.
+        const text = markCurrent((await rewrite?.(path, written)) ?? written);
+        const filename = standaloneRoot === undefined ? path : relative(standaloneRoot, path);
+        const url = standaloneRoot === undefined ? pathToFileURL(path).href : `bundle:${filename}`;
+        const place = { url, dirname: dirname(filename), filename };
+        const prelude = /import\.meta|__dirname|__filename/.test(text)
+          ? `const ${IMPORT_META} = ${JSON.stringify(place)}; `
+          : "";
+        // The folder of an overlaid module may not exist yet, and esbuild resolves no packages from such a folder.
+        const resolveDir = existsSync(dirname(path)) ? dirname(path) : dirname(dirname(path));
+        const { buildSync } = builder.esbuild;
+        const binding = { buildSync, tsconfig: tsconfig ?? manifestIn(dirname(path), "tsconfig.json") };
+        const bound = isProjectModule(path) ? bindModule(prelude + text, path, binding) : undefined;
+        const contents = bound === undefined ? prelude + text : withInlineMap(bound);
+        return { contents, loader: extname(path).replace(/^\.[cm]?/, "") as Loader, resolveDir };
+      });
+    },
+  };
+}
+
+/**
+ * Keeps installed packages external. They may load adjacent files, and Riven must be the same copy that the system
+ * imports. A package that depends on Riven is bundled, because it must be bound.
+ */
+const installedPackages = (
+  inputs: Set<string>,
+  { withPackages = false, sharesRiven = false, standaloneRoot, external = [], tsconfig }: BundleOptions,
+): Plugin => ({
+  name: "installed-packages",
+  setup(builder) {
+    builder.onResolve(
+      { filter: sharesRiven ? /./ : /^[^.]|\.[cm]?js$/ },
+      async ({ path, kind, resolveDir, importer, namespace, pluginData }) => {
+        if (pluginData === RESOLVING || kind === "entry-point") return undefined;
+        if (namespace === COMMONJS) return { path, external: true };
+        const found = await builder.resolve(path, { kind, resolveDir, importer, pluginData: RESOLVING });
+        // A package may load an optional peer when it needs one. That fails only then, as it would without a bundle.
+        if (found.errors.length > 0 && kind !== "import-statement" && isInstalledJavaScript(importer))
+          return { path, external: true };
+        if (!isInstalledJavaScript(found.path)) {
+          if (sharesRiven && isRivenFile(found.path)) return { path: pathToFileURL(found.path).href, external: true };
+          // Without an `outDir`, tsc leaves JavaScript beside the sources. It may be stale, and esbuild would prefer
+          // it.
+          const source = found.path.replace(/\.([cm]?)js$/, ".$1ts");
+          // esbuild finds the nearest configuration only for a path that it has resolved itself.
+          if (tsconfig === undefined && source === found.path) return undefined;
+          return existsSync(source) ? { ...found, path: source } : found;
+        }
+        if (external.some((name) => `${path}/`.startsWith(`${name}/`)))
+          return kind === "require-call" || isEsModule(found.path)
+            ? { path, external: true }
+            : { path, namespace: COMMONJS };
+        // Only for a path that it has resolved itself does esbuild know the package's `type`, which decides what a
+        // default import means.
+        if (standaloneRoot !== undefined || isProjectModule(found.path)) return undefined;
+        if (withPackages && !isRivenFile(found.path) && path !== "riven" && !path.startsWith("riven/"))
+          return undefined;
+        const manifest = manifestIn(dirname(found.path));
+        for (const file of manifest === undefined ? [found.path] : [found.path, manifest]) inputs.add(file);
+        if (kind === "require-call") return { path: found.path, external: true };
+        // Node would find only some of the named exports of a CommonJS module, and would ignore `__esModule`.
+        if (!isEsModule(found.path)) return { path: found.path, namespace: COMMONJS };
+        return { path: pathToFileURL(found.path).href, external: true };
+      },
+    );
+    builder.onLoad({ filter: /./, namespace: COMMONJS }, ({ path }) => ({
+      contents: `module.exports = require(${JSON.stringify(path)});`,
+    }));
+  },
+});
+const RESOLVING = "resolving";
+const COMMONJS = "commonjs";
+
+function isInstalledJavaScript(path: string): boolean {
+  const isInstalled = /[\\/]node_modules[\\/]/.test(path) || isRivenFile(path);
+  return isInstalled && !/\.[cm]?tsx?$/.test(path);
+}
+
+function isEsModule(path: string): boolean {
+  return extname(path) === ".mjs" || (extname(path) === ".js" && packageType(dirname(path)) === "module");
+}
+
+function packageType(folder: string): unknown {
+  const manifest = manifestIn(folder);
+  return manifest && (JSON.parse(readFileSync(manifest, "utf8")) as { readonly type?: unknown }).type;
+}
+
+/** Finds the nearest file with this name, from `folder` upwards. */
+export function manifestIn(folder: string, name = "package.json"): string | undefined {
+  const manifest = join(folder, name);
+  if (existsSync(manifest)) return manifest;
+  return basename(folder) === "" ? undefined : manifestIn(dirname(folder), name);
+}
+
+function describe(failure: unknown): Error {
+  const [first] = (failure as Partial<BuildFailure>).errors ?? [];
+  if (first === undefined) return failure as Error;
+  const { location, text } = first;
+  const place = location === null ? "" : `${location.file}:${String(location.line)}:${String(location.column + 1)}: `;
+  return new Error(`${place}${text}`);
+}

@@ -1,0 +1,439 @@
+/** Transfers logs between the data directories of stopped processes. */
+import { randomBytes } from "node:crypto";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import {
+  addressOfLog,
+  checkClusterFile,
+  type ClusterFile,
+  type InstanceAddress,
+  DamagedLogError,
+  diskFiles,
+  exchangeLogs,
+  findLogs,
+  logPath,
+  findAgeProblem,
+  findStampProblem,
+  GATHERED,
+  type Layout,
+  lockDirectory,
+  nextGeneration,
+  nodeOfInstance,
+  nodeOfProcess,
+  PREPARED_FILE,
+  printInstance,
+  type ProcessRecord,
+  readLayout,
+  readProcessRecord,
+  readRecords,
+  requireProcess,
+  requireWholeSystem,
+  testimonyOf,
+  writeLayout,
+  writeProcessRecord,
+} from "../../../runtime/index.ts";
+import { listLostLogs, listPartitions, planRepairs, stageRepairs } from "../repartition/reconcile.ts";
+
+interface Source {
+  readonly directory: string;
+  readonly layout: Layout;
+  readonly record: ProcessRecord;
+}
+
+/** Locks directories, which shows that their processes are stopped. */
+async function withLocks<T>(directories: readonly string[], work: () => T): Promise<T> {
+  const locks = [];
+  try {
+    for (const directory of directories) {
+      if (!existsSync(directory))
+        throw new Error(`There is no data directory ${directory}. If it is lost, create an empty one.`);
+      locks.push(await lockDirectory(directory));
+      if (["exchange.json", PREPARED_FILE].some((name) => existsSync(join(directory, name))))
+        throw new Error(`A maintenance command was interrupted in ${directory}. Run it again first.`);
+    }
+    return work();
+  } finally {
+    for (const lock of locks) lock.release();
+  }
+}
+
+function openSource(directory: string, { id }: ClusterFile): Source {
+  const [record, layout] = [readProcessRecord(directory), readLayout(directory)];
+  if (record?.cluster !== id || layout === undefined)
+    throw new Error(
+      `${directory} is not the data directory of a process of this cluster: its process.json or layout.json is missing or foreign. Nothing was changed.`,
+    );
+  const problem = findStampProblem(record, layout);
+  if (problem !== undefined) throw new Error(`${directory} ${problem}`);
+  return { directory, layout, record };
+}
+
+/** Returns the reason why one of the other directories shows that this one is an old copy, if any does. */
+function explainOldCopy({ record }: Source, sources: readonly Source[]): string | undefined {
+  return sources
+    .filter((other) => other.record !== record)
+    .map((other) => findAgeProblem(record, testimonyOf(other.record, record.process), other.record.process))
+    .find((problem) => problem !== undefined);
+}
+
+function requireSameAge(sources: readonly Source[], help: string): void {
+  for (const source of sources) {
+    const problem = explainOldCopy(source, sources);
+    if (problem !== undefined)
+      throw new Error(`${source.directory} is an old copy: ${problem}. Nothing was changed. ${help}`);
+  }
+}
+
+function requireEmpty(directory: string): void {
+  const names = existsSync(directory) ? readdirSync(directory) : [];
+  if (names.some((name) => name !== "lost+found")) throw new Error(`${directory} is not empty. Nothing was changed.`);
+}
+
+function requireIntact({ directory, layout }: Pick<Source, "directory" | "layout">, logs = layout.logs): void {
+  for (const path of logs) {
+    const records = readRecords(directory, layout, path);
+    if (records instanceof DamagedLogError) throw new Error(`${records.message} Nothing was changed.`);
+  }
+}
+
+function logsOf({ logs }: Layout, instances: readonly string[]): readonly string[] {
+  return logs.filter((path) => instances.includes(printInstance(addressOfLog(path))));
+}
+
+/** Returns the layout of a directory that holds only the given logs. */
+function restrict(layout: Layout, logs: readonly string[]): Layout {
+  return {
+    ...layout,
+    logs,
+    marks: Object.fromEntries(Object.entries(layout.marks).filter(([path]) => logs.includes(path))),
+  };
+}
+
+function copyLogs(from: string, to: string, logs: readonly string[]): void {
+  diskFiles.makeDirectory(to);
+  for (const path of logs) {
+    const target = join(to, path);
+    diskFiles.remove(target);
+    diskFiles.makeDirectory(target);
+    for (const name of readdirSync(join(from, path)))
+      diskFiles.write(join(target, name), readFileSync(join(from, path, name)));
+    diskFiles.syncDirectory(target);
+  }
+}
+
+export interface MoveOptions {
+  /** `Role/id#component.partition` */
+  readonly instance: string;
+  /** The name of the process that receives it. */
+  readonly process: string;
+  /** The address of that process, if it is new. Its monitor gets the next port. */
+  readonly address?: string | undefined;
+  /** The data directories of the process that has the instance, and of the one that receives it. */
+  readonly from: string;
+  readonly to: string;
+}
+
+/**
+ * Transfers an instance, with its log if it has one. A process starts only if its record lists exactly the instances
+ * that the cluster file gives it, so no interruption lets an instance run twice, and running the command again finishes
+ * it.
+ *
+ * @returns the new cluster file, which the caller must write.
+ * @throws Error when a process is running, or the directories or processes are not those of the instance's node.
+ */
+export async function moveInstance(file: ClusterFile, options: MoveOptions): Promise<ClusterFile> {
+  const { instance, process: name, from, to } = options;
+  const owner = file.processes.find(({ instances }) => instances.includes(instance));
+  if (owner === undefined) throw new Error(`No process hosts ${instance}. The cluster file lists the instances.`);
+  if (owner.name === name) throw new Error(`${name} hosts ${instance} already.`);
+  const moved = withMove(file, options);
+  const { instances } = requireProcess(moved, name);
+  const isNew = !file.processes.some((process) => process.name === name);
+  await withLocks([from], () => openSource(from, file));
+  if (isNew && readProcessRecord(to) === undefined) {
+    requireEmpty(to);
+    diskFiles.makeDirectory(to);
+  }
+  return withLocks([from, to], () => {
+    const source = openSource(from, file);
+    // Peers may remember an earlier process of this name.
+    const earlier = testimonyOf(source.record, name).recalls?.incarnation ?? 0;
+    const blank: ProcessRecord = { ...source.record, process: name, instances: [], incarnation: earlier, lineage: [] };
+    const target =
+      isNew && readProcessRecord(to) === undefined
+        ? { directory: to, layout: restrict(source.layout, []), record: blank }
+        : openSource(to, file);
+    for (const [{ record }, expected, directory] of [
+      [source, owner.name, from],
+      [target, name, to],
+    ] as const) {
+      if (record.process !== expected)
+        throw new Error(`${directory} belongs to ${record.process}, not to ${expected}. Nothing was changed.`);
+    }
+    const logs = logsOf(source.layout, [instance]);
+    if (source.record.instances.includes(instance)) {
+      if (JSON.stringify(source.layout.types) !== JSON.stringify(target.layout.types))
+        throw new Error(
+          `${from} and ${to} were last used by different versions. Nothing was changed. Upgrade the whole node first.`,
+        );
+      requireIntact(source, logs);
+      requireSameAge([source, target], "Use the current directories.");
+      // The node incarnation is a sum over the processes, and must not decrease if the source is removed.
+      const incarnation = source.record.incarnation + target.record.incarnation;
+      if (target.record === blank) {
+        writeLayout(diskFiles, to, target.layout);
+        writeProcessRecord(to, blank);
+      }
+      copyLogs(from, to, logs);
+      const marks = { ...target.layout.marks, ...restrict(source.layout, logs).marks };
+      const starting = source.layout.starting || target.layout.starting;
+      writeLayout(diskFiles, to, {
+        ...target.layout,
+        marks,
+        starting,
+        logs: [...new Set([...target.layout.logs, ...logs])],
+      });
+      const isNew = source.record.isNew && target.record.isNew;
+      writeProcessRecord(to, { ...target.record, instances, incarnation, lineage: [], isNew });
+      writeProcessRecord(from, { ...source.record, instances: owner.instances.filter((one) => one !== instance) });
+    } else if (!target.record.instances.includes(instance))
+      throw new Error(`Neither ${from} nor ${to} holds ${instance}.`);
+    for (const path of logs) {
+      diskFiles.remove(join(from, path));
+      diskFiles.syncDirectory(dirname(join(from, path)));
+    }
+    writeLayout(
+      diskFiles,
+      from,
+      restrict(
+        source.layout,
+        source.layout.logs.filter((path) => !logs.includes(path)),
+      ),
+    );
+    return moved;
+  });
+}
+
+function withMove(file: ClusterFile, { instance, process: name, address }: MoveOptions): ClusterFile {
+  const target = file.processes.find((process) => process.name === name);
+  if ((target === undefined) === (address === undefined))
+    throw new Error(
+      target === undefined ? `${name} is a new process, so it needs --address.` : `${name} has an address already.`,
+    );
+  if (target !== undefined && nodeOfProcess(target) !== nodeOfInstance(instance))
+    throw new Error(`${name} belongs to ${nodeOfProcess(target)}, and a process hosts the instances of only one node.`);
+  const added =
+    address === undefined ? [] : [{ name, address, monitor: Number(address.split(":").at(-1)) + 1, instances: [] }];
+  const processes = [...file.processes, ...added]
+    .map((process) => ({
+      ...process,
+      instances:
+        process.name === name ? [...process.instances, instance] : process.instances.filter((one) => one !== instance),
+    }))
+    .filter(({ instances }) => instances.length > 0);
+  return checkClusterFile({ ...file, processes }, "after the move");
+}
+
+/**
+ * Copies the directories of all processes, `<from>/<process>`, into one directory whose logs agree with each other.
+ *
+ * @param acceptDataLoss Accepts old copies, empty directories, and logs that are lost or disagree, and repairs the
+ * copy.
+ * @returns the number of logs.
+ * @throws Error when a directory is missing or in use, data is lost and that was not accepted, or `to` is not empty.
+ */
+export async function gather(file: ClusterFile, from: string, to: string, acceptDataLoss = false): Promise<number> {
+  requireEmpty(to);
+  const accept = (problem: string): void => {
+    if (!acceptDataLoss)
+      throw new Error(
+        `${problem} Nothing was changed. Restore the data if you can; otherwise add --accept-data-loss to riven cluster reshard.`,
+      );
+  };
+  const names = readdirSync(from);
+  const { layout, repairs } = await withLocks(
+    names.map((name) => join(from, name)),
+    () => {
+      const isEmpty = (name: string): boolean =>
+        readProcessRecord(join(from, name)) === undefined && findLogs(join(from, name)).length === 0;
+      const empty = names.filter(isEmpty);
+      const sources = names.filter((name) => !empty.includes(name)).map((name) => openSource(join(from, name), file));
+      const layout = mergeLayouts(from, sources);
+      const records = sources.map(({ record }) => record);
+      const seen = latestIncarnations(records);
+      // A process that no other has seen is one that the resharding adds.
+      const emptied = empty.filter((name) => seen.has(name));
+      const vanished = listVanished(layout, sources);
+      const absent = [...seen.keys()].filter((name) => !names.includes(name));
+      if (vanished.length > 0 && emptied.length === 0 && absent.length > 0)
+        throw new Error(
+          `The data of ${absent.join(", ")} is missing. Nothing was changed. Name the cluster file in use with --old-cluster.`,
+        );
+      for (const name of emptied) accept(`${join(from, name)} is empty.`);
+      for (const instance of vanished)
+        accept(
+          `No directory holds ${printInstance(instance)}. If its process was removed, --old-cluster must list it.`,
+        );
+      const damaged = sources.flatMap((source) => listLostLogs(source.directory, source.layout));
+      for (const { text } of damaged) accept(text);
+      if (!acceptDataLoss)
+        requireSameAge(sources, "Use the current directory, or add --accept-data-loss to riven cluster reshard.");
+      const lost = [...damaged.map(({ instance }) => instance), ...vanished].map(logPath);
+      const directoryOf = (path: string): string =>
+        sources.find((source) => source.layout.logs.includes(path))?.directory ?? from;
+      const old = sources
+        .filter((source) => explainOldCopy(source, sources) !== undefined)
+        .flatMap((source) => source.layout.logs);
+      const repairs = planRepairs({ layout, directoryOf, lost, old });
+      for (const { reason } of repairs) accept(reason);
+      diskFiles.makeDirectory(to);
+      for (const path of layout.logs) if (!lost.includes(path)) copyLogs(directoryOf(path), to, [path]);
+      writeProcessRecord(to, {
+        cluster: file.id,
+        process: GATHERED,
+        instances: [],
+        incarnation: 0,
+        seen: Object.fromEntries([...seen].map(([name, incarnation]) => [name, { incarnation }])),
+        generation: latestGeneration(records),
+        admitted: true,
+      });
+      // If the repairs are interrupted, the other commands find the lost logs missing, and refuse the directory.
+      const gathered = { ...layout, logs: [...new Set([...layout.logs, ...lost])].sort() };
+      writeLayout(diskFiles, to, gathered);
+      return { layout: gathered, repairs };
+    },
+  );
+  if (repairs.length > 0) {
+    await exchangeLogs({ data: to }, (exchange) => {
+      stageRepairs(exchange, repairs);
+      return { layout, result: {} };
+    });
+  }
+  return layout.logs.length;
+}
+
+/**
+ * Lists the instances with durable state that no directory holds.
+ *
+ * @throws Error when two directories hold one instance.
+ */
+function listVanished(layout: Layout, sources: readonly Source[]): readonly InstanceAddress[] {
+  const held = sources.flatMap(({ record }) => record.instances);
+  const strays = sources.flatMap(({ layout: own, record }) =>
+    own.logs.map((path) => printInstance(addressOfLog(path))).filter((one) => !record.instances.includes(one)),
+  );
+  const [misplaced] = [...strays, ...held.filter((one, index) => held.indexOf(one) !== index)];
+  if (misplaced !== undefined)
+    throw new Error(
+      `${misplaced} is in a directory that should not hold it. Nothing was changed. If riven cluster move was interrupted, run it again.`,
+    );
+  return listStoringInstances(layout).filter((one) => !held.includes(printInstance(one)));
+}
+
+/** Returns the latest incarnation of each process that any of the records knows. */
+function latestIncarnations(records: readonly ProcessRecord[]): ReadonlyMap<string, number> {
+  const known = records.flatMap((record) => Object.entries({ ...record.seen, [record.process]: record }));
+  const ascending = known.filter(([name]) => name !== GATHERED).sort(([, a], [, b]) => a.incarnation - b.incarnation);
+  return new Map(ascending.map(([name, { incarnation }]) => [name, incarnation]));
+}
+
+function latestGeneration(records: readonly ProcessRecord[]): string | undefined {
+  return records
+    .flatMap(({ generation }) => generation ?? [])
+    .sort()
+    .at(-1);
+}
+
+/**
+ * Returns the incarnation after which all processes continue. A node incarnation is a sum over processes, and must not
+ * decrease when some give up their instances. Taking the sum every time would multiply it with each restore.
+ */
+function continueIncarnations({ processes }: ClusterFile, records: readonly ProcessRecord[]): number {
+  const latest = latestIncarnations(records);
+  const planned = new Map(processes.map(({ name, instances }) => [name, instances]));
+  const allRemain =
+    [...latest.keys()].every((name) => planned.has(name)) &&
+    records.every(({ process, instances }) => instances.every((one) => planned.get(process)?.includes(one)));
+  return allRemain ? Math.max(0, ...latest.values()) : [...latest.values()].reduce((a, b) => a + b, 0);
+}
+
+/** @throws Error unless `from` is an intact backup, or the intact data of a stopped `riven run`. */
+export function copyWholeSystem(from: string, to: string): Promise<void> {
+  requireWholeSystem(from);
+  const [layout, record] = [readLayout(from), readProcessRecord(from)];
+  if (layout === undefined) throw new Error(`There is no backup in ${from}. Nothing was changed.`);
+  // A backup may be on read-only media.
+  return withLocks(record === undefined ? [from] : [], () => {
+    requireIntact({ directory: from, layout });
+    copyLogs(from, to, layout.logs);
+    writeLayout(diskFiles, to, layout);
+    writeProcessRecord(to, record ?? { cluster: "", process: GATHERED, instances: [], incarnation: 0, admitted: true });
+  });
+}
+
+/** @throws Error when there is no source, or two were written by different versions. */
+function mergeLayouts(from: string, sources: readonly Source[]): Layout {
+  const [first] = sources;
+  if (first === undefined) throw new Error(`There is no durable state in ${from}.`);
+  const describe = ({ layout }: Source): string => JSON.stringify([layout.components, layout.types, layout.migrations]);
+  const other = sources.find((source) => describe(source) !== describe(first));
+  if (other !== undefined)
+    throw new Error(
+      `${first.directory} and ${other.directory} were last used by different versions. Nothing was changed. ` +
+        "Start every process once on the newer version, even if you mean to go back. If that version refuses the older " +
+        "directory, put an empty one in its place, and add --accept-data-loss.",
+    );
+  return {
+    ...first.layout,
+    logs: sources.flatMap(({ layout }) => layout.logs).sort(),
+    marks: Object.fromEntries(sources.flatMap(({ layout }) => Object.entries(layout.marks))),
+    starting: sources.some(({ layout }) => layout.starting),
+  };
+}
+
+export function listStoringInstances({ components }: Layout): readonly InstanceAddress[] {
+  return Object.entries(components).flatMap(([name, layout]) => {
+    const { coordinator: component } = layout;
+    const partitions = listPartitions(name, layout);
+    return component === undefined
+      ? partitions
+      : [...partitions, ...partitions.slice(0, 1).map((first) => ({ ...first, component }))];
+  });
+}
+
+/**
+ * Copies a directory that `repartition` has accepted into one for each process, `<to>/<process>`.
+ *
+ * @param replaced The records of the directories that the new ones supersede.
+ * @returns the new generation.
+ * @throws Error when the data is in use, no process hosts one of its logs, or `to` is not empty.
+ */
+export function scatter(
+  file: ClusterFile,
+  from: string,
+  to: string,
+  replaced: readonly ProcessRecord[] = [],
+): Promise<string> {
+  requireEmpty(to);
+  return withLocks([from], () => {
+    const layout = readLayout(from);
+    if (layout === undefined) throw new Error(`There is no durable state in ${from}.`);
+    const placed = file.processes.flatMap(({ instances }) => instances);
+    const unplaced = layout.logs.find((path) => !logsOf(layout, placed).includes(path));
+    if (unplaced !== undefined)
+      throw new Error(`No process hosts ${printInstance(addressOfLog(unplaced))}. Nothing was changed.`);
+    const records = [...replaced, readProcessRecord(from) ?? []].flat();
+    const incarnation = continueIncarnations(file, records);
+    const time = new Date().toISOString().replaceAll(":", "");
+    const generation = nextGeneration(latestGeneration(records), `${time}-${randomBytes(3).toString("hex")}`);
+    for (const { name, instances } of file.processes) {
+      const logs = logsOf(layout, instances);
+      copyLogs(from, join(to, name), logs);
+      const stamp = `${generation} ${name}`;
+      writeLayout(diskFiles, join(to, name), { ...restrict(layout, logs), stamp });
+      const history = { incarnation, generation, stamps: [stamp] };
+      writeProcessRecord(join(to, name), { cluster: file.id, process: name, instances, ...history, admitted: true });
+    }
+    return generation;
+  });
+}

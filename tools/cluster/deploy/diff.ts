@@ -1,0 +1,129 @@
+/** Decides how a cluster can be upgraded from one version to another. */
+import {
+  type ClusterFile,
+  compareComponents,
+  compareKeyCode,
+  findConflicts,
+  findLayoutDifference,
+  isWidening,
+} from "../../../runtime/index.ts";
+import type { Version } from "../process/processCommands.ts";
+
+export interface Upgrade {
+  readonly verdict: "no change" | "node by node" | "clients first" | "stop everything";
+  readonly reasons: readonly string[];
+}
+
+type Release = Version & { readonly file: ClusterFile };
+
+export function compareVersions(before: Release, after: Release): Upgrade {
+  const incompatibility = findLayoutDifference(before.contract, after.contract);
+  const precedences = findPrecedences(before, after);
+  const cycles = findCycles(precedences);
+  const ofOldClients = precedences.filter(({ first }) => first in before.file.clients);
+  const partitions = before.file.partitions !== after.file.partitions || before.file.rewritten !== after.file.rewritten;
+  const blockers = [
+    ...(before.file.id === after.file.id && before.file.name === after.file.name
+      ? []
+      : ["the cluster files describe different clusters"]),
+    ...(incompatibility === undefined ? [] : [incompatibility]),
+    ...before.logged.flatMap(([name, type]) =>
+      new Map(after.logged).get(name) === type ? [] : `the logged forward ${name} has changed, so none may be pending`,
+    ),
+    ...(partitions ? ["the partitioning differs, so durable state needs cluster reshard"] : []),
+    ...(partitions ? [] : changedComponents(before, after)),
+    ...changedFields(before, after).map(
+      (field) => `the durable field ${field} has changed, and needs cluster reshard --migrate`,
+    ),
+  ];
+  const misfits = [...new Set([...cycles, ...ofOldClients])].map(
+    ({ first, second, reason }) => `a new ${second} does not fit an old ${first}: ${reason}`,
+  );
+  if (blockers.length + cycles.length > 0) return { verdict: "stop everything", reasons: [...blockers, ...misfits] };
+  const differ = (select: (release: Release) => unknown): boolean =>
+    JSON.stringify(select(before)) !== JSON.stringify(select(after));
+  const reasons = [
+    ...(differ(({ contract }) => contract.build)
+      ? ["the code differs, so the processes of each node must be upgraded together"]
+      : []),
+    ...precedences.map(
+      ({ first, second, reason, isBinding }) =>
+        `upgrade ${first} before ${second}${isBinding ? "" : " uses the addition"}: ${reason}`,
+    ),
+    ...changedFields(after, before).map(
+      (field) =>
+        `the durable field ${field} is new or has a wider type, so going back will need cluster reshard --migrate`,
+    ),
+    ...(differ(({ file }) => [
+      file.roles,
+      file.processes.flatMap(({ name, budgetMiB }) => (budgetMiB === undefined ? [] : [name, budgetMiB])),
+    ])
+      ? ["the configuration differs, so the processes of each node must restart together"]
+      : []),
+    ...(differ(({ file }) => file.processes.map((one) => ({ ...one, budgetMiB: undefined })))
+      ? ["the placement differs; riven cluster move transfers an instance's data"]
+      : []),
+  ];
+  if (ofOldClients.length > 0) return { verdict: "clients first", reasons };
+  return { verdict: reasons.length === 0 ? "no change" : "node by node", reasons };
+}
+
+/** All nodes of the role `first` must be upgraded before any of `second`. */
+interface Precedence {
+  readonly first: string;
+  readonly second: string;
+  readonly reason: string;
+  /** False if only a client's calls of an added handler have to wait. */
+  readonly isBinding: boolean;
+}
+
+function findPrecedences({ contract: before, file }: Release, { contract: after }: Release): readonly Precedence[] {
+  const roles = Object.keys(before.roles).filter((role) => role in after.roles);
+  return roles.flatMap((first) => {
+    const hasPeers = (file.roles[first]?.nodes.length ?? 0) > 1;
+    const meets = (second: string): boolean =>
+      second === first ? hasPeers : first in file.roles || second in file.roles;
+    return roles.filter(meets).flatMap((second) => {
+      const old = { contract: before, roles: [first] };
+      const next = { contract: after, roles: [second] };
+      const conflicts = [...findConflicts(old, next), ...findConflicts(next, old)];
+      return conflicts.flatMap(({ from, reason, isMissing, breaks }) => {
+        const isAddition = isMissing && breaks === "call" && from === second;
+        return breaks === "nothing" ? [] : { first, second, reason, isBinding: !isAddition };
+      });
+    });
+  });
+}
+
+/** Returns the precedences that no order of the roles satisfies. */
+function findCycles(all: readonly Precedence[]): readonly Precedence[] {
+  const linked = all.filter(
+    ({ first, second, isBinding }) =>
+      isBinding && all.some((one) => one.second === first) && all.some((one) => one.first === second),
+  );
+  return linked.length === all.length ? all : findCycles(linked);
+}
+
+/** Describes the changes for which a process would refuse its directory, apart from those of types. */
+function changedComponents({ stored: before }: Version, { stored: after }: Version): readonly string[] {
+  return Object.entries({ ...before, ...after }).flatMap(([name]) => {
+    const [old, now] = [before[name], after[name]];
+    if (old === undefined) return [`${name} has durable state now, which needs cluster reshard --migrate`];
+    if (now === undefined) return [`${name} no longer has durable state`];
+    const change = compareComponents(name, old, now) ?? compareKeyCode(name, old, now);
+    return change === undefined ? [] : [`${change}, so durable state needs cluster reshard`];
+  });
+}
+
+/** Lists the durable fields that were removed, or whose stored values may not have their new type. */
+function changedFields({ schema: before }: Version, { schema: after }: Version): readonly string[] {
+  if (before === undefined || after === undefined) return [];
+  return Object.entries(before.roles).flatMap(([role, { durable }]) =>
+    Object.entries(durable).flatMap(([field, schema]) => {
+      const now = after.roles[role]?.durable[field];
+      const fits =
+        now && isWidening({ schema, definitions: before.definitions }, { schema: now, definitions: after.definitions });
+      return fits === true ? [] : [`${role}.${field}`];
+    }),
+  );
+}

@@ -1,0 +1,235 @@
+/** Writes the first version of a cluster file, and derives the names that the deployment targets use. */
+import { randomUUID } from "node:crypto";
+import { findPredictedPlan, type Prediction } from "../../../plugin/internal.ts";
+import {
+  checkClusterFile,
+  type ClusterFile,
+  type ClusterProcess,
+  declaredMembership,
+  type DeployedInstance,
+  type Deployment,
+  deployAwayFromServers,
+  type Membership,
+  nodeOfProcess,
+  nodeShapeOf,
+  parseAddress,
+  placeProcesses,
+  printInstance,
+  printLogical,
+  type Program,
+  serverInstances,
+  ALL_PARTS,
+} from "../../../runtime/index.ts";
+import { balance, shareMachines } from "./balance.ts";
+
+export const TARGETS = ["local", "kubernetes", "compose", "systemd"] as const;
+export type Target = (typeof TARGETS)[number];
+
+export interface PlanOptions {
+  /** @defaultValue that of `before`, or `local` */
+  readonly target?: Target | undefined;
+  /**
+   * The file in use. Its nodes, configuration, partition count, placement and addresses are kept where they still
+   * apply.
+   */
+  readonly before?: ClusterFile | undefined;
+  /** @defaultValue the system's name */
+  readonly name?: string | undefined;
+  /** @defaultValue a random id */
+  readonly id?: string | undefined;
+  readonly partitions?: number | undefined;
+  /** The most processes for one node. @defaultValue one for each instance */
+  readonly processes?: number | undefined;
+  /** Clients as `Role/id`. Their roles admit no other ids. */
+  readonly clients?: readonly string[] | undefined;
+  /** The first port. */
+  readonly port?: number | undefined;
+  /** The machines for the target `systemd`. */
+  readonly hosts?: readonly string[] | undefined;
+  /** The result of `riven plan`. If it describes this rewrite, instances are placed by their predicted loads. */
+  readonly prediction?: Prediction | undefined;
+}
+
+const PORT = 7400;
+
+/** Converts a name to a DNS label. */
+export function labelOf(...words: readonly string[]): string {
+  const label = words
+    .join("-")
+    .replace(/(?<=[a-z0-9])(?=[A-Z])/g, "-")
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-");
+  return label.replace(/^-|-$/g, "").replace(/^(?![a-z])/, "n");
+}
+
+/** Names a node, with its role unless the id begins with that already. */
+export function nodeLabel(role: string, id: string): string {
+  return `${labelOf(id)}-`.startsWith(`${labelOf(role)}-`) ? labelOf(id) : labelOf(role, id);
+}
+
+/** Returns the host name that a target gives to a process. Machines are the operator's choice. */
+export function hostOf(target: "kubernetes" | "compose", cluster: string, process: string): string {
+  return target === "compose" ? process : `${cluster}-${process}-0.${cluster}`;
+}
+
+/**
+ * Returns the membership of a program, in which the entries of an existing cluster file replace those of `run.ts`. It
+ * copies no argument, because any may be a secret from the planner's environment.
+ */
+export function keepMembership(program: Program, before?: ClusterFile, partitions = before?.partitions): Membership {
+  const declared = declaredMembership(program);
+  const roles = Object.entries(declared.roles).map(([role, nodes]) => [role, before?.roles[role] ?? nodes] as const);
+  const clients = Object.entries(declared.clients).map(([role, ids]) => [role, before?.clients[role] ?? ids] as const);
+  return {
+    rewritten: declared.rewritten,
+    ...(partitions !== undefined && { partitions }),
+    roles: Object.fromEntries(roles),
+    clients: Object.fromEntries(clients),
+  };
+}
+
+/** @throws Error when the system cannot be deployed with these options. */
+export function planCluster(program: Program, options: PlanOptions): ClusterFile {
+  const { before, port = PORT, hosts = ["127.0.0.1"] } = options;
+  const target = options.target ?? (before && namedTargetOf(before)) ?? "local";
+  const name = options.name ?? labelOf(program.system.name);
+  const kept = keepMembership(program, before, options.partitions);
+  const membership = { ...kept, clients: { ...kept.clients, ...idsByRole(options.clients ?? []) } };
+  const deployment = deployAwayFromServers(program, membership);
+  const servers = serverInstances(deployment);
+  const loadOf = predictedLoads(deployment, options.prediction);
+  const nodes = [...new Set(servers.map(({ node }) => node))].map((node) => {
+    const instances = servers.filter((instance) => instance.node === node);
+    const loadOfAll = (hosted: readonly DeployedInstance[]): number =>
+      hosted.reduce((sum, instance) => sum + (loadOf?.(instance) ?? 0), 0);
+    const old = before?.processes.filter((one) => nodeOfProcess(one) === printLogical(node)) ?? [];
+    const placed = old.flatMap((one) => one.instances);
+    const most = options.processes ?? (old.length < placed.length ? old.length : Infinity);
+    const count = Math.min(instances.length, most);
+    // The data directories follow the placement, so it changes only if it must.
+    if (count === old.length && placed.toSorted().join() === instances.map(printInstance).sort().join()) {
+      return old.map((one) => {
+        const hosted = instances.filter((instance) => one.instances.includes(printInstance(instance)));
+        return { process: one.name, hosted, load: loadOfAll(hosted) };
+      });
+    }
+    const packed =
+      count === instances.length ? instances.map((one) => [one]) : balance(instances, count, loadOf ?? (() => 1));
+    return packed.map((hosted, index) => {
+      const { component, partition } = hosted[0] as DeployedInstance;
+      const suffix = count === 1 ? [] : count < instances.length ? [String(index)] : [component, String(partition)];
+      return { process: labelOf(nodeLabel(node.role, node.id), ...suffix), hosted, load: loadOfAll(hosted) };
+    });
+  });
+  // Without loads, a node gets one machine. Consecutive nodes get different machines, so the nodes of a role fail
+  // independently if there are enough.
+  const machines = shareMachines(nodes, loadOf === undefined ? 0 : hosts.length, ({ load }) => load).flat();
+  const processes = nodes.flat().map((group, index) => {
+    const { process, hosted } = group;
+    const hasOwnHost = target === "kubernetes" || target === "compose";
+    const position = machines.findIndex((some) => some.includes(group));
+    const host = hasOwnHost ? hostOf(target, name, process) : (hosts[position % hosts.length] ?? "");
+    const first = hasOwnHost ? port : port + 2 * index;
+    return {
+      name: process,
+      address: `${host}:${String(first)}`,
+      monitor: first + 1,
+      instances: hosted.map(printInstance),
+    };
+  });
+  return checkClusterFile(
+    {
+      riven: 1,
+      name,
+      id: options.id ?? randomUUID(),
+      ...membership,
+      processes: before === undefined ? processes : keepAddresses(processes, before, options),
+    },
+    "that was planned",
+  );
+}
+
+function idsByRole(clients: readonly string[]): Membership["clients"] {
+  const ids = new Map<string, readonly string[]>();
+  for (const client of new Set(clients)) {
+    const [, role, id] = /^([^/]+)\/(.+)$/.exec(client) ?? [];
+    if (role === undefined || id === undefined) throw new Error(`The client ${client} must have the form Role/id.`);
+    ids.set(role, [...(ids.get(role) ?? []), id]);
+  }
+  return Object.fromEntries(ids);
+}
+
+/** Returns the target whose host names a file has, if there is one. */
+function namedTargetOf({ name: cluster, processes }: ClusterFile): Target | undefined {
+  return (["kubernetes", "compose"] as const).find((target) =>
+    processes.every(({ name, address }) => parseAddress(address).host === hostOf(target, cluster, name)),
+  );
+}
+
+/**
+ * Gives each process its earlier address, unless the options ask for other hosts. A new process joins the machine of
+ * its node, on the next free ports.
+ */
+function keepAddresses(
+  planned: readonly ClusterProcess[],
+  before: ClusterFile,
+  { target, hosts }: PlanOptions,
+): readonly ClusterProcess[] {
+  const hostIn = ({ address }: ClusterProcess): string => address.slice(0, address.lastIndexOf(":"));
+  const choosesHosts = (target ?? namedTargetOf(before)) !== undefined;
+  const allowed = hosts ?? planned.map(hostIn);
+  const kept = before.processes.filter((one) => !choosesHosts || allowed.includes(hostIn(one)));
+  const taken = [...kept];
+  return planned.map((process) => {
+    const same = kept.find(({ name }) => name === process.name);
+    if (same !== undefined) return { ...same, instances: process.instances };
+    const sibling = kept.find((one) => nodeOfProcess(one) === nodeOfProcess(process));
+    const host = hostIn(choosesHosts ? process : (sibling ?? kept[0] ?? process));
+    const ports = taken.flatMap((one) =>
+      hostIn(one) === host ? [parseAddress(one.address).port, one.monitor ?? 0] : [],
+    );
+    const port = Math.max(ports.length === 0 ? parseAddress(process.address).port : 0, ...ports.map((one) => one + 1));
+    const added = { ...process, address: `${host}:${String(port)}`, monitor: port + 1 };
+    taken.push(added);
+    return added;
+  });
+}
+
+/** Returns the predicted CPU time per command of each instance, or undefined if the prediction is for another plan. */
+function predictedLoads(
+  deployment: Deployment,
+  prediction: Prediction | undefined,
+): ((instance: DeployedInstance) => number) | undefined {
+  const components = [...deployment.roles.values()].flatMap(({ name: role, external, components: own }) =>
+    external ? [] : own.map(({ name, partitions }) => ({ role, name, partitions })),
+  );
+  const plan = prediction && findPredictedPlan(prediction, components);
+  return (
+    plan &&
+    (({ role, component }) =>
+      plan.components.find((one) => one.role === role && one.name === component)?.microseconds ?? 0)
+  );
+}
+
+/** How the processes of one node react to the failure of one of them. */
+export interface RestartGroup {
+  readonly node: string;
+  readonly processes: readonly string[];
+  /** The processes whose crash restarts the whole node. */
+  readonly volatile: readonly string[];
+  readonly stopsTogether: boolean;
+}
+
+export function restartGroups(program: Program, file: ClusterFile): readonly RestartGroup[] {
+  const deployment = deployAwayFromServers(program, file);
+  const placements = placeProcesses(deployment, file);
+  return [...new Set(serverInstances(deployment).map(({ node }) => node))].map((node) => ({
+    node: printLogical(node),
+    // Planning runs no handler, so it freezes nothing.
+    ...nodeShapeOf(
+      { deployment: { ...deployment, constants: [] }, parts: ALL_PARTS, placements },
+      node,
+      file.roles[node.role]?.stopsTogether,
+    ),
+  }));
+}

@@ -1,0 +1,239 @@
+/**
+ * Makes the logs of a node agree again after some were lost, or replaced by old copies. The partitions of a component
+ * must share their replicated fields and their coordinator's round, and the sender of a logged channel must not reuse a
+ * number.
+ */
+import {
+  addressOfLog,
+  componentName,
+  DamagedLogError,
+  describeLostLogs,
+  exchangeLogs,
+  instanceDirectory,
+  LOGGED,
+  logPath,
+  memberOf,
+  partOf,
+  printInstance,
+  quote,
+  readRecords,
+  requireWholeSystem,
+  senderName,
+  type ComponentLayout,
+  type ExchangeOptions,
+  type ExchangeResult,
+  type InstanceAddress,
+  type Layout,
+  type LogExchange,
+} from "../../../runtime/index.ts";
+import { isSameValue, withPartOf } from "./partitionField.ts";
+import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
+import { ROUND, roundOf } from "./readPartitions.ts";
+import { MaintenanceRefusal } from "./refusal.ts";
+
+/** The logs of a whole system. */
+export interface Logs {
+  readonly layout: Layout;
+  /** Returns the data directory that holds the log at a path. */
+  readonly directoryOf: (path: string) => string;
+  /** The paths of the logs that are discarded. */
+  readonly lost?: readonly string[];
+  /** The paths of the logs that are known to be old copies. */
+  readonly old?: readonly string[];
+}
+
+export interface Repair {
+  readonly instance: InstanceAddress;
+  readonly reason: string;
+  /** Undefined for an instance that starts as it did the first time. */
+  readonly state: PartitionState | undefined;
+}
+
+interface Member {
+  readonly instance: InstanceAddress;
+  readonly state: PartitionState | undefined;
+  readonly isLost: boolean;
+  readonly isOld: boolean;
+}
+
+/**
+ * Lists the logs that must be rewritten. It is empty for whatever a crash leaves, because the next start completes
+ * that.
+ *
+ * @throws MaintenanceRefusal when a lost partition cannot be given its replicated fields.
+ */
+export function planRepairs(logs: Logs): readonly Repair[] {
+  const { layout, lost = [] } = logs;
+  const emptied = lost.map((path) => repair(read(logs, addressOfLog(path)), "is lost", undefined));
+  const repairs = Object.entries(layout.components).flatMap(([name, component]) => {
+    const partitions = listPartitions(name, component);
+    const replicas = repairReplicas(logs, partitions, component);
+    return component.logsForwards === true ? [...replicas, ...repairSenders(logs, partitions, replicas)] : replicas;
+  });
+  return [...new Map([...emptied, ...repairs].map((one) => [logPath(one.instance), one])).values()];
+}
+
+/** Lists the instances of the component `Role/id#component`. */
+export function listPartitions(name: string, { partitions }: ComponentLayout): readonly InstanceAddress[] {
+  const [slash, hash] = [name.indexOf("/"), name.lastIndexOf("#")];
+  const address = { role: name.slice(0, slash), id: name.slice(slash + 1, hash), component: name.slice(hash + 1) };
+  return Array.from({ length: partitions }, (_, partition) => ({ ...address, partition }));
+}
+
+/** Lists the logs of a directory that are missing, damaged or not the recorded ones. */
+export function listLostLogs(data: string, layout: Layout): Parameters<typeof describeLostLogs>[0] {
+  return layout.logs.flatMap((path) => {
+    const records = readRecords(data, layout, path);
+    return records instanceof DamagedLogError ? [{ instance: addressOfLog(path), text: records.message }] : [];
+  });
+}
+
+export function stageRepairs(exchange: LogExchange, repairs: readonly Repair[]): void {
+  for (const { instance, state } of repairs)
+    exchange.stage(instance, state === undefined ? [] : encodePartitionState(state));
+}
+
+/** @throws MaintenanceRefusal when the intact logs of a directory disagree in a way that no start resolves. */
+export function requireAgreement(data: string, layout: Layout): void {
+  const [first] = planRepairs({ layout, directoryOf: () => data });
+  if (first === undefined) return;
+  throw new MaintenanceRefusal(
+    `${first.reason} Make the logs agree first: riven cluster reconcile --data ${quote(data)} --accept-data-loss`,
+  );
+}
+
+/**
+ * Repairs the logs of a whole system.
+ *
+ * @throws Error when a log is damaged, or the loss was not accepted. The data is then unchanged.
+ */
+export function reconcile(
+  options: ExchangeOptions & { readonly acceptDataLoss: boolean },
+): Promise<ExchangeResult & { readonly repaired: readonly string[] }> {
+  const { data, acceptDataLoss } = options;
+  return exchangeLogs(options, (exchange) => {
+    const layout = exchange.stored;
+    requireWholeSystem(data);
+    const lost = listLostLogs(data, layout);
+    if (lost.length > 0) throw new MaintenanceRefusal(describeLostLogs(lost, data));
+    if (!acceptDataLoss) requireAgreement(data, layout);
+    const repairs = planRepairs({ layout, directoryOf: () => data });
+    stageRepairs(exchange, repairs);
+    const repaired = repairs.map(({ instance }) => printInstance(instance));
+    return { layout: repairs.length === 0 ? undefined : layout, result: { repaired } };
+  });
+}
+
+function read({ layout, directoryOf, lost = [], old = [] }: Logs, instance: InstanceAddress): Member {
+  const path = logPath(instance);
+  const isLost = lost.includes(path);
+  const exists = !isLost && layout.logs.includes(path);
+  const state = exists ? readPartitionState(instanceDirectory(directoryOf(path), instance)) : undefined;
+  return { instance, state, isLost, isOld: old.includes(path) };
+}
+
+function repair({ instance }: Member, problem: string, state: PartitionState | undefined): Repair {
+  return { instance, reason: `The log of ${printInstance(instance)} ${problem}.`, state };
+}
+
+/**
+ * Takes the replicated fields and the round from the most advanced partition, preferring one that is not an old copy.
+ */
+function repairReplicas(
+  logs: Logs,
+  partitions: readonly InstanceAddress[],
+  { coordinator: name, replicates }: ComponentLayout,
+): readonly Repair[] {
+  const [first] = partitions;
+  if (first === undefined || (name === undefined && replicates.length === 0)) return [];
+  const members = partitions.map((instance) => read(logs, instance));
+  const coordinator = name === undefined ? undefined : read(logs, { ...first, component: name });
+  const [source] = members
+    .filter(({ state }) => state !== undefined)
+    .toSorted((a, b) => Number(a.isOld) - Number(b.isOld) || roundOf(b.state) - roundOf(a.state));
+  const [round, decided] = [roundOf(source?.state), roundOf(coordinator?.state)];
+  const retained = Object.keys(coordinator?.state?.fields.get("#decisions") ?? {}).map(Number);
+  const catchesUp = (from: number): boolean => retained.filter((one) => one > from).length === decided - from;
+  if (source?.state === undefined) {
+    const isUsable = catchesUp(0) && !members.every(({ isLost }) => isLost);
+    return coordinator === undefined || isUsable ? [] : [repair(coordinator, "has outlived its partitions", undefined)];
+  }
+  const { fields } = source.state;
+  // An old copy may hold the decisions of another history under the same numbers.
+  const keepsCoordinator =
+    coordinator === undefined || (!coordinator.isLost && catchesUp(round) && !(coordinator.isOld && decided > round));
+  const repairs = members.flatMap((member): readonly Repair[] => {
+    const applied = roundOf(member.state);
+    const mayReplay = keepsCoordinator && !member.isLost && !member.isOld && catchesUp(applied);
+    if (mayReplay && applied !== round) return [];
+    const valueIn = (some: PartitionState["fields"] | undefined, field: string): unknown =>
+      partOf(some?.get(memberOf(field)), field);
+    // A log that lacks a field has the initialiser's value, which only a start can compute.
+    const comparable = replicates.filter((field) => member.state?.fields.has(memberOf(field)) === true);
+    const different = comparable.find(
+      (field) =>
+        fields.has(memberOf(field)) && !isSameValue(valueIn(member.state?.fields, field), valueIn(fields, field)),
+    );
+    const isShared = name !== undefined || replicates.some((field) => fields.has(memberOf(field)));
+    if (applied === round && different === undefined && !(member.isLost && isShared)) return [];
+    const state = withReplicas(member.state, fields, replicates);
+    if (applied !== round)
+      return [repair(member, `ends at round ${String(applied)}, and cannot reach round ${String(round)}`, state)];
+    const [own, other] = [member, source].map(({ instance }) => String(instance.partition));
+    const reason = `${componentName(first)}: The replica of ${String(different)} on partition ${String(own)} differs from that on partition ${String(other)}.`;
+    return [{ instance: member.instance, reason, state }];
+  });
+  if (keepsCoordinator) return repairs;
+  const state = { fields: new Map(round === 0 ? [] : [[ROUND, round]]), journals: [] };
+  const problem = `has decided ${String(decided)} rounds, and its partitions have applied ${String(round)}`;
+  return [repair(coordinator, problem, state), ...repairs];
+}
+
+function withReplicas(
+  own: PartitionState | undefined,
+  source: PartitionState["fields"],
+  replicates: readonly string[],
+): PartitionState {
+  const fields = new Map(own?.fields);
+  for (const field of [ROUND, ...replicates]) {
+    const member = memberOf(field);
+    if (!source.has(member)) {
+      if (member === field) fields.delete(member);
+    } else if (member === field || fields.has(member)) {
+      fields.set(member, withPartOf(fields.get(member), field.split(".").slice(1), source.get(member)));
+    } else {
+      throw new MaintenanceRefusal(
+        `${field} is replicated inside a durable object, which cannot be copied in part. Restore any copy of the lost ` +
+          "partition's directory, or delete the logs of the other partitions too, and run the command again for all of them.",
+      );
+    }
+  }
+  return { fields, journals: own?.journals ?? [] };
+}
+
+/**
+ * Raises the number of a sender to the last one that its receiver has applied. The receiver would otherwise skip new
+ * forwards.
+ */
+function repairSenders(
+  logs: Logs,
+  partitions: readonly InstanceAddress[],
+  earlier: readonly Repair[],
+): readonly Repair[] {
+  const [first] = partitions;
+  if (first === undefined) return [];
+  const receivers = logs.layout.logs
+    .map(addressOfLog)
+    .filter(({ role, id, partition }) => role === first.role && id === first.id && partition === 0)
+    .map((instance) => (read(logs, instance).state?.fields.get(LOGGED.applied) ?? {}) as Record<string, number>);
+  return partitions.flatMap((instance) => {
+    const sender = read(logs, instance);
+    const applied = Math.max(0, ...receivers.map((numbers) => numbers[senderName(instance)] ?? 0));
+    const sent = Number(sender.state?.fields.get(LOGGED.sent) ?? 0);
+    if (sent >= applied) return [];
+    const replicas = earlier.find((one) => one.instance === instance);
+    const { fields = [], journals = [] } = replicas?.state ?? sender.state ?? {};
+    const state = { fields: new Map([...fields, [LOGGED.forwards, {}], [LOGGED.sent, applied]]), journals };
+    return [repair(sender, `ends at forward ${String(sent)}, and its receiver has applied ${String(applied)}`, state)];
+  });
+}

@@ -1,0 +1,136 @@
+/**
+ * Moves the durable state of a stopped system to other partitions. It reads the logs of all partitions, assigns each
+ * entry to its new owner, and writes and checks new logs. `exchangeLogs` then installs them atomically, and backs up
+ * the old ones.
+ */
+import {
+  compareKeyCode,
+  componentName,
+  type DataProblem,
+  type Deployment,
+  describeProblems,
+  exchangeLogs,
+  requireWholeSystem,
+  type ExchangeOptions,
+  type ExchangeResult,
+  inspectData,
+  layoutOf,
+} from "../../../runtime/index.ts";
+import { resolveDuplicates, separatesAliases, stageComponent, mergeComponent } from "./componentState.ts";
+import { withSubject, MaintenanceRefusal } from "./refusal.ts";
+import { takePartitions } from "./readPartitions.ts";
+import { requireAgreement } from "./reconcile.ts";
+import { continueNumbering } from "./loggedForwards.ts";
+
+export interface RepartitionOptions extends ExchangeOptions {
+  /** The deployment with the new partition counts. */
+  readonly deployment: Deployment;
+  /** Restricts the command to the components of this name. */
+  readonly component?: string | undefined;
+  /**
+   * Keeps one copy of an entry that two partitions have, and accepts a key function that moves no entry that can be
+   * checked.
+   */
+  readonly acceptDataLoss?: boolean | undefined;
+  readonly progress?: ((text: string) => void) | undefined;
+}
+
+export interface RepartitionResult extends ExchangeResult {
+  readonly moves: readonly ComponentMove[];
+}
+
+export interface ComponentMove {
+  /** `Role/id#component` */
+  readonly component: string;
+  readonly from: number;
+  readonly to: number;
+  /** The number of entries of partitioned fields on each new partition. */
+  readonly entries: readonly number[];
+  readonly journalRecords: number;
+  /** Set if entries that now belong to different partitions held the same object. */
+  readonly copiesSharedObjects?: boolean;
+}
+
+/**
+ * Repartitions a data directory. The data is unchanged if this function throws.
+ *
+ * @throws Error when there is no data, a run uses it, or it belongs to another system or to other types.
+ * @throws MaintenanceRefusal when the state cannot be moved.
+ */
+export function repartition(options: RepartitionOptions): Promise<RepartitionResult> {
+  return exchangeLogs(options, (exchange) => {
+    requireWholeSystem(options.data);
+    const { deployment, data, progress } = options;
+    const { stored } = exchange;
+    const expected = layoutOf(deployment);
+    const problems = inspectData(deployment, data, stored);
+    const misplaced = findMisplaced(options, problems);
+    requireAgreement(data, stored);
+    const components = { ...stored.components };
+    const moves: ComponentMove[] = [];
+    for (const [index, address] of misplaced.entries()) {
+      const name = componentName(address);
+      const [before, after] = [stored.components[name], expected.components[name]];
+      const route = deployment.table.roles[address.role]?.components[address.component];
+      if (before === undefined || after === undefined || route === undefined) continue;
+      progress?.(`${name} (${String(index + 1)} of ${String(misplaced.length)}) ...`);
+      components[name] = after;
+      // Entries whose owners cannot be computed would otherwise rule out even a harmless change to a key function.
+      const found = problems.filter((problem) => problem.kind === "misplaced" && problem.component === name);
+      const isVouchedFor = found.every(({ text }) => text === compareKeyCode(name, before, after));
+      if (options.acceptDataLoss === true && isVouchedFor) continue;
+      withSubject(name, () => {
+        const partitions = takePartitions(exchange, data, address);
+        if (partitions.length === 0) return;
+        // If the keys or replicated fields have changed, one new entry may contain several old ones.
+        if (before.keys.join() === after.keys.join() && before.replicates.join() === after.replicates.join()) {
+          resolveDuplicates(route, partitions, options.acceptDataLoss === true);
+        }
+        const state = mergeComponent(before.replicates, partitions);
+        const own = route.logsForwardsTo === undefined ? undefined : continueNumbering(data, stored, address);
+        const entries = stageComponent(exchange, address, route, state, own);
+        const copies = separatesAliases(route, state) && { copiesSharedObjects: true };
+        const journalRecords = state.journals.length;
+        moves.push({
+          component: name,
+          from: before.partitions,
+          to: after.partitions,
+          entries,
+          journalRecords,
+          ...copies,
+        });
+      });
+    }
+    return { layout: misplaced.length === 0 ? undefined : { ...stored, components }, result: { moves } };
+  });
+}
+
+/** Lists the components whose state must move. @throws Error when no component has the name that was given. */
+function findMisplaced(
+  { deployment, data, component: only }: RepartitionOptions,
+  problems: readonly DataProblem[],
+): Deployment["instances"] {
+  const names = new Set(deployment.instances.map(({ component }) => component));
+  if (only !== undefined && !names.has(only)) {
+    throw new Error(`There is no component ${only}. There are: ${[...names].join(", ")}.`);
+  }
+  // `endCoordination` refuses pending decisions, whether or not they can be delivered.
+  const others = problems.filter(({ kind }) => kind !== "misplaced" && kind !== "pending");
+  const refusal = describeProblems(others, deployment, data);
+  if (refusal !== undefined) throw others[0]?.kind === "lost" ? new MaintenanceRefusal(refusal) : new Error(refusal);
+  const misplaced = new Set(problems.flatMap((problem) => (problem.kind === "misplaced" ? problem.component : [])));
+  return deployment.instances.filter(
+    (instance) =>
+      instance.partition === 0 &&
+      misplaced.has(componentName(instance)) &&
+      (only === undefined || only === instance.component),
+  );
+}
+
+const COPIES =
+  "entries under different keys share an object, and each partition gets its own copy. " +
+  "If handlers change that object, keep one partition, or first replace the links with riven migrate.";
+
+export function listWarnings(moves: readonly ComponentMove[]): readonly string[] {
+  return moves.filter((move) => move.copiesSharedObjects).map(({ component }) => `warning: ${component}: ${COPIES}`);
+}

@@ -9,7 +9,7 @@ import type { EmittedFile } from "../../plugin/emit/text/emittedFile.ts";
 import { openInMemory } from "./openInMemory.ts";
 import type { Protocol } from "../../plugin/model/protocol.ts";
 import { compileProject, type CompileResult } from "../../plugin/pipeline.ts";
-import { verifySystem, type Verification, type VerifyOptions } from "../../tools/verify/index.ts";
+import { verifySystem, type Verification } from "../../tools/verify/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../runtime/kernel/system/system.ts";
 import type { ExpectedDiagnostic } from "./expectedDiagnostics.ts";
 import { fixtureFolder, fixtureNames } from "./fixtureFolders.ts";
@@ -135,13 +135,8 @@ export function toChecked({ protocol, schema, diagnostics, files }: CompileResul
 }
 
 /** Checks in `seeds` simulated runs that the emitted system refines the original. */
-export async function verifyFixture(
-  fixture: Fixture,
-  checked: CheckedFixture,
-  seeds: number,
-  scheduler?: VerifyOptions["scheduler"],
-): Promise<Verification> {
-  return verifySystem({ ...(await loadBoth(fixture, checked)), seeds, scheduler });
+export async function verifyFixture(fixture: Fixture, checked: CheckedFixture, seeds: number): Promise<Verification> {
+  return verifySystem({ ...(await loadBoth(fixture, checked)), seeds });
 }
 
 /** Imports the original system and the rewritten one. */

@@ -519,7 +519,6 @@ function mutateMessages(
       const outgoing = context.derive(content.outgoing, changed);
       next({
         ...arrival,
-        place: destination.number,
         packet: { ...packet, destination, content: { ...content, outgoing } },
       });
     },

@@ -2,6 +2,7 @@
 import { currentBinding } from "../../decorators/binding.ts";
 import { deploy } from "../../runtime/kernel/system/deployment.ts";
 import { ISSUE_OPERATION, roleOf, triggersOf } from "../../runtime/kernel/routing/roleHandlers.ts";
+import type { Move } from "../../tools/simulator/moves.ts";
 import type { Scheduler } from "../../tools/simulator/schedulers/scheduler.ts";
 import { simulate, type SimulatedRun } from "../../tools/simulator/index.ts";
 import { externalClientsOf, type RewrittenSystem, type SystemDefinition } from "../../runtime/kernel/system/system.ts";
@@ -51,10 +52,11 @@ export function runScript(
   let issued = 0;
   const scheduler: Scheduler = {
     choose(_count, _stream, alternatives = []) {
-      const busy = alternatives.findIndex(({ kind }) => !["operation", "timer", "oneShot"].includes(kind));
+      const moves = alternatives as readonly Move[];
+      const busy = moves.findIndex(({ kind }) => !["operation", "timer", "oneShot"].includes(kind));
       if (busy >= 0) return busy;
-      const place = clients[issued % clients.length]?.number;
-      const next = alternatives.findIndex((one) => one.kind === "operation" && one.place === place);
+      const client = clients[issued % clients.length];
+      const next = moves.findIndex((move) => move.kind === "operation" && move.client.instance === client);
       if (next >= 0) issued++;
       return Math.max(0, next);
     },

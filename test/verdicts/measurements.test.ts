@@ -10,7 +10,7 @@ const measurements = readMeasurements();
 it("records a counterexample or an explanation for every refused fixture with clients", () => {
   const unexplained = refused.filter(({ name, expectation }) => {
     const measured = measurements[name];
-    const isCaught = measured?.built === true && Object.values(measured.after).some((run) => run !== null);
+    const isCaught = measured?.built === true && measured.after !== null;
     return !isCaught && expectation.kind === "refused" && expectation.notShown === undefined;
   });
   expect(unexplained.map(({ name }) => name)).toEqual([]);

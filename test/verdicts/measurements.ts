@@ -3,7 +3,6 @@ import { readFileSync } from "node:fs";
 
 export const MEASUREMENTS = "test/verdicts/caught.json";
 
-export const SCHEDULERS = ["portfolio", "random", "swarm", "pct", "pos"] as const;
 export const MAX_RUNS = 1000;
 
 export type Measurement =
@@ -13,8 +12,8 @@ export type Measurement =
       readonly built: true;
       /** The kind of the first violation. */
       readonly kind?: string;
-      /** For each scheduler, the number of the first violating run, or null if there was none. */
-      readonly after: { readonly [scheduler: string]: number | null };
+      /** The number of the first violating run, or null if there was none. */
+      readonly after: number | null;
     };
 
 export type Measurements = { readonly [fixture: string]: Measurement };

@@ -1,5 +1,5 @@
 /**
- * Measures how many runs each scheduler needs to expose a forced rewrite, and records that in caught.json.
+ * Measures how many runs the verifier needs to expose a forced rewrite, and records that in caught.json.
  *
  *     npm run generate -- fixture-results                   measures the fixtures that have no measurement yet
  *     npm run generate -- fixture-results --only '^locks'   also measures those that match; `.` matches all
@@ -14,20 +14,16 @@ import {
   verifyFixture,
   type Fixture,
 } from "../support/fixtures.ts";
-import { MAX_RUNS, MEASUREMENTS, readMeasurements, SCHEDULERS, type Measurement } from "./measurements.ts";
+import { MAX_RUNS, MEASUREMENTS, readMeasurements, type Measurement } from "./measurements.ts";
 
 async function measure(fixture: Fixture): Promise<Measurement> {
   process.stderr.write(`Measuring ${fixture.name}\n`);
   const forced = checkFixture(fixture, true);
   if (forced.files.length === 0) return { built: false };
-  const after: Record<string, number | null> = {};
-  let kind: string | undefined;
-  for (const scheduler of SCHEDULERS) {
-    const [violation] = (await verifyFixture(fixture, forced, MAX_RUNS, scheduler)).violations;
-    after[scheduler] = violation?.runs ?? null;
-    kind ??= violation?.kind;
-  }
-  return { built: true, ...(kind !== undefined && { kind }), after };
+  const [violation] = (await verifyFixture(fixture, forced, MAX_RUNS)).violations;
+  return violation === undefined
+    ? { built: true, after: null }
+    : { built: true, kind: violation.kind, after: violation.runs };
 }
 
 const { only } = parseArgs({ options: { only: { type: "string" } } }).values;

@@ -3,7 +3,6 @@ import type { DeployedInstance, Deployment } from "../../runtime/index.ts";
 import type { Alternative, Scheduler } from "./schedulers/scheduler.ts";
 import type { FaultInjector } from "./faults/faultInjector.ts";
 import type { SimulatedCluster } from "./simulatedCluster.ts";
-import type { EventIds } from "./trace/eventIds.ts";
 import type { Forwards } from "./forwards.ts";
 import type { Incarnations } from "./faults/incarnations.ts";
 import type { Arrival, Network } from "./network.ts";
@@ -37,7 +36,6 @@ export type Move =
 export interface MovesOptions {
   readonly deployment: Deployment;
   readonly scheduler: Scheduler;
-  readonly ids: EventIds;
   readonly cluster: SimulatedCluster<unknown>;
   readonly network: Network;
   readonly forwards: Forwards;
@@ -67,12 +65,11 @@ export class Moves {
 
   /** Returns the next event, or undefined if none is enabled. */
   choose(): Move | undefined {
-    const { scheduler, ids } = this.#options;
+    const { scheduler } = this.#options;
     const moves = this.#enabled();
     if (moves.length === 0) return undefined;
     const chosen = moves[scheduler.choose(moves.length, "schedule", moves)];
     if (chosen === undefined) throw new Error("The scheduler's choice is out of range.");
-    ids.retire(chosen.id);
     return chosen;
   }
 
@@ -80,13 +77,12 @@ export class Moves {
    * Lists the enabled events. Messages come first, in send order, so always choosing the first event is a valid run.
    */
   #enabled(): readonly Move[] {
-    const { ids, network, forwards, clients, incarnations, injector, cluster } = this.#options;
+    const { network, forwards, clients, incarnations, injector, cluster } = this.#options;
     const moves: Move[] = network.arrivals();
-    if (forwards.resendable.length > 0) moves.push({ id: ids.of(forwards), kind: "resend", place: undefined });
+    if (forwards.resendable.length > 0) moves.push({ kind: "resend" });
     for (const client of clients) if (client.mayIssue) moves.push(this.#operation(client));
     for (const instance of incarnations.unstarted) {
-      if (!cluster.isStopped(instance))
-        moves.push({ id: ids.of(instance), kind: "start", place: instance.number, instance });
+      if (!cluster.isStopped(instance)) moves.push({ kind: "start", instance });
     }
     this.#addSyncs(moves);
     // Generated clients do not know which messages get a reply, so they give up even when nothing was lost.
@@ -94,17 +90,17 @@ export class Moves {
     if (moves.length === 0 && mayGoUnanswered) this.#giveUp(moves);
     const isIdle = moves.length === 0;
     const atQuiescence = isIdle && injector?.isOver !== false;
-    if (isIdle && !atQuiescence) moves.push({ id: ids.of(incarnations), kind: "heal", place: undefined });
+    if (isIdle && !atQuiescence) moves.push({ kind: "heal" });
     if (isIdle || injector?.letTimersFire() !== false) this.#addTimers(moves, atQuiescence);
     return moves;
   }
 
   #addSyncs(moves: Move[]): void {
-    const { ids, incarnations, cluster } = this.#options;
+    const { incarnations, cluster } = this.#options;
     for (const instance of this.#withStorage) {
       const storage = cluster.storageOf(instance);
       if (!incarnations.isUp(instance) || !storage.mayEndSync) continue;
-      moves.push({ id: ids.of(storage), kind: "sync", place: instance.number, instance });
+      moves.push({ kind: "sync", instance });
     }
   }
 
@@ -114,15 +110,15 @@ export class Moves {
   }
 
   #operation(client: SimulatedClient): Move {
-    return { id: this.#options.ids.of(client), kind: "operation", place: client.instance.number, client };
+    return { kind: "operation", client };
   }
 
   #addTimers(moves: Move[], atQuiescence: boolean): void {
-    const { ids, oneShots, cluster } = this.#options;
+    const { oneShots, cluster } = this.#options;
     for (const timer of this.#timers) {
-      const { instance, handler } = timer;
+      const { instance } = timer;
       if (timer.fired >= (atQuiescence ? FIRINGS.total : FIRINGS.early) || !this.#mayFireAt(instance)) continue;
-      moves.push({ id: ids.of(timer), kind: "timer", place: instance.number, handler, timer, atQuiescence });
+      moves.push({ kind: "timer", timer, atQuiescence });
     }
     const { continuing } = cluster;
     for (const instance of continuing.size === 0
@@ -134,16 +130,7 @@ export class Moves {
       if (pending.length === 0 || !this.#mayFireAt(instance)) continue;
       for (const timer of pending) {
         if (!oneShots.mayFire(instance, timer, atQuiescence)) continue;
-        const { handler } = timer;
-        moves.push({
-          id: ids.of(timer),
-          kind: "oneShot",
-          place: instance.number,
-          handler,
-          instance,
-          timer,
-          atQuiescence,
-        });
+        moves.push({ kind: "oneShot", instance, timer, atQuiescence });
       }
     }
   }

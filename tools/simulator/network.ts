@@ -7,7 +7,6 @@ import {
   triggersOf,
 } from "../../runtime/index.ts";
 import type { Alternative } from "./schedulers/scheduler.ts";
-import type { EventIds } from "./trace/eventIds.ts";
 import type { Activation, LogicalMessage } from "./trace/run.ts";
 import type { SealedSend } from "./trace/sealedSends.ts";
 
@@ -60,7 +59,6 @@ type TransmitHook = (arrival: Arrival, next: (arrival: Arrival) => void) => void
 
 export class Network {
   readonly #intercept: TransmitHook;
-  readonly #ids: EventIds;
   readonly #fifo: (packet: Packet) => boolean;
   #clogs: readonly Clog[] = [];
   #hasFifoTraffic = false;
@@ -68,8 +66,7 @@ export class Network {
   #delay: Delay | undefined;
   #now = 0;
 
-  constructor(deployment: Deployment, ids: EventIds, intercept: TransmitHook) {
-    this.#ids = ids;
+  constructor(deployment: Deployment, intercept: TransmitHook) {
     const ordered = fifoHandlers(deployment);
     this.#fifo = ({ destination, content }) =>
       content.kind !== "acknowledgement" && ordered.get(destination.role)?.has(content.outgoing.handler) === true;
@@ -103,12 +100,8 @@ export class Network {
   send(packet: Packet): void {
     const { origin, destination, content } = packet;
     const arrival: Arrival = {
-      id: this.#ids.next(),
       kind: "arrival",
-      place: destination.number,
-      origin: origin.number,
       isForward: content.kind !== "message" && origin.node === destination.node,
-      handler: content.kind === "acknowledgement" ? undefined : content.outgoing.handler,
       packet,
       fifo: this.#fifo(packet),
       due: this.#delay?.(packet, this.#now) ?? 0,
@@ -140,10 +133,11 @@ export class Network {
   }
 
   /** Tests whether an earlier FIFO packet is in flight. Like a real connection, order holds per pair of instances. */
-  #isHeldBack({ place, origin }: Arrival, index: number): boolean {
+  #isHeldBack(arrival: Arrival, index: number): boolean {
+    const { origin, destination } = arrival.packet;
     return this.#inFlight
       .slice(0, index)
-      .some((earlier) => earlier.fifo && earlier.origin === origin && earlier.place === place);
+      .some(({ fifo, packet }) => fifo && packet.origin === origin && packet.destination === destination);
   }
 }
 

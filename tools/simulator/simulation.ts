@@ -13,7 +13,6 @@ import { Activations } from "./activations.ts";
 import type { Scheduler } from "./schedulers/scheduler.ts";
 import { Departures } from "./departures.ts";
 import { FaultInjector } from "./faults/faultInjector.ts";
-import { EventIds } from "./trace/eventIds.ts";
 import { FaultProfile } from "./faults/faultProfile.ts";
 import { Forwards } from "./forwards.ts";
 import { Ledger } from "./faults/ledger.ts";
@@ -72,7 +71,6 @@ export function simulate(options: SimulationOptions): SimulatedRun {
 class Simulation {
   readonly #deployment: Deployment;
   readonly #scheduler: Scheduler;
-  readonly #ids = new EventIds();
   readonly #maxSteps: number;
   readonly #watch: Watch | undefined;
   readonly #interceptor: Interceptor;
@@ -113,7 +111,7 @@ class Simulation {
     const choose = (n: number): number => (n > 1 ? scheduler.choose(n, "workload") : 0);
     this.#oneShots = new OneShots(choose);
     this.#cluster = new SimulatedCluster(deployment, deployment.instances, { interceptor, choose });
-    this.#network = new Network(deployment, this.#ids, (arrival, next) => interceptor.transmit(arrival, next));
+    this.#network = new Network(deployment, (arrival, next) => interceptor.transmit(arrival, next));
     this.#incarnations = new Incarnations(deployment, this.#cluster);
     this.#forwards = new Forwards(deployment, scheduler, this.#incarnations);
     const profile = faults === undefined || faults === false ? undefined : new FaultProfile(scheduler, faults);
@@ -153,7 +151,6 @@ class Simulation {
       ...shared,
       scheduler,
       clients,
-      ids: this.#ids,
       oneShots: this.#oneShots,
       injector: this.#injector,
     });

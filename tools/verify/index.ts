@@ -1,5 +1,4 @@
 /** The entry file of the verifier, which checks that a rewritten system refines the original. */
-export { SCHEDULERS, type SchedulerName } from "./portfolio.ts";
 export { verifySystem } from "./campaign/verifySystem.ts";
 export type { VerifyOptions } from "./campaign/verifyOptions.ts";
 export { type Reach, type Rejected } from "./reach.ts";

@@ -1,7 +1,6 @@
 /** The result of a verification, as plain data. */
 
 import type { ChannelCounts, CoordinationCounts, FaultCounts } from "../simulator/index.ts";
-import type { SchedulerName } from "./portfolio.ts";
 import type { Reach } from "./reach.ts";
 
 /**
@@ -31,7 +30,6 @@ export interface Violation {
   readonly kind: ViolationKind;
   /** Verifying this seed alone reproduces the violation. */
   readonly seed: number;
-  readonly scheduler: SchedulerName;
   readonly runs: number;
   /** The `Role.handler` that the violation is about, if it is about a single one. */
   readonly handler?: string;
@@ -58,7 +56,7 @@ export interface Caveat {
 }
 
 /** A violation, without the details of the run in which it was found. */
-export type Problem = Omit<Violation, "seed" | "scheduler" | "runs">;
+export type Problem = Omit<Violation, "seed" | "runs">;
 
 /**
  * - `refines`: no run had a violation, and at least one exercised the rewrite.
@@ -72,7 +70,6 @@ export type Verdict = "refines" | "counterexample" | "bound reached" | "nothing 
 /** Counts of what the runs exercised, summed over all runs. */
 export interface Coverage extends FaultCounts {
   readonly runs: number;
-  readonly runsByScheduler: Readonly<Partial<Record<SchedulerName, number>>>;
   /** Simulator steps, such as deliveries, timer firings and client operations. */
   readonly steps: number;
   /** Runs that reached the step limit before quiescence. They were not checked, and contribute only their steps. */

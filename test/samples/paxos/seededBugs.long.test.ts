@@ -70,7 +70,7 @@ async function seedBug(name: string, patches: readonly Patch[]): Promise<typeof 
   return ((await import(join(copy, "run.ts"))) as { readonly paxos: typeof paxos }).paxos;
 }
 
-it.each(BUGS)("the generic schedulers find a violation when %s", async (bug, patches) => {
+it.each(BUGS)("the random scheduler finds a violation when %s", async (bug, patches) => {
   const system = (await seedBug(bug, patches))({ ...SIZE, replicas: 2 });
   const { violations } = verifySystem({ system, faults: true, clients: 1, operations: 4, seeds: RUNS });
   expect(violations.map(({ kind }) => kind)).toEqual(["invariant"]);

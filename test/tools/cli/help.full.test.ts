@@ -46,7 +46,6 @@ test("riven --help groups the commands", async () => {
 
 test.each([
   ["explain", "--after"],
-  ["verify", "--scheduler"],
   ["verify", "--shrink"],
   ["run", "--warm-up"],
   ["run", "--give-up"],

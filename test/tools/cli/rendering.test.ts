@@ -64,7 +64,6 @@ Server/b#main.0: 3 messages dropped`);
 
 const coverage: Coverage = {
   runs: 3,
-  runsByScheduler: { random: 2, pos: 1 },
   steps: 60,
   unfinishedRuns: 0,
   idleRuns: 1,
@@ -170,7 +169,6 @@ test("renders a violation with the command that reproduces it", () => {
   const violation = {
     kind: "cycle",
     seed: 17,
-    scheduler: "pos",
     runs: 17,
     summary: "A comes before itself.",
     trace: ["A before B", "B before A"],

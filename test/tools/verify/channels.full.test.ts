@@ -292,15 +292,7 @@ describe("catches an unsafe decoupling or a faulty channel", () => {
     it.each(wrong)(
       `$title${faults ? ", under all faults too" : ""}`,
       ({ system, rewritten, interceptor, kind, names }) => {
-        // The expected text describes the first violation, which depends on the scheduler.
-        const options = {
-          system,
-          rewritten,
-          interceptor,
-          clients: 3,
-          faults,
-          ...(!faults && { scheduler: "random" as const }),
-        };
+        const options = { system, rewritten, interceptor, clients: 3, faults };
         const result = verifySystem({ ...options, seeds: 300 });
         const text = print(result);
         expect(text).toContain("counterexample");

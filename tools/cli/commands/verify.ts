@@ -7,14 +7,7 @@ import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
 import { verifyExactly } from "../../verify/exhaustive/verifyExactly.ts";
 import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
-import {
-  SCHEDULERS,
-  WORKLOADS,
-  type SchedulerName,
-  type Violation,
-  type Workload,
-  type WorkloadName,
-} from "../../verify/index.ts";
+import { WORKLOADS, type Violation, type Workload, type WorkloadName } from "../../verify/index.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
@@ -41,7 +34,6 @@ interface VerifyCommandOptions extends OutputOptions {
   readonly operations?: number;
   readonly partitions?: number;
   readonly faults?: boolean | undefined;
-  readonly scheduler?: SchedulerName;
   readonly exact?: true;
   readonly crashes?: number;
   readonly seconds: number;
@@ -58,7 +50,6 @@ const CONFLICTS_WITH_REPLAY = [
   "operations",
   "partitions",
   "faults",
-  "scheduler",
   "shrink",
   "exact",
   "crashes",
@@ -66,7 +57,7 @@ const CONFLICTS_WITH_REPLAY = [
 ];
 
 /** These options apply only to sampled runs. */
-const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "scheduler", "shrink", "save", "saveTest", "svg"];
+const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "shrink", "save", "saveTest", "svg"];
 
 export function declare(command: RivenCommand): void {
   command
@@ -96,11 +87,6 @@ export function declare(command: RivenCommand): void {
     .partitionsOption("partitions per partitioned component (default: from the plan)")
     .option("--faults", "inject message loss, crashes and restarts (default: from run.ts)")
     .option("--no-faults", "inject no faults")
-    .addOption(
-      new Option("--scheduler <name>", "use this scheduler for every run (default: a portfolio)")
-        .choices(SCHEDULERS)
-        .hideHelp(),
-    )
     .addOption(
       new Option("--exact", "model check small configurations instead of sampling schedules").conflicts(
         CONFLICTS_WITH_EXACT,
@@ -175,8 +161,8 @@ function listStages(
   options: VerifyCommandOptions,
   { progress }: Context,
 ): readonly Stage[] {
-  const { seed, clients, operations, partitions, scheduler } = options;
-  const settings = { rewritten, clients, operations, partitions, scheduler, firstSeed: seed };
+  const { seed, clients, operations, partitions } = options;
+  const settings = { rewritten, clients, operations, partitions, firstSeed: seed };
   let reported = performance.now();
   const stageOf = ({ name, system }: Workload, isFirst: boolean, faults = options.faults): Stage => {
     const seeds = seed === undefined ? Math.ceil(options.seeds * shareOf(name, isFirst)) : 1;
@@ -235,8 +221,8 @@ function checkRouting(
 
 /** Returns the command that reproduces a run, without its `--seed`. */
 function commandFor(folder: string, options: VerifyCommandOptions): string {
-  const { faults, clients, operations, partitions, scheduler, workload } = options;
-  const settings = Object.entries({ workload, clients, operations, partitions, scheduler });
+  const { faults, clients, operations, partitions, workload } = options;
+  const settings = Object.entries({ workload, clients, operations, partitions });
   return [
     `riven verify ${folder}`,
     ...(faults === undefined ? [] : [faults ? "--faults" : "--no-faults"]),

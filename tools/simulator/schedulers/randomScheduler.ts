@@ -1,5 +1,5 @@
-import type { Scheduler } from "./scheduler.ts";
-import { pick, streamsOf, withStrategy } from "./streams.ts";
+import type { Alternative, Scheduler } from "./scheduler.ts";
+import { pick, streamsOf } from "./streams.ts";
 
 /** Arrivals outweigh other events, so that operations make progress before new ones begin. */
 const ARRIVAL_WEIGHT = 3;
@@ -20,27 +20,30 @@ export function randomScheduler(seed: number): Scheduler {
   const streams = streamsOf(seed);
   const { schedule, network } = streams;
   const slowness = pick(network, SLOWNESS);
-  /** Indexed by arrival id. */
-  const slow: boolean[] = [];
-  return withStrategy(streams, (events) => {
+  const isSlow = new Map<Alternative, boolean>();
+
+  const chooseEvent = (events: readonly Alternative[]): number => {
     const arrivals: number[] = [];
+    const promptArrivals: number[] = [];
     const timers: number[] = [];
     const others: number[] = [];
-    let index = 0;
-    for (const { id, kind } of events) {
-      if (kind === "arrival") {
-        if (slowness > 0) slow[id] ??= network(slowness) === 0;
+    for (const [index, event] of events.entries()) {
+      if (event.kind === "arrival") {
+        if (slowness > 0 && !isSlow.has(event)) isSlow.set(event, network(slowness) === 0);
         arrivals.push(index);
-      } else (kind === "timer" || kind === "oneShot" ? timers : others).push(index);
-      index++;
+        if (isSlow.get(event) !== true) promptArrivals.push(index);
+      } else if (event.kind === "timer" || event.kind === "oneShot") timers.push(index);
+      else others.push(index);
     }
     const onlyTimers = timers.length === events.length;
     if (onlyTimers || (timers.length > 0 && schedule(TIMER_RARITY) === 0)) others.push(...timers);
     const weight = arrivals.length > 0 ? ARRIVAL_WEIGHT : 0;
     const drawn = schedule(weight + others.length);
     if (drawn >= weight) return others[drawn - weight] ?? 0;
-    const prompt = slowness === 0 ? arrivals : arrivals.filter((at) => slow[events[at]?.id ?? -1] !== true);
-    const all = prompt.length === 0 || (prompt.length < arrivals.length && network(SLOW_DELIVERY_RATE) === 0);
-    return pick(network, all ? arrivals : prompt);
-  });
+    const hasBothSpeeds = promptArrivals.length > 0 && promptArrivals.length < arrivals.length;
+    const skipsSlowArrivals = hasBothSpeeds && network(SLOW_DELIVERY_RATE) > 0;
+    return pick(network, skipsSlowArrivals ? promptArrivals : arrivals);
+  };
+
+  return { choose: (n, concern, events) => (events === undefined ? streams[concern](n) : chooseEvent(events)) };
 }

@@ -1,7 +1,4 @@
-/**
- * A scheduler makes every decision of a simulated run, as a choice among n alternatives. Search strategies (random,
- * priority-based, replayed) differ only in their schedulers.
- */
+/** A scheduler makes every decision of a simulated run, as a choice among n alternatives. */
 
 /** The subjects of choices. Concerns are independent: an extra choice in one does not shift the others. */
 export const CONCERNS = ["schedule", "network", "workload", "faults"] as const;
@@ -18,19 +15,11 @@ export type Concern = (typeof CONCERNS)[number];
  */
 export type EventKind = "arrival" | "resend" | "operation" | "start" | "sync" | "heal" | "timer" | "oneShot";
 
-/** An enabled event, with the attributes that a scheduling strategy may use. */
+/** An enabled event. An arrival is represented by the same object for as long as its packet is in flight. */
 export interface Alternative {
-  /** Identifies the event for as long as it is enabled. Alternatives are not sorted by id. */
-  readonly id: number;
   readonly kind: EventKind;
-  /** The number of the instance at which the event occurs, if any. Only events at the same instance can conflict. */
-  readonly place: number | undefined;
-  /** For an arrival, the number of the sending instance. */
-  readonly origin?: number | undefined;
   /** For an arrival, true if it passes between two components of one node. */
   readonly isForward?: boolean | undefined;
-  /** The name of the handler that the event runs, if any. */
-  readonly handler?: string | undefined;
 }
 
 /** Resolves the nondeterminism of a simulated run. A scheduler is stateful, so create one per run. */

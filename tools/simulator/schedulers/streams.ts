@@ -1,7 +1,7 @@
 /** Seeded pseudorandom streams. */
 import { uniformInt } from "pure-rand/distribution/uniformInt";
 import { xoroshiro128plus } from "pure-rand/generator/xoroshiro128plus";
-import { CONCERNS, type Alternative, type Concern, type Scheduler } from "./scheduler.ts";
+import { CONCERNS, type Concern } from "./scheduler.ts";
 
 /** Draws uniformly from 0 to `n - 1`. It consumes no randomness if `n` is 1. */
 export type Draw = (n: number) => number;
@@ -20,11 +20,6 @@ export function streamsOf(seed: number): Streams {
   return { schedule, network, workload, faults, strategy };
 }
 
-/** Returns a scheduler that lets a strategy choose the next event, and makes all other choices uniformly. */
-export function withStrategy(streams: Streams, chooseEvent: (events: readonly Alternative[]) => number): Scheduler {
-  return { choose: (n, concern, events) => (events === undefined ? streams[concern](n) : chooseEvent(events)) };
-}
-
 function streamOf(seed: number, index: number): Draw {
   const stream = xoroshiro128plus(scatter(seed));
   for (let i = 0; i < index; i++) stream.jump();
@@ -34,7 +29,7 @@ function streamOf(seed: number, index: number): Draw {
 /**
  * Mixes the bits of a seed with the bijective finaliser of MurmurHash3 (Appleby, public domain). The generator's first
  * outputs are linear in its seed, and seeds are mostly small. Unmixed, they would cover few initial draws and repeat
- * them every fourth or eighth seed, the same periods with which the verifier rotates schedulers and routing salts.
+ * them every fourth or eighth seed, the same period with which the verifier rotates routing salts.
  */
 function scatter(seed: number): number {
   let bits = seed | 0;

@@ -1,7 +1,6 @@
 /** Accumulates the coverage of a series of runs. */
 import type { DeployedInstance, Deployment } from "../../../runtime/index.ts";
 import type { SimulatedRun } from "../../simulator/index.ts";
-import type { SchedulerName } from "../portfolio.ts";
 import type { Coverage } from "../verdict.ts";
 import { NO_CHANNELS, NO_COORDINATION, NO_FAULTS } from "../../simulator/index.ts";
 import type { RunVerdict } from "../refinement/verifyRun.ts";
@@ -22,7 +21,6 @@ export class CoverageCounter {
     forwards: 0,
     ...NO_FAULTS,
   };
-  readonly #byScheduler: Partial<Record<SchedulerName, number>> = {};
   readonly #channels = { ...NO_CHANNELS };
   readonly #coordination = { ...NO_COORDINATION };
   readonly #traces = new Set<string>();
@@ -35,12 +33,11 @@ export class CoverageCounter {
   }
 
   /** Records a run that reached the step limit. Such a run contributes only its steps. */
-  addUnfinished({ steps }: SimulatedRun, scheduler: SchedulerName): void {
+  addUnfinished({ steps }: SimulatedRun): void {
     addTo(this.#totals, { runs: 1, unfinishedRuns: 1, steps });
-    addTo(this.#byScheduler, { [scheduler]: 1 });
   }
 
-  add(run: SimulatedRun, scheduler: SchedulerName, verdict: RunVerdict | undefined, idle: boolean): void {
+  add(run: SimulatedRun, verdict: RunVerdict | undefined, idle: boolean): void {
     const fragments = run.activations.flatMap((activation) => activation.fragments);
     const writes = fragments.some(({ accesses }) =>
       accesses.some(({ kind, cell }) => kind !== "read" && cell.field !== ""),
@@ -58,7 +55,6 @@ export class CoverageCounter {
       forwards: run.forwards,
       ...run.faults,
     });
-    addTo(this.#byScheduler, { [scheduler]: 1 });
     addTo(this.#channels, run.channels);
     addTo(this.#coordination, run.coordination);
     this.#traces.add(run.hash);
@@ -68,7 +64,6 @@ export class CoverageCounter {
   get coverage(): Coverage {
     return {
       ...this.#totals,
-      runsByScheduler: this.#byScheduler,
       channels: this.#channels,
       coordination: this.#coordination,
       distinctTraces: this.#traces.size,

@@ -1,7 +1,6 @@
 /** Maps a seed to a simulated run: its deployment and its scheduler. */
-import { deploy, type Deployment } from "../../../runtime/index.ts";
-import type { SimulationOptions } from "../../simulator/index.ts";
-import { schedulerOf, createScheduler, type SchedulerName } from "../portfolio.ts";
+import { deploy, type Deployment, type SystemDefinition } from "../../../runtime/index.ts";
+import { laggingScheduler, randomScheduler, type Scheduler, type SimulationOptions } from "../../simulator/index.ts";
 import { saltRouting } from "./saltRouting.ts";
 import type { VerifyOptions } from "./verifyOptions.ts";
 
@@ -10,13 +9,14 @@ export interface PlannedRuns {
   readonly original: Deployment;
   /** The rewritten system, deployed with salt 0. */
   readonly deployment: Deployment;
-  schedulerOf(seed: number): SchedulerName;
   /** The scheduler in the result is stateful, so it serves for one run only. */
   planRun(seed: number): SimulationOptions;
 }
 
 /** Each seed selects one of these salts, which determines how keys map to partitions. */
 const SALTS = [0, 1, 2, 3, 4, 5, 6, 7];
+/** The seeds that delay forwards. The period is coprime to the number of salts, so that they meet every salt. */
+const LAGGING = { period: 7, remainders: [1, 3, 5] };
 
 /** @throws Error if the rewritten system does not match the original's roles. */
 export function planRuns(options: VerifyOptions): PlannedRuns {
@@ -29,16 +29,18 @@ export function planRuns(options: VerifyOptions): PlannedRuns {
   );
   const original = deploy(system, { clients, schema: deployments[0]?.schema });
   const common = { operations, faults, interceptor, maxSteps };
-  const requested = options.scheduler ?? "portfolio";
-  const schedulerFor = (seed: number): SchedulerName =>
-    requested === "portfolio" ? schedulerOf(seed, system.generated !== undefined) : requested;
   return {
     original,
-    schedulerOf: schedulerFor,
     deployment: deployments[0] ?? original,
     planRun(seed) {
       const deployment = deployments[seed % deployments.length] ?? original;
-      return { ...common, deployment, scheduler: createScheduler(schedulerFor(seed), seed) };
+      return { ...common, deployment, scheduler: schedulerFor(system, seed) };
     },
   };
+}
+
+/** Generated clients seldom send the pair of messages that shows a stale read, so some runs delay forwards to help. */
+function schedulerFor(system: SystemDefinition, seed: number): Scheduler {
+  const delaysForwards = system.generated !== undefined && LAGGING.remainders.includes(seed % LAGGING.period);
+  return delaysForwards ? laggingScheduler(seed) : randomScheduler(seed);
 }

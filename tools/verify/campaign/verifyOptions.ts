@@ -1,7 +1,6 @@
 /** The options of a verification. */
 import type { FaultOptions, InterceptorFactory } from "../../simulator/index.ts";
 import type { RewrittenSystem, SystemDefinition } from "../../../runtime/index.ts";
-import type { SchedulerName } from "../portfolio.ts";
 
 export interface VerifyOptions {
   readonly system: SystemDefinition;
@@ -17,8 +16,6 @@ export interface VerifyOptions {
   readonly operations?: number | undefined;
   /** The faults to inject, such as message loss and crashes. @defaultValue `system.simulation.faults`, or false */
   readonly faults?: FaultOptions | undefined;
-  /** With "portfolio", the seed selects the scheduler. @defaultValue "portfolio" */
-  readonly scheduler?: SchedulerName | "portfolio" | undefined;
   /** A run that is not quiescent after this many steps is abandoned. @defaultValue 100000 */
   readonly maxSteps?: number | undefined;
   /** Hooks into the events of each simulated run. Tests use it to inject runtime bugs. */

@@ -49,22 +49,21 @@ export function verifySystem(options: VerifyOptions): Verification {
   let [runaways, steps] = [0, 0];
 
   const verifySeed = (seed: number): void => {
-    const scheduler = plan.schedulerOf(seed);
     const outcome = verifyRepeatably(() => plan.planRun(seed), plan.original);
     const { run, verdict, problem, caveat } = outcome;
     if (outcome.ranAway) runaways++;
     steps += SETUP_STEPS + (run?.steps ?? 0);
     if (codeOf(options)?.reload !== undefined) steps += LOADING_STEPS * plan.deployment.instances.length;
-    if (problem !== undefined) violations.push({ ...problem, seed, scheduler, runs: done + 1 });
+    if (problem !== undefined) violations.push({ ...problem, seed, runs: done + 1 });
     if (caveat !== undefined) caveats.push({ ...caveat, seed });
     if (caveat?.kind === "loading") {
       plan = planRuns(options); // a node remembers the initial state of its first copy
       return verifySeed(seed);
     }
     if (run === undefined) return;
-    if (!run.isQuiescent && run.violation === undefined) return counter.addUnfinished(run, scheduler);
+    if (!run.isQuiescent && run.violation === undefined) return counter.addUnfinished(run);
     const idle = verdict === undefined || isIdle(run);
-    counter.add(run, scheduler, verdict, idle);
+    counter.add(run, verdict, idle);
     if (verdict !== undefined) reached.add(run);
   };
 

@@ -33,7 +33,7 @@ export interface RecordedRun {
 export type VerifiedRun = RecordedRun & RunOutcome;
 
 /** The options that are the same for every run. */
-export type SystemUnderTest = Pick<VerifyOptions, "system" | "rewritten" | "interceptor" | "scheduler">;
+export type SystemUnderTest = Pick<VerifyOptions, "system" | "rewritten" | "interceptor">;
 
 export interface VerifyRunOptions {
   /** A run that is not quiescent after this many steps is not checked. */

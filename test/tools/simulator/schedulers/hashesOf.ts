@@ -1,10 +1,10 @@
 /** Computes the trace hashes of several samples under every scheduler. */
-import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { simulate } from "../../../../tools/simulator/index.ts";
+import { laggingScheduler, randomScheduler, simulate } from "../../../../tools/simulator/index.ts";
 import { loadSample } from "../../../samples/sampleNames.ts";
 
 const SAMPLES = ["voting", "twopc", "kvs", "rset/partial", "lock-server"];
+const SCHEDULERS = [randomScheduler, laggingScheduler];
 const SEEDS = [1, 2];
 
 export interface Digest {
@@ -25,9 +25,9 @@ export async function hashesOf(order: "forwards" | "backwards"): Promise<readonl
     const { hash } = simulate({
       deployment,
       operations: 3,
-      scheduler: createScheduler(scheduler, seed),
+      scheduler: scheduler(seed),
       faults,
     });
-    return { run: `${name}, ${scheduler}, seed ${String(seed)}${faults ? ", faults" : ""}`, hash };
+    return { run: `${name}, ${scheduler.name}, seed ${String(seed)}${faults ? ", faults" : ""}`, hash };
   });
 }

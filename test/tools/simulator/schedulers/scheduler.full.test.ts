@@ -1,12 +1,10 @@
-/** Tests the properties that all schedulers share, and the guarantee of each. */
+/** Tests the properties that all schedulers share. */
 import fc from "fast-check";
-import { SCHEDULERS, createScheduler } from "../../../../tools/verify/portfolio.ts";
 import {
-  pctScheduler,
-  posScheduler,
+  laggingScheduler,
+  randomScheduler,
   recordChoices,
   replayScheduler,
-  swarmScheduler,
   type Alternative,
   type Scheduler,
   type Concern,
@@ -16,15 +14,9 @@ import { chain, play, type ToyEvent } from "./toy.ts";
 const CONCERNS: readonly Concern[] = ["schedule", "network", "workload", "faults"];
 const KINDS = ["arrival", "resend", "operation", "start", "sync", "heal", "timer", "oneShot"] as const;
 
-const EVENTS: fc.Arbitrary<readonly Alternative[]> = fc.uniqueArray(
-  fc.record({
-    id: fc.nat(30),
-    kind: fc.constantFrom(...KINDS),
-    place: fc.option(fc.nat(3), { nil: undefined }),
-    origin: fc.option(fc.nat(3), { nil: undefined }),
-    handler: fc.option(fc.constantFrom("ask", "answer"), { nil: undefined }),
-  }),
-  { selector: ({ id }) => id, minLength: 1, maxLength: 12 },
+const EVENTS: fc.Arbitrary<readonly Alternative[]> = fc.array(
+  fc.record({ kind: fc.constantFrom(...KINDS), isForward: fc.boolean() }),
+  { minLength: 1, maxLength: 12 },
 );
 
 /** One call of `choose`. */
@@ -43,9 +35,10 @@ function answers(scheduler: Scheduler, queries: readonly Query[]): readonly numb
   );
 }
 
-describe.each(SCHEDULERS)("%s", (name) => {
-  const create = (seed: number): Scheduler => createScheduler(name, seed);
-
+describe.each([
+  ["random", randomScheduler],
+  ["lagging", laggingScheduler],
+])("%s", (_name, create) => {
   it("chooses in range, and deterministically for a seed", () => {
     fc.assert(
       fc.property(fc.nat(), QUERIES, (seed, queries) => {
@@ -93,81 +86,10 @@ describe.each(SCHEDULERS)("%s", (name) => {
   });
 });
 
-/** Returns the fraction of seeds whose event order satisfies a predicate. */
-function share(
-  seeds: number,
-  create: (seed: number) => Scheduler,
-  is: (order: readonly string[]) => boolean,
-  system: readonly ToyEvent[],
-): number {
-  let hits = 0;
-  for (let seed = 1; seed <= seeds; seed++) if (is(play(create(seed), system))) hits++;
-  return hits / seeds;
-}
-
-describe("PCT", () => {
-  const before = (order: readonly string[], ...names: readonly string[]): boolean =>
-    names.every((name, i) => i === 0 || order.indexOf(names[i - 1] ?? "") < order.indexOf(name));
-  const [chains, length] = [4, 8];
-  const system = ["a", "b", "c", "d"].map((name) => chain(name, length));
-  const events = chains * length;
-
-  it.each<[number, readonly string[]]>([
-    // One chain completes before another begins.
-    [1, ["a8", "b1"]],
-    // One chain is preempted at a given point, and resumes after another completes.
-    [2, ["a3", "b1", "b8", "a4"]],
-    [3, ["a3", "b1", "b3", "a4", "a8", "b4"]],
-  ])("finds a bug of depth %s with at least the guaranteed probability", (depth, names) => {
-    const guaranteed = 1 / (chains * events ** (depth - 1));
-    const seeds = Math.min(8_000, Math.ceil(40 / guaranteed));
-    const found = share(
-      seeds,
-      (seed) => pctScheduler(seed, { depth, events }),
-      (order) => before(order, ...names),
-      system,
-    );
-    expect(found).toBeGreaterThanOrEqual(guaranteed);
-  });
-
-  it("chains events to their causes, and becomes uniform when a run exceeds its expected length", () => {
-    const forked: ToyEvent = { name: "root", causes: [chain("x", 5), chain("y", 5)] };
-    for (let seed = 1; seed <= 50; seed++) {
-      const order = play(pctScheduler(seed, { depth: 1, events: 11 }), [forked]).join(" ");
-      expect(["root x1 x2 x3 x4 x5 y1 y2 y3 y4 y5", "root y1 y2 y3 y4 y5 x1 x2 x3 x4 x5"]).toContain(order);
-    }
-    const starving = (seed: number): readonly string[] =>
-      play(pctScheduler(seed, { depth: 1, events: 5 }), [chain("x", 200), chain("y", 1)]);
-    for (let seed = 1; seed <= 20; seed++) expect(starving(seed).indexOf("y1")).toBeLessThan(40);
-  });
-});
-
-describe("POS", () => {
-  it("samples all orders of racing events about equally, despite independent events", () => {
-    const racing = ["p", "q", "r", "s"].map((name) => ({ name, place: 1 }));
-    const beside = [chain("x", 20), chain("y", 20)].map((event) => ({ ...event, place: 2 }));
-    const counts = new Map<string, number>();
-    const seeds = 4800;
-    for (let seed = 1; seed <= seeds; seed++) {
-      const order = play(posScheduler(seed), [...racing, ...beside]).filter((name) => /^[p-s]$/.test(name));
-      counts.set(order.join(""), (counts.get(order.join("")) ?? 0) + 1);
-    }
-    expect(counts.size).toBe(24);
-    expect(Math.min(...counts.values())).toBeGreaterThan(seeds / 24 / 2);
-  });
-
-  it("schedules one of many racing events last with a fair probability", () => {
-    const system: readonly ToyEvent[] = [
-      { name: "late", place: 1 },
-      ...Array.from({ length: 9 }, (_, i) => ({ name: `${i}`, place: 1 })),
-    ];
-    const last = share(2000, posScheduler, (order) => order.at(-1) === "late", system);
-    expect(last).toBeGreaterThan(0.07);
-  });
-});
-
-it("swarm scheduling starves some handlers in some runs", () => {
-  const system = [...Array.from({ length: 30 }, (_, i) => ({ name: `many${i}` })), { name: "rare" }];
-  const last = share(1000, swarmScheduler, (order) => order.at(-1) === "rare", system);
-  expect(last).toBeGreaterThan(2 / system.length);
+it("the lagging scheduler lets a longer exchange overtake a forward more often than the random one", () => {
+  const system: readonly ToyEvent[] = [{ name: "forward", isForward: true }, chain("message", 6)];
+  const seeds = Array.from({ length: 200 }, (_, seed) => seed);
+  const countOvertaken = (create: (seed: number) => Scheduler): number =>
+    seeds.filter((seed) => play(create(seed), system).at(-1) === "forward").length;
+  expect(countOvertaken(laggingScheduler)).toBeGreaterThan(3 * countOvertaken(randomScheduler));
 });

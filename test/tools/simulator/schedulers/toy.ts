@@ -3,29 +3,26 @@ import type { Alternative, Scheduler } from "../../../../tools/simulator/index.t
 
 export interface ToyEvent {
   readonly name: string;
-  /** The instance at which the event occurs, if any. */
-  readonly place?: number;
+  readonly isForward?: boolean;
   /** The events that this one enables. */
   readonly causes?: readonly ToyEvent[];
 }
 
 /** Runs all events, and returns their names in the order that the scheduler chose. */
-export function play(scheduler: Scheduler, initial: readonly ToyEvent[], onStep?: () => void): readonly string[] {
+export function play(scheduler: Scheduler, initial: readonly ToyEvent[]): readonly string[] {
   const happened: string[] = [];
-  let ids = 0;
-  const number = (events: readonly ToyEvent[]): { readonly event: ToyEvent; readonly alternative: Alternative }[] =>
+  const enable = (events: readonly ToyEvent[]): { readonly event: ToyEvent; readonly alternative: Alternative }[] =>
     events.map((event) => ({
       event,
-      alternative: { id: ids++, kind: "arrival", place: event.place, origin: undefined, handler: event.name },
+      alternative: { kind: "arrival", isForward: event.isForward },
     }));
-  const enabled = number(initial);
+  const enabled = enable(initial);
   while (enabled.length > 0) {
     const alternatives = enabled.map(({ alternative }) => alternative);
     const [chosen] = enabled.splice(scheduler.choose(enabled.length, "schedule", alternatives), 1);
     if (chosen === undefined) throw new Error("The choice is out of range.");
     happened.push(chosen.event.name);
-    enabled.push(...number(chosen.event.causes ?? []));
-    onStep?.();
+    enabled.push(...enable(chosen.event.causes ?? []));
   }
   return happened;
 }

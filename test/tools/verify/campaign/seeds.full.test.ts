@@ -1,34 +1,27 @@
 import { On, peer, Role, type Ref } from "riven";
-import { SCHEDULERS, verifySystem } from "../../../tools/verify/index.ts";
-import { instances, system } from "../../../runtime/kernel/system/system.ts";
-import * as voting from "../../fixtures/verify/voting.ts";
+import { verifySystem } from "../../../../tools/verify/index.ts";
+import { instances, system } from "../../../../runtime/kernel/system/system.ts";
+import * as voting from "../../../fixtures/verify/voting.ts";
 
 const { voting: asWritten, rewrittenVoting } = voting;
 
-test("gives each scheduler a share of the seeds, and the random scheduler the largest", () => {
+test("makes one run for each seed, and counts what the runs exercised", () => {
   const { verdict, coverage } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 40 });
   expect(verdict).toBe("refines");
-  expect(coverage.runsByScheduler).toEqual({ random: 16, swarm: 8, pos: 8, pct: 8 });
+  expect(coverage.distinctTraces).toBeGreaterThan(20);
   expect(coverage.runs).toBe(40);
   expect(coverage.steps).toBeGreaterThan(40 * 10);
   expect(coverage.writingRuns).toBe(40);
 });
 
-test.each(SCHEDULERS)("uses the %s scheduler for every run on request", (scheduler) => {
-  const { verdict, coverage } = verifySystem({ system: asWritten, rewritten: rewrittenVoting, seeds: 20, scheduler });
-  expect(verdict).toBe("refines");
-  expect(coverage.runsByScheduler).toEqual({ [scheduler]: 20 });
-  expect(coverage.distinctTraces).toBeGreaterThan(10);
-});
-
-test("names the scheduler of a violation, and reproduces it from its seed", () => {
+test("reproduces a violation from its seed", () => {
   const wrong = { system: asWritten, rewritten: voting.votingWithBrittleBroadcaster };
   const found = verifySystem({ ...wrong, seeds: 200, stopAfter: 6 }).violations;
   expect(found.length).toBeGreaterThan(0);
-  for (const { seed, scheduler, runs, summary } of found) {
+  for (const { seed, runs, summary } of found) {
     expect(runs).toBe(seed);
     const [again] = verifySystem({ ...wrong, seeds: 1, firstSeed: seed }).violations;
-    expect(again).toMatchObject({ seed, scheduler, runs: 1, summary });
+    expect(again).toMatchObject({ seed, runs: 1, summary });
   }
 });
 
@@ -71,7 +64,7 @@ class Asker extends Caller {
   }
 }
 
-test("does not pass a system that never reaches quiescence, under any scheduler", () => {
+test("does not pass a system that never reaches quiescence", () => {
   const restless = system({
     name: "restless",
     roles: [instances(Echo, 1), instances(Wall, 1)],

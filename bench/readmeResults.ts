@@ -1,35 +1,27 @@
 /** Renders the README's table and the data of its plot from the results of `npm run bench -- speedup`. */
 import { printEstimate, renderMarkdownTable } from "../tools/performance/bench/renderSummary.ts";
+import type { IdleLatency } from "../tools/performance/bench/result.ts";
 import { readResult } from "../tools/performance/bench/resultFiles.ts";
-import { summarise, type Estimate, type Latency, type Row } from "../tools/performance/bench/summary.ts";
+import { summarise, type Estimate, type Row } from "../tools/performance/bench/summary.ts";
 
 interface Protocol {
   readonly name: string;
   readonly title: string;
   readonly folder: string;
-  /** The limit of each process. It is small enough that two cores can run all processes when one of them is saturated. */
-  readonly cpu: string;
   /** The ratio of the peak throughputs in section 5.2 of Chu et al., also with five partitions. */
   readonly published?: number;
 }
 
 export const PROTOCOLS: readonly Protocol[] = [
-  { name: "voting", title: "Voting", folder: "samples/voting", cpu: "6%", published: 250_000 / 100_000 },
-  { name: "twopc", title: "Two-phase commit", folder: "samples/twopc", cpu: "5%", published: 160_000 / 30_000 },
-  {
-    name: "paper-paxos",
-    title: "The paper's Paxos",
-    folder: "bench/paperPaxos",
-    cpu: "6%",
-    published: 150_000 / 50_000,
-  },
-  { name: "paxos", title: "Complete Multi-Paxos", folder: "samples/paxos", cpu: "6%" },
+  { name: "voting", title: "Voting", folder: "samples/voting", published: 250_000 / 100_000 },
+  { name: "twopc", title: "Two-phase commit", folder: "samples/twopc", published: 160_000 / 30_000 },
+  { name: "paper-paxos", title: "The paper's Paxos", folder: "bench/paperPaxos", published: 150_000 / 50_000 },
+  { name: "paxos", title: "Complete Multi-Paxos", folder: "samples/paxos" },
 ];
 
 export const METHODS = {
   published: "Chu et al., on a cluster",
   capacity: "Riven, capacity",
-  wholeSystem: "Riven, whole system",
 };
 
 export function resultsOf({ name }: Protocol): string {
@@ -49,7 +41,6 @@ export function listSpeedups(): readonly object[] {
     const bars = [
       { title, method: METHODS.published, median: published, min: published, max: published },
       { title, method: METHODS.capacity, ...rewritten?.capacity?.speedup },
-      { title, method: METHODS.wholeSystem, ...rewritten?.peakSpeedup },
     ];
     return bars.filter(({ median }) => median !== undefined);
   });
@@ -70,14 +61,7 @@ function printOrigins(): string {
 }
 
 export function printTable(): string {
-  const header = [
-    "protocol",
-    "processes",
-    "capacity, commands/s",
-    "speedup",
-    "whole-system speedup",
-    "idle latency, ms",
-  ];
+  const header = ["protocol", "processes", "capacity, commands/s", "speedup", "idle latency, ms"];
   const rows = PROTOCOLS.map((protocol) => {
     const both = rowsOf(protocol);
     const change = (print: (row: Row) => string): string => both.map(print).join(" → ");
@@ -86,8 +70,7 @@ export function printTable(): string {
       change(({ processes }) => String(processes)),
       change(({ capacity }) => printRate(capacity?.perSecond)),
       printEstimate(both.at(-1)?.capacity?.speedup, 1),
-      printEstimate(both.at(-1)?.peakSpeedup, 1),
-      change(({ unloaded }) => printMedian(unloaded)),
+      change(({ latency }) => printMedian(latency)),
     ];
   });
   return renderMarkdownTable([header, ...rows]);
@@ -97,6 +80,6 @@ function printRate(estimate: Estimate | undefined): string {
   return estimate === undefined ? "-" : Number(estimate.median.toPrecision(3)).toLocaleString("en-US");
 }
 
-function printMedian(latency: Latency | undefined): string {
+function printMedian(latency: IdleLatency | undefined): string {
   return latency === undefined ? "-" : (latency.p50Microseconds / 1000).toFixed(1);
 }

@@ -1,11 +1,11 @@
 /**
  * `npm run bench -- speedup` runs `riven bench` on each protocol, writes the results to bench/results, and updates the README's
- * table and plot. It accepts the names of protocols, `--only capacity`, and `--render`, which measures nothing.
+ * table and plot. It accepts the names of protocols, and `--render`, which measures nothing.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { renderSpeedups, renderWithPlots } from "./plots.ts";
+import { renderSpeedups, renderWithPlot } from "./plots.ts";
 import { printTable, PROTOCOLS, resultsOf, withResults } from "./readmeResults.ts";
 
 /** The logs are in memory, because processes that would each have a disk would contend for one. */
@@ -14,18 +14,17 @@ const RIVEN = ["--import", "tsx", "--import", "./plugin/loader/register.ts", "to
 
 const { positionals: names, values } = parseArgs({
   allowPositionals: true,
-  options: { only: { type: "string" }, render: { type: "boolean", default: false } },
+  options: { render: { type: "boolean", default: false } },
 });
 const unknown = names.find((name) => !PROTOCOLS.some((protocol) => protocol.name === name));
 if (unknown !== undefined)
   throw new Error(`There is no protocol ${unknown}. There are: ${PROTOCOLS.map(({ name }) => name).join(", ")}.`);
 for (const protocol of PROTOCOLS.filter(({ name }) => names.length === 0 || names.includes(name))) {
-  const only = values.only === undefined ? [] : ["--only", values.only];
   const results = resultsOf(protocol);
-  const argv = [...RIVEN, "bench", protocol.folder, ...SETTINGS, ...only, "--cpu", protocol.cpu, "--out", results];
+  const argv = [...RIVEN, "bench", protocol.folder, ...SETTINGS, "--out", results];
   // A failure does not stop the other protocols.
   if (!values.render && spawnSync(process.execPath, argv, { stdio: "inherit" }).status !== 0) process.exitCode = 1;
-  if (existsSync(results)) await renderWithPlots(results);
+  if (existsSync(results)) await renderWithPlot(results);
 }
 writeFileSync("README.md", withResults(readFileSync("README.md", "utf8")));
 writeFileSync("docs/speedup.svg", await renderSpeedups());

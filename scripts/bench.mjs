@@ -8,7 +8,7 @@ dispatch(
 Benchmarks print a table and write it to bench/results. docs/internals/benchmarks.md describes the method.`,
   {
     speedup: {
-      about: "updates the README; takes voting, twopc, paper-paxos or paxos, and --only <method> or --render",
+      about: "updates the README; takes voting, twopc, paper-paxos or paxos, and --render",
       command: tsx("bench/speedup.ts"),
       takesNames: true,
     },

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { build } from "esbuild";
 import { renderTable } from "../../plugin/diagnostics/index.ts";
 import { temporaryDirectory } from "../../runtime/index.ts";
-import { measureCpu } from "../../tools/performance/bench/cpuTime.ts";
+import { measureCpu } from "../cpuTime.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { chooseCores, nodeOn } from "../../tools/performance/measure/cores.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";

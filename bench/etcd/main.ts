@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { measureCpu } from "../../tools/performance/bench/cpuTime.ts";
+import { measureCpu } from "../cpuTime.ts";
 import { describeMachine } from "../../tools/performance/bench/machine.ts";
 import { median } from "../../tools/performance/measure/statistics.ts";
 import { startEtcd, versionOfEtcd } from "./members.ts";

@@ -43,7 +43,7 @@ export const COMMAND_GROUPS: { readonly [heading: string]: readonly ListedComman
     { name: "run", summary: "run a protocol under load and measure it", load: () => import("./commands/run.ts") },
     {
       name: "bench",
-      summary: "compare the peak throughput of the original and the rewritten protocol",
+      summary: "compare the capacity of the original and the rewritten protocol",
       load: () => import("./commands/bench.ts"),
     },
   ],

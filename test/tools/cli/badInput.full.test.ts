@@ -42,7 +42,6 @@ test.each([
   [["run", "--base-port", "70000"], "'70000' is invalid. Expected a whole number, from 1 to 65000.\n"],
   [["run", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
   [["bench", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],
-  [["bench", "--cpu", "0%"], "argument '0%' is invalid. Expected a value from 1% to 100% of a core, or none.\n"],
   [["bench", "--partitions", "1,x"], "argument '1,x' is invalid. Expected a whole number, from 1 to 256.\n"],
   [["bench", "--render", "."], "error: There is no result.json in ..\n"],
   [["verify", "."], "error: The protocol in . cannot be read: no `tsconfig.json` or `package.json`"],

@@ -49,8 +49,6 @@ test.each([
   ["verify", "--shrink"],
   ["run", "--warm-up"],
   ["run", "--give-up"],
-  ["bench", "--warm-up"],
-  ["bench", "--client-processes"],
 ])("riven %s knows the tuning option %s, but omits it from its help", async (command, option) => {
   expect((await riven([command, option])).err).toContain("argument missing");
   expect((await riven([command, "--help"])).out).not.toContain(option);

@@ -1,8 +1,7 @@
 import { existsSync, mkdirSync, rmSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
-import { InvalidArgumentError, Option } from "commander";
 import { outputIndex } from "../../../plugin/internal.ts";
-import { compare, type Method } from "../../performance/bench/compare.ts";
+import { compare } from "../../performance/bench/compare.ts";
 import { renderSummary } from "../../performance/bench/renderSummary.ts";
 import { readResult, renderResult, writeResult } from "../../performance/bench/resultFiles.ts";
 import type { Comparison } from "../../performance/bench/result.ts";
@@ -18,16 +17,11 @@ import type { Outcome } from "../outcome.ts";
 
 interface BenchOptions {
   readonly partitions?: readonly number[];
-  /** The CPU limit of each process, as a fraction of one core. */
-  readonly cpu: number | "none";
   readonly pairs: number;
-  readonly only?: Method;
   readonly plainTcp?: true;
   readonly inFlight: number;
   readonly seconds: number;
-  readonly warmUp: number;
   readonly clients: number;
-  readonly clientProcesses: number;
   readonly data?: string;
   readonly out?: string;
   readonly render?: string;
@@ -36,32 +30,24 @@ interface BenchOptions {
 export function declare(command: RivenCommand): void {
   command
     .description(
-      "Compares the original and the rewritten protocol in two ways. The capacity with a core for each process comes from " +
-        "saturating each process alone with its recorded traffic. The whole system then runs on this machine, with the same " +
-        "CPU limit for every process. Writes a result file and tables. See docs/guides/measure.md.",
+      "Compares the original and the rewritten protocol. The capacity with a core for each process comes from saturating " +
+        "each process alone with its recorded traffic. All processes then run together, for the latency of one command " +
+        "at a time. Writes a result file and a table. See docs/guides/measure.md.",
     )
     .folderArgument()
     .option("--partitions <n,...>", "partition counts to compare (default: as planned)", partitionCounts)
-    .addOption(new Option("--only <method>", "use one method").choices(["capacity", "whole-system"]))
-    .addOption(
-      new Option("--cpu <percent>", "CPU limit per process, as a percentage of one core, or none")
-        .argParser(cpuShare)
-        .default(0.1, "10%"),
-    )
     .option("--pairs <n>", "number of times to measure each system", wholeNumber(1, 1000), 3)
     .option("--plain-tcp", "omit TLS")
     .option("--in-flight <n>", "commands in flight while the capacity is measured", wholeNumber(1, 65_536), 2048)
     .option("--seconds <s>", "length of a measurement window; recordings and replays scale with it", seconds, 2)
-    .tuningOption("--warm-up <s>", seconds, 3)
     .option("--clients <n>", "number of clients", wholeNumber(1, 10_000), 64)
-    .tuningOption("--client-processes <n>", wholeNumber(1, 64), 1)
     .option("--data <dir>", "directory for durable state; use /dev/shm to exclude disk latency")
     .option("--out <dir>", "directory for the results (default: riven-bench/<system name>)")
-    .option("--render <dir>", "regenerate the tables from an existing result, without measuring")
+    .option("--render <dir>", "regenerate the table from an existing result, without measuring")
     .examples(
       "riven bench voting",
-      "riven bench paxos --partitions 1,3,5 --cpu 5% --pairs 5 --data /dev/shm",
-      "riven bench voting --only capacity --pairs 1",
+      "riven bench paxos --partitions 1,3,5 --pairs 5 --data /dev/shm",
+      "riven bench voting --pairs 1",
       "riven bench --render riven-bench/voting",
     )
     .performs((folder: string, options: BenchOptions, context: Context) =>
@@ -86,23 +72,12 @@ async function measure(folder: string, options: BenchOptions, context: Context):
     io.err("No role is rewritten, so only the original is measured. riven plan finds a plan.\n");
   if (system.generated !== undefined)
     io.err("The clients are generated from the payload types. A bench.ts can describe the real workload.\n");
-  const { pairs, warmUp, clients, clientProcesses, cpu, inFlight, only } = options;
+  const { pairs, clients, inFlight } = options;
   const comparison = await withUsageErrors(() =>
     compare({
       name: system.name,
       contenders,
-      settings: {
-        cpuShare: cpu === "none" ? 1 : cpu,
-        pairs,
-        inFlight,
-        plainTcp: options.plainTcp === true,
-        seconds: options.seconds,
-        warmUpSeconds: warmUp,
-        clients,
-        clientProcesses,
-      },
-      only,
-      limited: cpu !== "none",
+      settings: { pairs, inFlight, plainTcp: options.plainTcp === true, seconds: options.seconds, clients },
       data,
       command: describeCommand(relative(io.cwd, path), options),
       log: (line) => io.err(`${line}\n`),
@@ -155,18 +130,13 @@ function report(comparison: Comparison, directory: string, { io }: Context): Out
 }
 
 function describeCommand(folder: string, options: BenchOptions): string {
-  const { partitions, only, cpu, pairs, seconds: length, inFlight, plainTcp, data } = options;
-  const share = cpu === "none" ? cpu : `${String(Math.round(cpu * 1000) / 10)}%`;
+  const { partitions, pairs, seconds: length, inFlight, plainTcp, data } = options;
   const values = {
     partitions: partitions?.join(","),
-    only,
-    cpu: share,
     pairs,
     seconds: length,
-    "warm-up": options.warmUp,
     "in-flight": inFlight,
     clients: options.clients,
-    "client-processes": options.clientProcesses,
     data,
   };
   const given = Object.entries(values).flatMap(([name, value]) =>
@@ -177,14 +147,4 @@ function describeCommand(folder: string, options: BenchOptions): string {
 
 function partitionCounts(text: string): readonly number[] {
   return text.split(",").map(wholeNumber(1, MAX_PARTITIONS));
-}
-
-/** Returns "none" rather than undefined for no limit, because Commander turns undefined into an empty string. */
-function cpuShare(text: string): number | "none" {
-  if (text === "none") return text;
-  const percent = Number(text.replace(/%$/, ""));
-  if (!/^\d+(\.\d+)?%?$/.test(text) || percent < 1 || percent > 100) {
-    throw new InvalidArgumentError("Expected a value from 1% to 100% of a core, or none.");
-  }
-  return percent / 100;
 }

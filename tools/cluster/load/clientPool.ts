@@ -73,6 +73,6 @@ export class ClientPool {
 }
 
 /** Returns the share at `index` when `total` is divided into integers as evenly as possible. */
-export function shareOf(total: number, sharers: number, index: number): number {
+function shareOf(total: number, sharers: number, index: number): number {
   return Math.floor(total / sharers) + (index < total % sharers ? 1 : 0);
 }

@@ -29,7 +29,6 @@ import {
   type StoreStep,
 } from "./ipc.ts";
 import { defaultOf, type ImportModule } from "../importedModule.ts";
-import { profileProcess } from "./profile.ts";
 
 interface Supervisor {
   readonly send: (message: FromChild) => void;
@@ -65,7 +64,6 @@ export async function initializeChild(assignment: Assignment, supervisor: Superv
     },
     name: plan.name,
     cluster: RUN_CLUSTER,
-    slowdown: run.slowdown,
     contract: contractOf(deployment, RUN_CLUSTER),
     security: tls === undefined ? "insecure-loopback" : new Credentials(tls, RUN_CLUSTER),
     instances: deployment.instances.filter(({ number }) => plan.instances.includes(number)),
@@ -94,7 +92,6 @@ export async function initializeChild(assignment: Assignment, supervisor: Superv
       member.pool?.meter.begin();
     },
     endWindow: () => ({ process: meter.end(), load: member.pool?.meter.end() }),
-    profile: profileProcess,
   };
 }
 

@@ -4,7 +4,6 @@ import type { ClientLoad } from "../load/clientPool.ts";
 import type { LoadMeasurement } from "../load/loadMeter.ts";
 import type { ProcessMeasurement } from "../load/runResult.ts";
 import type { SystemDefinition } from "../../../runtime/index.ts";
-import type { ProfileEntry } from "./profile.ts";
 
 /** The configuration of one process. */
 export interface ProcessPlan {
@@ -36,7 +35,6 @@ export interface RunPlan {
   readonly data: string;
   /** The timeout of a client operation, or undefined for none. */
   readonly giveUpSeconds: number | undefined;
-  readonly slowdown?: number | undefined;
 }
 
 /** The name and the id of the cluster that a run forms. Each run has its own certificate authority. */
@@ -61,7 +59,6 @@ export interface ChildCommands {
   load(load: ClientLoad): void;
   beginWindow(): void;
   endWindow(): { readonly process: ProcessMeasurement; readonly load: LoadMeasurement | undefined };
-  profile(seconds: number): Promise<readonly ProfileEntry[]>;
   /** Stops the clients and completes the decided barrier rounds. */
   settle(): Promise<void>;
   stop(): Promise<void>;

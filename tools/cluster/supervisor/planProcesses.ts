@@ -1,15 +1,14 @@
-import { type Deployment, isPort, issuingInstances, printInstance } from "../../../runtime/index.ts";
+import { type Deployment, isPort, printInstance } from "../../../runtime/index.ts";
 import type { ProcessPlan } from "./ipc.ts";
 
 /**
- * Plans one process per protocol instance, and distributes the clients over further processes.
+ * Plans one process per protocol instance, and one for the clients.
  *
  * @param basePort The first of the consecutive ports, or undefined for any free ports.
  * @param relayPort The port of a relay that replaces the built-in clients, if any.
  */
 export function planProcesses(
   deployment: Deployment,
-  clientProcesses: number,
   basePort: number | undefined,
   relayPort?: number,
 ): readonly ProcessPlan[] {
@@ -35,17 +34,6 @@ export function planProcesses(
     };
     return [...protocol, relay];
   }
-  // The load is shared equally among the processes, so each of them needs a client that issues operations.
-  const issuing = new Set(issuingInstances(deployment).map(({ number }) => number));
-  const issuingFirst = [...issuing, ...clients.filter((number) => !issuing.has(number))];
-  const processes = Math.min(clientProcesses, Math.max(1, issuing.size), clients.length);
-  return [
-    ...protocol,
-    ...Array.from({ length: processes }, (_, index): ProcessPlan => ({
-      name: `clients.${String(index + 1)}`,
-      kind: "clients",
-      instances: issuingFirst.filter((__, client) => client % processes === index),
-      port: undefined,
-    })),
-  ];
+  if (clients.length === 0) return protocol;
+  return [...protocol, { name: "clients.1", kind: "clients", instances: clients, port: undefined }];
 }

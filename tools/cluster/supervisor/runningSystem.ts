@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import { createAuthority, writeCertificate } from "../deploy/certificates.ts";
-import { shareOf, type ClientLoad } from "../load/clientPool.ts";
+import type { ClientLoad } from "../load/clientPool.ts";
 import {
   type DataDirectory,
   deploy,
@@ -18,7 +18,6 @@ import { ChildHandle } from "./childHandle.ts";
 import { ProcessGroup } from "./processGroup.ts";
 import { RUN_CLUSTER, type ProcessAddress, type ProcessPlan, type RunPlan, type StoreStep } from "./ipc.ts";
 import { planProcesses } from "./planProcesses.ts";
-import type { ProfileEntry } from "./profile.ts";
 import { manifestIn } from "../bundleModules.ts";
 import { writeProgram, type Program } from "./program.ts";
 
@@ -35,12 +34,6 @@ export interface LaunchOptions extends RunOptions {
    */
   readonly tsconfig?: string | undefined;
   /**
-   * The number of processes that host the clients.
-   *
-   * @defaultValue 1
-   */
-  readonly clientProcesses?: number | undefined;
-  /**
    * The port of the first process. The others use consecutive ports.
    *
    * @defaultValue Any free ports.
@@ -48,14 +41,6 @@ export interface LaunchOptions extends RunOptions {
   readonly basePort?: number | undefined;
   /** Omits TLS, to measure its cost. Any local process can then take part in the run. */
   readonly plainTcp?: boolean | undefined;
-  /**
-   * Multiplies the interval of heartbeats, their timeout, and the delay that counts as overload. A benchmark that gives
-   * each process a fraction of a core sets it. Heartbeats would otherwise use much of that fraction, and the pauses
-   * that enforce it would look like overload.
-   *
-   * @defaultValue 1
-   */
-  readonly slowdown?: number | undefined;
   /** Replaces the built-in clients with a relay on this port, or on any free port if 0. See docs/reference/relay.md. */
   readonly relayPort?: number | undefined;
   /** Runs during the measured window, to kill and restart processes. The window stays open until it resolves. */
@@ -69,7 +54,7 @@ const JOIN_SECONDS = 3;
 
 /**
  * A system that runs with one operating-system process per instance, over mutual TLS on loopback. It restarts a process
- * that crashes. It can also kill and profile the processes, and measure the system under load. Call
+ * that crashes. It can also kill the processes, and measure the system under load. Call
  * {@link RunningSystem.stop} to end the processes.
  *
  * @example
@@ -137,7 +122,6 @@ export class RunningSystem {
       generated,
       partitions,
       giveUpSeconds,
-      slowdown: options.slowdown,
       data: this.data,
       clients,
       inflight,
@@ -158,7 +142,7 @@ export class RunningSystem {
     const schema =
       system.schema ?? options.rewritten?.schema ?? system.rewritten?.schema ?? readBuiltSchema(options.modulePath);
     const deployment = deploy({ ...system, schema }, { ...options, clients: options.clients ?? RUN_DEFAULTS.clients });
-    const plans = planProcesses(deployment, options.clientProcesses ?? 1, options.basePort, options.relayPort);
+    const plans = planProcesses(deployment, options.basePort, options.relayPort);
     const running = new RunningSystem(deployment, plans, await takeDataDirectory(deployment, options.data), options);
     try {
       const { modulePath, rewrittenPath } = options;
@@ -249,10 +233,7 @@ export class RunningSystem {
 
   /** Replaces the current load. `load` is the total over all clients. */
   load(load: ClientLoad): void {
-    const clients = this.#group.members.filter(({ plan }) => plan.kind === "clients");
-    for (const [index, client] of clients.entries()) {
-      void client.call("load", splitLoad(load, clients.length, index));
-    }
+    for (const member of this.#group.members) if (member.plan.kind === "clients") void member.call("load", load);
   }
 
   /** Begins the measured window. */
@@ -273,17 +254,6 @@ export class RunningSystem {
       loads: measured.flatMap((message) => (message.load === undefined ? [] : [message.load])),
     });
     return this.#restarts === 0 ? result : { ...result, restarts: this.#restarts };
-  }
-
-  /**
-   * Profiles a process for `seconds`. The result is empty if the process is dead.
-   *
-   * @throws Error when there is no such process, or the run fails first.
-   */
-  async profile(name: string, seconds: number): Promise<readonly ProfileEntry[]> {
-    this.#require(name);
-    const targets = this.#group.members.filter(({ plan }) => plan.name === name);
-    return (await this.#group.call(targets, "profile", seconds)).flat();
   }
 
   /** Stops every process, killing any that does not exit in time. */
@@ -403,14 +373,5 @@ export class RunningSystem {
       onFailure: (error, hasCrashed) => (hasCrashed ? this.#recover(plan, error) : this.#group.fail(error)),
       onStore: (step) => this.#store(plan, step),
     });
-  }
-}
-
-function splitLoad(load: ClientLoad, processes: number, index: number): ClientLoad {
-  switch (load.kind) {
-    case "closed":
-      return { kind: "closed", inflight: shareOf(load.inflight, processes, index) };
-    case "open":
-      return { kind: "open", perSecond: load.perSecond / processes };
   }
 }

@@ -1,7 +1,7 @@
 /** Reads and writes `result.json`, and renders the page beside it. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { renderMarkdown, renderProfiles } from "./renderSummary.ts";
+import { renderMarkdown } from "./renderSummary.ts";
 import type { Comparison } from "./result.ts";
 
 const RESULT = "result.json";
@@ -13,18 +13,8 @@ const DIGITS = 5;
 export function writeResult(directory: string, comparison: Comparison): void {
   mkdirSync(directory, { recursive: true });
   const unfinished = join(directory, `${RESULT}.new`);
-  writeFileSync(unfinished, printResult(comparison));
+  writeFileSync(unfinished, `${JSON.stringify(comparison, shorten, 2)}\n`);
   renameSync(unfinished, join(directory, RESULT));
-}
-
-/** Prints one line per window, which keeps the file and its diffs readable. */
-function printResult({ trials, ...rest }: Comparison): string {
-  const print = (value: unknown, indent?: number): string => JSON.stringify(value, shorten, indent);
-  const lines = trials.map(({ windows, ...trial }) => {
-    const head = print(trial).slice(0, -1);
-    return `    ${head}, "windows": [\n${windows.map((window) => `      ${print(window)}`).join(",\n")}\n    ]}`;
-  });
-  return `${print(rest, 2).slice(0, -2)},\n  "trials": [\n${lines.join(",\n")}\n  ]\n}\n`;
 }
 
 function shorten(_: string, value: unknown): unknown {
@@ -34,7 +24,7 @@ function shorten(_: string, value: unknown): unknown {
 /** @throws Error if the file is missing or has an unknown format. */
 export function readResult(directory: string): Comparison {
   const read = JSON.parse(readFileSync(join(directory, RESULT), "utf8")) as { readonly format: unknown };
-  if (read.format !== 2) throw new Error(`${join(directory, RESULT)} has an unknown format.`);
+  if (read.format !== 3) throw new Error(`${join(directory, RESULT)} has an unknown format.`);
   return read as Comparison;
 }
 
@@ -42,13 +32,11 @@ export function readResult(directory: string): Comparison {
 export function renderResult(directory: string): readonly string[] {
   const comparison = readResult(directory);
   const { machine, name } = comparison;
-  const profiles = renderProfiles(comparison);
   const page = [
     `# ${name}`,
     "",
     renderMarkdown(comparison),
     "",
-    ...(profiles.length === 0 ? [] : ["## CPU profile of the busiest process", "", ...profiles, ""]),
     `${machine.date.slice(0, 10)}, ${machine.processor}, ${String(machine.cores)} cores, ${machine.kernel}, Node ${machine.node}, ` +
       `commit ${machine.commit}. Rendered from [${RESULT}](${RESULT}) by \`riven bench --render\`. Measured with \`${machine.command}\`.`,
     "",

@@ -1,6 +1,5 @@
 /** Summarises a comparison. Speedups are computed against the baseline of the same round, then aggregated. */
-import type { LatencySummary } from "../../cluster/load/loadMeter.ts";
-import type { Comparison, ProcessReplay, ProcessWindow, Purpose, Trial, Window } from "./result.ts";
+import type { Comparison, IdleLatency, ProcessReplay } from "./result.ts";
 import { median } from "../measure/statistics.ts";
 
 /** The median and range of a value over several rounds. */
@@ -11,25 +10,11 @@ export interface Estimate {
   readonly rounds: number;
 }
 
-export type Latency = Pick<LatencySummary, "p50Microseconds" | "p99Microseconds">;
-
 export interface Row {
   readonly contender: string;
-  readonly partitions: number;
   readonly processes: number;
   readonly capacity: CapacityRow | undefined;
-  /** Commands per second under equal CPU limits; undefined if limits were unavailable. */
-  readonly peak: Estimate | undefined;
-  /** The peak divided by the baseline's peak. */
-  readonly peakSpeedup: Estimate | undefined;
-  /** The busiest process of the whole system in the median round, without and with limits. */
-  readonly busiest: ProcessWindow | undefined;
-  readonly busiestAtPeak: ProcessWindow | undefined;
-  readonly unloaded: Latency | undefined;
-  readonly half: Latency | undefined;
-  /** The number of discarded windows. */
-  readonly discarded: number;
-  readonly windows: number;
+  readonly latency: IdleLatency | undefined;
 }
 
 export interface CapacityRow {
@@ -40,28 +25,15 @@ export interface CapacityRow {
   readonly speedup: Estimate | undefined;
 }
 
-export function summarise({ contenders, trials, capacity }: Comparison): readonly Row[] {
-  const [first] = contenders;
-  const baseline = trials.filter(({ contender }) => contender === first?.name);
+export function summarise({ contenders, capacity, latencies }: Comparison): readonly Row[] {
+  const [baseline] = contenders;
   const replays = capacity?.failedBecause === null ? capacity.replays : [];
-  return contenders.map(({ name, partitions, processes }): Row => {
-    const own = trials.filter(({ contender }) => contender === name);
-    const windows = own.flatMap((trial) => trial.windows);
-    return {
-      contender: name,
-      partitions,
-      processes,
-      capacity: summariseCapacity(replays, name, first?.name),
-      peak: estimate(own.map(peakOf)),
-      peakSpeedup: compareRounds(own, baseline, peakOf),
-      busiest: medianWindow(own, "cost")?.busiest,
-      busiestAtPeak: medianWindow(own, "peak")?.busiest,
-      unloaded: medianWindow(own, "unloaded")?.latency,
-      half: medianWindow(own, "half")?.latency,
-      discarded: windows.filter(({ discarded }) => discarded !== null).length,
-      windows: windows.length,
-    };
-  });
+  return contenders.map(({ name, processes }) => ({
+    contender: name,
+    processes,
+    capacity: summariseCapacity(replays, name, baseline?.name),
+    latency: latencies.find(({ contender }) => contender === name),
+  }));
 }
 
 function summariseCapacity(
@@ -90,54 +62,13 @@ function byCost(a: ProcessReplay, b: ProcessReplay): number {
   return a.microseconds - b.microseconds;
 }
 
-/** Returns the last valid window with the given purpose. */
-function windowOf({ windows }: Trial, purpose: Purpose): Window | undefined {
-  return windows.findLast((window) => window.purpose === purpose && window.discarded === null);
-}
-
-function peakOf(trial: Trial): number | undefined {
-  return windowOf(trial, "peak")?.commandsPerSecond;
-}
-
-const METRICS: Readonly<Record<Exclude<Purpose, "ramp">, (window: Window) => number>> = {
-  cost: ({ busiest }) => busiest.microsecondsPerCommand,
-  peak: ({ commandsPerSecond }) => commandsPerSecond,
-  half: ({ latency }) => latency.p50Microseconds,
-  unloaded: ({ latency }) => latency.p50Microseconds,
-};
-
-/** Returns the valid window with the median value of the purpose's metric. */
-export function medianWindow(trials: readonly Trial[], purpose: keyof typeof METRICS): Window | undefined {
-  const score = METRICS[purpose];
-  const windows = trials.flatMap((trial) => windowOf(trial, purpose) ?? []).sort((a, b) => score(a) - score(b));
-  return windows[Math.floor((windows.length - 1) / 2)];
-}
-
-function compareRounds(
-  own: readonly Trial[],
-  baseline: readonly Trial[],
-  value: (trial: Trial) => number | undefined,
-): Estimate | undefined {
-  return estimate(
-    own.map((trial) => {
-      const other = baseline.find(({ pair }) => pair === trial.pair);
-      const [mine, theirs] = [value(trial), other && value(other)];
-      return mine === undefined || theirs === undefined ? undefined : mine / theirs;
-    }),
-  );
-}
-
 function estimate(values: readonly (number | undefined)[]): Estimate | undefined {
   const known = values.filter((value) => value !== undefined);
   if (known.length === 0) return undefined;
   return { median: median(known), min: Math.min(...known), max: Math.max(...known), rounds: known.length };
 }
 
-/** Tests whether a comparison has ended early, or a method that it used has produced no figure for some contender. */
-export function isIncomplete({ stoppedBecause, capacity, trials }: Comparison): boolean {
-  const valid = trials.filter(({ windows }) => windows.some(({ discarded }) => discarded === null));
-  const measured = new Set(valid.map(({ contender }) => contender));
-  const lacksWindows = trials.some(({ contender }) => !measured.has(contender));
-  const lacksCapacity = capacity !== null && capacity.failedBecause !== null;
-  return stoppedBecause !== null || lacksCapacity || lacksWindows;
+/** Tests whether a comparison has ended early, or has found no capacity. */
+export function isIncomplete({ stoppedBecause, capacity }: Comparison): boolean {
+  return stoppedBecause !== null || capacity?.failedBecause !== null;
 }

@@ -8,7 +8,6 @@ import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { printLogical } from "../../../../runtime/kernel/wire/address.ts";
 import { randomScheduler } from "../../../../tools/simulator/schedulers/randomScheduler.ts";
 import { simulate } from "../../../../tools/simulator/index.ts";
-import { planProcesses } from "../../../../tools/cluster/supervisor/planProcesses.ts";
 import { Market } from "../../../fixtures/input/market/protocol.ts";
 import market, { Auditing, Buying } from "../../../fixtures/input/market/run.ts";
 import { rewritten } from "../../../fixtures/input/market/byItem.ts";
@@ -45,11 +44,6 @@ describe("a system with several external roles", () => {
     const result = await runInMemory(market, { clients: 2, warmUpSeconds: 0, seconds: 0.1 });
     expect(result.load.clients).toBe(3);
     expect(result.processes).toMatchObject([{ failures: 0, deadLetters: 0 }]);
-  });
-
-  it("gives each client process a client that issues operations", () => {
-    const plans = planProcesses(deploy(market, { clients: 1 }), 3, undefined);
-    expect(plans.filter(({ kind }) => kind === "clients").map((plan) => plan.instances)).toEqual([[2, 1], [3]]);
   });
 
   it("is relayed by role and id", async () => {

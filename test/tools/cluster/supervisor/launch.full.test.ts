@@ -54,7 +54,7 @@ describe("launch", () => {
     );
   });
 
-  it("runs a rewritten system, with clients in several processes", async () => {
+  it("runs a rewritten system", async () => {
     const result = await measureProgress((seconds) =>
       launch(banking, {
         ...quick,
@@ -63,7 +63,6 @@ describe("launch", () => {
         rewritten: rewrittenBanking,
         rewrittenPath: join(__dirname, "banking.rewritten.ts"),
         partitions: 2,
-        clientProcesses: 2,
       }),
     );
     expect(result.processes.map(({ name }) => name)).toEqual([
@@ -73,7 +72,6 @@ describe("launch", () => {
       "Auditor/auditor-1#main.0",
       "Auditor/auditor-2#main.0",
       "clients.1",
-      "clients.2",
     ]);
     expect(result.commands).toBeGreaterThan(0);
     expect(result.processes.every(({ failures, deadLetters, dropped }) => failures + deadLetters + dropped === 0)).toBe(

@@ -1,4 +1,4 @@
-/** Reads CPU time from /proc. A throttled process would answer a query late, and for the wrong interval. */
+/** Reads CPU time from /proc. A busy process would answer a query late, and for the wrong interval. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 
 /**

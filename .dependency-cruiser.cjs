@@ -76,8 +76,8 @@ const layers = {
   tools: ["simulator", "cluster", "performance", "verify", "testing", "build", "viz", "cli"],
   "tools/cluster": ["repartition", "data", "load", "process", "deploy", "supervisor", "local"],
   "tools/performance": ["measure", "bench", "optimizer"],
-  "tools/verify": ["durability", "refinement", "campaign", "counterexample", "exhaustive", "worker"],
-  "tools/simulator": ["workload", "host", "modelcheck", "trace", "schedulers", "faults"],
+  "tools/verify": ["durability", "refinement", "campaign", "counterexample", "worker"],
+  "tools/simulator": ["workload", "host", "trace", "schedulers", "faults"],
 };
 
 const exactly = (paths) => paths.map((path) => `^${path.replaceAll(".", "\\.")}$`);

@@ -50,11 +50,6 @@ export function sink<T extends object>(target: T | null | undefined): Sink<T> {
   return wrap(target, undefined) as Sink<T>;
 }
 
-/** Tests for a wrapper that {@link sink} has returned. */
-export function isSink(value: object): boolean {
-  return typeof value === "function" && TARGET in value;
-}
-
 /** Runs `work` without any call reaching the object behind a sink. */
 export function withMutedSinks<T>(work: () => T): T {
   const before: unknown = Reflect.get(globalThis, MUTED);
@@ -102,7 +97,6 @@ function wrap(target: unknown, receiver: unknown): unknown {
         target,
       );
     },
-    has: (method, name) => name === TARGET || name in method,
     set(_, name, value) {
       attempt((object) => Reflect.set(object, name, copy(value)));
       return true;

@@ -183,7 +183,6 @@ export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
 export { findNaN } from "./kernel/wire/codec/payloadError.ts";
 export { classOf, isInstance, kindOf } from "./kernel/wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./kernel/wire/codec/printPayload.ts";
-export { describeMessage } from "./kernel/wire/description.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./kernel/wire/message.ts";
 export {
   coordinationKind,

@@ -49,7 +49,6 @@ const campaigns = {
     about: "every fixture through the command line, editors, bundlers and Jest",
     command: tsx("test/integrations/compare.ts"),
   },
-  exact: { about: "exhaustive model checking of every fixture", command: tsx("test/verdicts/exact.ts") },
   mutation: {
     about: "mutation testing of the rules and analyses; updates test/mutation/survivors.json",
     before: [

@@ -100,7 +100,7 @@ export class World {
     for (const done of this.#syncs) done();
     this.#syncs = [];
     if (this.deployment.roles.get(instance.role)?.external === true) return;
-    const fields = host.describe().fields.map(({ name, value }) => [name, value]);
+    const fields = host.fields.map(({ name, value }) => [name, value]);
     this.trace.push(`${printInstance(instance)} holds ${print(fields)}`);
     // Either side may log a write that changes nothing, so the records themselves are not compared.
     this.trace.push(`${printInstance(instance)} would recover ${this.#logs.get(instance.number)?.content ?? ""}`);

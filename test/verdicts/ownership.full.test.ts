@@ -1,6 +1,6 @@
 /** Wrong rewrites and wrong types that get past the compiler are stopped at run time, before a wrong answer leaves. */
 import { decodePayload, type RewrittenSystem, type SystemDefinition } from "../../runtime/index.ts";
-import { verifyExactly, verifySystem } from "../../tools/verify/index.ts";
+import { verifySystem } from "../../tools/verify/index.ts";
 import { checkFixture, loadBoth, removeScratchFolder } from "../support/fixtures.ts";
 import { receivedBy, runScript, type ScriptedMessage } from "../support/scriptedClients.ts";
 
@@ -72,8 +72,6 @@ function expectStopped({ system, rewritten }: Systems, violation: string): void 
     verdict: "counterexample",
     violations: [{ kind: "ownership", summary }],
   });
-  const { checks } = verifyExactly({ system, rewritten, clients: 1, operations: 1, salts: 1 });
-  expect(checks.at(-1)?.containment.counterexample?.history.at(-1)).toEqual(summary);
 }
 
 describe("an access that the analysis has missed", () => {

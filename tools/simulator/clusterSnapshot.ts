@@ -26,7 +26,17 @@ export class ClusterSnapshot implements Snapshot {
   }
 
   all<Role extends object>(role: RoleClass<Role>): readonly NodeSnapshot<Role>[] {
-    return nodesOf(this.#deployment, role, (instance) => this.#viewOf(instance));
+    const { name } = roleOf(role);
+    const deployed = this.#deployment.roles.get(name);
+    if (deployed === undefined) throw new Error(`The system has no role ${name}.`);
+    if (deployed.external) throw new Error(`${name} is external, so it has no node state. Read the history instead.`);
+    return deployed.nodes.map(({ id }) => {
+      const [[only, ...partitions] = [], ...components] = deployed.instances.get(id) ?? [];
+      if (only === undefined || partitions.length > 0 || components.length > 0)
+        throw new Error(`${name} is rewritten here, but invariants apply to the original protocol.`);
+      // The instance's class is the role's class.
+      return this.#viewOf(only) as NodeSnapshot<Role>;
+    });
   }
 
   /** Discards the cached view of an instance whose state may have changed. */
@@ -39,23 +49,4 @@ export class ClusterSnapshot implements Snapshot {
     this.#views.set(instance, known);
     return known;
   }
-}
-
-/** Implements `Snapshot.all` for the original system. */
-export function nodesOf<Role extends object>(
-  { roles }: Deployment,
-  role: RoleClass<Role>,
-  viewOf: (instance: DeployedInstance) => object | undefined,
-): readonly NodeSnapshot<Role>[] {
-  const { name } = roleOf(role);
-  const deployed = roles.get(name);
-  if (deployed === undefined) throw new Error(`The system has no role ${name}.`);
-  if (deployed.external) throw new Error(`${name} is external, so it has no node state. Read the history instead.`);
-  return deployed.nodes.map(({ id }) => {
-    const [[only, ...partitions] = [], ...components] = deployed.instances.get(id) ?? [];
-    if (only === undefined || partitions.length > 0 || components.length > 0)
-      throw new Error(`${name} is rewritten here, but invariants apply to the original protocol.`);
-    // The instance's class is the role's class.
-    return viewOf(only) as NodeSnapshot<Role>;
-  });
 }

@@ -1,4 +1,4 @@
-/** The entry file of the deterministic simulator and the model checker. */
+/** The entry file of the deterministic simulator. */
 export { simulate } from "./simulation.ts";
 export type { FaultOptions, SimulationOptions, Watch } from "./options.ts";
 export type { BootingProcess, InterceptorContext, InterceptorFactory } from "./interceptor.ts";
@@ -7,13 +7,8 @@ export { laggingScheduler } from "./schedulers/laggingScheduler.ts";
 export { randomScheduler } from "./schedulers/randomScheduler.ts";
 export { recordChoices, replayScheduler } from "./schedulers/replayScheduler.ts";
 export { streamsOf } from "./schedulers/streams.ts";
-export { modelCheck, type ModelCheckResult, type ModelCheckOptions, type Progress } from "./modelcheck/modelCheck.ts";
-export { StateSpace } from "./modelcheck/stateSpace.ts";
-export type { HistorySummary } from "./modelcheck/histories.ts";
-export type { StateSpaceOptions } from "./modelcheck/options.ts";
-export type { StateNumber } from "./modelcheck/transitionSystem.ts";
 export { HostCallError, withHostTraps, withoutHostCalls } from "./host/hostCalls.ts";
-export { isRunaway, monitorActivations, withTimeLimit, withWatchdog } from "./host/watchdog.ts";
+export { isRunaway, monitorActivations, withWatchdog } from "./host/watchdog.ts";
 export { SimulatedCluster, type Command } from "./simulatedCluster.ts";
 export { NO_CHANNELS, NO_COORDINATION, NO_FAULTS, type DurableFields, type Step } from "./trace/run.ts";
 export { ClusterSnapshot } from "./clusterSnapshot.ts";

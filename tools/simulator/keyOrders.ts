@@ -27,6 +27,6 @@ export function permute(host: ComponentHost, orders: KeyOrders): void {
 }
 
 function collectionAt(host: ComponentHost, field: string): Map<unknown, unknown> | Set<unknown> | undefined {
-  const value = partOf(host.describe().fields.find(({ name }) => name === memberOf(field))?.value, field);
+  const value = partOf(host.fields.find(({ name }) => name === memberOf(field))?.value, field);
   return value instanceof Map || value instanceof Set ? value : undefined;
 }

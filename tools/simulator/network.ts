@@ -145,7 +145,7 @@ export class Network {
  * Finds the routes to `@Fifo` handlers, by role. It reads role classes, because rewritten components lack the
  * decorator.
  */
-export function fifoHandlers(deployment: Deployment): ReadonlyMap<string, ReadonlySet<string>> {
+function fifoHandlers(deployment: Deployment): ReadonlyMap<string, ReadonlySet<string>> {
   return new Map(
     [...deployment.roles.values()].map(({ name: role, roleClass, handlers }) => {
       const triggers = triggersOf(roleClass);

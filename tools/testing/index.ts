@@ -1,5 +1,5 @@
 /**
- * `riven/testing`: tests one role, verifies a rewrite, model checks a system, and checks histories for linearizability.
+ * `riven/testing`: tests one role, verifies a rewrite, and checks histories for linearizability.
  *
  * @module riven/testing
  */
@@ -16,7 +16,6 @@ export {
   type VerifyOptions,
   type Violation,
 } from "../verify/index.ts";
-export { modelCheck, type HistorySummary, type ModelCheckOptions, type ModelCheckResult } from "../simulator/index.ts";
 export {
   checkLinearizability,
   explainLinearizability,

@@ -1,7 +1,7 @@
 /** The entry file of the verifier, which checks that a rewritten system refines the original. */
 export { verifySystem } from "./campaign/verifySystem.ts";
 export type { VerifyOptions } from "./campaign/verifyOptions.ts";
-export { type Reach, type Rejected } from "./reach.ts";
+export type { Reach, Rejected } from "./reach.ts";
 export { generateWorkload, WORKLOADS, workloadsOf, type Workload, type WorkloadName } from "./campaign/workloads.ts";
 export type { Caveat, Coverage, Verification, Violation, ViolationKind } from "./verdict.ts";
 export {
@@ -15,5 +15,3 @@ export {
 export type { RunSetup } from "./counterexample/recordedRun.ts";
 export type { Diagram } from "./counterexample/diagram/diagram.ts";
 export type { Problem } from "./verdict.ts";
-export { verifyExactly, type ExactCheck, type ExactVerification } from "./exhaustive/verifyExactly.ts";
-export type { ContainmentCounterexample } from "./exhaustive/containmentVerdict.ts";

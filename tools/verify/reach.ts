@@ -31,10 +31,9 @@ export interface Rejected {
   readonly example: string;
 }
 
-/** Summarizes the rejected messages of simulated runs. Returns undefined if there were none. */
-export function rejectedIn(runs: readonly SimulatedRun[]): Rejected | undefined {
-  const all = runs.flatMap(({ rejections }) => rejections);
-  return all[0] === undefined ? undefined : { messages: all.length, example: all[0] };
+function rejectedIn({ rejections }: SimulatedRun): Rejected | undefined {
+  const [example] = rejections;
+  return example === undefined ? undefined : { messages: rejections.length, example };
 }
 
 function mergeRejected(a: Rejected | undefined, b: Rejected | undefined): Rejected | undefined {
@@ -51,7 +50,7 @@ export interface HandlerCount {
 }
 
 /** Lists the handlers of a deployment as `Role.handler`, except those of the runtime's coordination protocol. */
-export function handlersOf({ roles }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
+function handlersOf({ roles }: Deployment): readonly { name: string; kind: "message" | "forward" | "timer" }[] {
   return [...roles.values()].flatMap(({ name: role, handlers, timers }) =>
     [
       ...[...handlers.values()]
@@ -83,7 +82,7 @@ export class ReachCounter {
   }
 
   add(run: SimulatedRun): void {
-    this.#rejected = mergeRejected(this.#rejected, rejectedIn([run]));
+    this.#rejected = mergeRejected(this.#rejected, rejectedIn(run));
     for (const { event } of run.external)
       if (event.kind === "received") this.#ran.add(`${event.node.role}.${event.message}`);
     for (const activation of run.activations) {

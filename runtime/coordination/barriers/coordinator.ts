@@ -6,7 +6,6 @@
  * the coordinator's commit arrives. Once all have voted, all are frozen, and the input is decided. Partitions receive
  * rounds and vote in order, so inputs are decided in round order although many may be in flight.
  */
-import type { Description } from "../../kernel/wire/description.ts";
 import { Queue } from "./queue.ts";
 
 export interface Decided<Input> {
@@ -40,15 +39,6 @@ export class Coordinator<Input> {
   /** The number of inputs decided by all incarnations. */
   get decided(): number {
     return this.#last - this.#open.size;
-  }
-
-  describe(describeInput: (input: Input) => Description): Description {
-    return [
-      this.#last,
-      this.#open
-        .toArray()
-        .map(({ round, input, missing }) => [round, describeInput(input), [...missing].sort((a, b) => a - b)]),
-    ];
   }
 
   /** Starts a round for an input, and returns its number. The caller must ask every partition to vote. */

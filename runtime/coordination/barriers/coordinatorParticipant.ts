@@ -1,7 +1,6 @@
 /** Connects a {@link Coordinator} to its host: handles inputs and votes, sends forwards, and logs decisions. */
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
-import type { Description } from "../../kernel/wire/description.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message.ts";
 import type { RuntimeState, WrittenInput } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
@@ -123,18 +122,6 @@ export class CoordinatorParticipant implements Participant {
     this.#checkSettled();
   }
 
-  describe(): Description {
-    return [
-      this.#coordinator.describe(describeInput),
-      this.#written.entries.map(([round]) => describeInput(this.#inputOf(round) as Input)),
-      this.#stable,
-      this.#written.describe(),
-      this.repeats,
-      this.#borrower?.describe(),
-      this.#onSettled !== undefined,
-    ];
-  }
-
   #release(handler: string): void {
     const release: Release = { round: this.decided, recoveries: this.#context.recoveries().length };
     this.#broadcast(handler, encodePayload(release), undefined);
@@ -248,11 +235,6 @@ export interface Release {
 export interface Vote {
   readonly round: number;
   readonly partition: number;
-}
-
-function describeInput({ handler, from, payload, ask }: Input): Description {
-  const address = ask === undefined ? [] : [ask.component, ask.partition, ask.id];
-  return [handler, printLogical(from), Buffer.from(payload).toString("latin1"), ...address];
 }
 
 function fail(instance: DeployedInstance, reason: string): never {

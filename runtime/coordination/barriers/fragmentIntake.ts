@@ -1,6 +1,5 @@
 /** Reassembles the messages that an instance receives as one fragment from each partition of the sender. */
 import type { ChannelCounters, ChannelsOptions } from "../../kernel/parts/coordinationPart.ts";
-import { describeMessage, type Description } from "../../kernel/wire/description.ts";
 import { type Incoming, MAX_PAYLOAD_BYTES } from "../../kernel/wire/message.ts";
 import { printInstance, printLogical } from "../../kernel/wire/address.ts";
 import type { SealedColumn } from "../../kernel/routing/routingTable.ts";
@@ -49,10 +48,6 @@ export class FragmentIntake {
 
   tick(): void {
     for (const evicted of this.#fragments.tick()) this.#drop(evicted, "the others have not arrived");
-  }
-
-  describe(): Description {
-    return this.#fragments.describe(describeMessage);
   }
 
   #merge(message: Incoming, fragments: readonly Incoming[], columns: readonly SealedColumn[]): Incoming | undefined {

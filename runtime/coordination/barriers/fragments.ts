@@ -1,5 +1,4 @@
 /** Collects fragments at the receiving instance until their message is complete. It never reads payloads. */
-import type { Description } from "../../kernel/wire/description.ts";
 import type { LogicalAddress } from "../../kernel/wire/address.ts";
 import type { Fragment } from "../../kernel/wire/fragment.ts";
 import { PATIENCE_SECONDS } from "./partitionGate.ts";
@@ -50,14 +49,6 @@ export class Fragments<M extends FragmentHeader> {
       return { whole: [...received].sort(([a], [b]) => a - b).map(([, one]) => one) };
     }
     return {};
-  }
-
-  /** Sorts the finished messages, because their order matters only when the oldest is forgotten. */
-  describe(describeMessage: (message: M) => string): Description {
-    return [
-      [...this.#incomplete.values()].map(({ received }) => [...received.values()].map(describeMessage)),
-      [...this.#done].map(([name, end]) => `${name} ${end}`).sort(),
-    ];
   }
 
   /**

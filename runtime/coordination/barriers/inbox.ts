@@ -7,7 +7,6 @@ import type { Method } from "../../kernel/system/componentObject.ts";
 import { FieldSlot } from "../../kernel/state/changes.ts";
 import { type RuntimeState, LOGGED, senderName } from "../../kernel/state/runtimeState.ts";
 import type { DeployedInstance } from "../../kernel/wire/address.ts";
-import { describeMessage, type Description } from "../../kernel/wire/description.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import type { Release } from "./outbox.ts";
@@ -71,15 +70,6 @@ export class Inbox implements Participant {
     this.#numbers[sender] = round;
     this.#changed = sender;
     return method;
-  }
-
-  describe(): Description {
-    return [
-      this.gate.describe(describeMessage),
-      Object.entries(this.#numbers).sort(),
-      [...this.#repeating],
-      this.#unreleased,
-    ];
   }
 
   settle(done: () => void): void {

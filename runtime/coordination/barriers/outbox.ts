@@ -7,7 +7,6 @@ import type { Method } from "../../kernel/system/componentObject.ts";
 import { type RuntimeState, LOGGED, type WrittenForward, senderName } from "../../kernel/state/runtimeState.ts";
 import { printInstance, type DeployedInstance } from "../../kernel/wire/address.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
-import type { Description } from "../../kernel/wire/description.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import { coordinationHandler } from "../../kernel/wire/reservedHandlers.ts";
 import type { CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
@@ -105,9 +104,5 @@ export class Outbox implements Participant {
   settle(done: () => void): void {
     if (this.#written.entries.length === 0) done();
     else this.#onSettled = done;
-  }
-
-  describe(): Description {
-    return [this.#written.describe(), this.repeats];
   }
 }

@@ -12,7 +12,6 @@
  * The queue drops nothing. Its weight exerts back-pressure on clients, and never on the messages of a round.
  */
 
-import type { Description } from "../../kernel/wire/description.ts";
 import { Queue } from "./queue.ts";
 
 /** A process for which others have waited this long, without any progress, has failed. Only then do queues drop. */
@@ -127,10 +126,6 @@ export class PartitionGate<M> {
       ready.push(next.message);
     }
     return ready;
-  }
-
-  describe(describeMessage: (message: M) => string): Description {
-    return [this.queued.map(describeMessage), this.#open, this.#released, this.#isLending, this.isEscalating];
   }
 
   #dequeue(): Queued<M> | undefined {

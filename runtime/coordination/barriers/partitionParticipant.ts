@@ -2,7 +2,6 @@
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { DeployedComponent, DeployedHandler } from "../../kernel/system/deployment.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
-import { describeMessage, type Description } from "../../kernel/wire/description.ts";
 import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
 import type { ReplicatedSend } from "../../kernel/routing/routingTable.ts";
@@ -147,10 +146,6 @@ export class PartitionParticipant implements Participant {
 
   #sending(send: ReplicatedSend | undefined): Sending {
     return shareOfSend(this.#context, this.#partitions, this.#running, send);
-  }
-
-  describe(): Description {
-    return [this.gate.describe(describeMessage), this.#last, this.#writtenRound, this.#clock];
   }
 
   /** Returns immediately, because the coordinator tracks the pending rounds. */

@@ -1,6 +1,5 @@
 import { type ChangeListener, FieldSlot } from "../../kernel/state/changes.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
-import type { Description } from "../../kernel/wire/description.ts";
 
 /**
  * Numbered messages that an instance keeps in its write-ahead log until their receivers have stored their effects.
@@ -75,11 +74,6 @@ export class WrittenEntries<Entry> {
   drop(number: number): void {
     Reflect.deleteProperty(this.#record, String(number));
     this.#touched.push(String(number));
-  }
-
-  /** Includes the changes that the next record will contain. */
-  describe(): Description {
-    return [this.last, Object.keys(this.#record), this.#touched, this.#hasNew];
   }
 
   get #record(): Record<string, unknown> {

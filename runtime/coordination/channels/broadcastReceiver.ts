@@ -7,7 +7,6 @@ import { ownerOf } from "../../kernel/routing/ownerOf.ts";
 import { partitionOf } from "../../kernel/routing/partitionOf.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
 import { entriesOf, isContainer, removeEntry } from "../../kernel/system/ownership.ts";
-import type { Description } from "../../kernel/wire/description.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
 import { shareOfSend, type Running } from "../barriers/partitionParticipant.ts";
 
@@ -55,9 +54,5 @@ export class BroadcastReceiver implements Participant {
 
   settle(done: () => void): void {
     done();
-  }
-
-  describe(): Description {
-    return this.#broadcasts;
   }
 }

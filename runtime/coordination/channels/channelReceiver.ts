@@ -2,7 +2,6 @@
  * The receiving side of an instance's stateful channels. It orders and deduplicates forwards and produces
  * acknowledgements, without using a clock or a network.
  */
-import { describeMessage, type Description } from "../../kernel/wire/description.ts";
 import type { Incoming } from "../../kernel/wire/message.ts";
 import { SequenceSet } from "./sequenceSet.ts";
 import type { Acknowledgement, Stamp } from "../../kernel/wire/stamp.ts";
@@ -100,21 +99,6 @@ export class ChannelReceiver {
       if (sequence > 0) acknowledgements.push({ channel, sender, receiver: this.#receiver, sequence });
     }
     return acknowledgements;
-  }
-
-  /** Describes the streams in a canonical order, since they are independent. */
-  describe(): Description {
-    const streams = [...this.#streams].sort(
-      (a, b) => a.stamp.sender - b.stamp.sender || (a.stamp.channel < b.stamp.channel ? -1 : 1),
-    );
-    return streams.map(({ stamp: { sender, channel }, accepted, applied, stash, due }) => [
-      sender,
-      channel,
-      accepted.describe(),
-      applied.describe(),
-      [...stash].sort(([a], [b]) => a - b).map(([, message]) => describeMessage(message)),
-      due,
-    ]);
   }
 
   /** Releases an idempotent forward immediately, even after a gap or as a duplicate. */

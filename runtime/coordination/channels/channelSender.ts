@@ -5,7 +5,6 @@
  * It uses no clock and no network. The caller decides when to retransmit.
  */
 import type { Overdue } from "../../kernel/parts/coordinationPart.ts";
-import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
 import { weigh, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
 import { copyBound } from "./bound.ts";
@@ -21,9 +20,8 @@ export interface ForwardRoute {
 interface Held {
   readonly messages: readonly Outgoing[];
   readonly activation: number;
-  /** A callback to run on release, and its description for model checking. */
+  /** A callback to run on release. */
   readonly call?: () => void;
-  readonly about?: Description;
 }
 
 export class ChannelSender {
@@ -112,12 +110,10 @@ export class ChannelSender {
    * Runs `call` when the activation's messages may be sent. An acknowledgement reveals that a forward was applied, so
    * it must wait like any other output. This cannot deadlock, because acknowledged channels between components run in
    * one direction.
-   *
-   * @param about Distinguishes the callback in state descriptions.
    */
-  whenApplied(activation: number, call: () => void, about?: Description): void {
+  whenApplied(activation: number, call: () => void): void {
     if (activation < this.#oldest) call();
-    else this.#held.push({ messages: [], activation, call, about });
+    else this.#held.push({ messages: [], activation, call });
   }
 
   /**
@@ -160,23 +156,6 @@ export class ChannelSender {
   /** Returns the streams that made no progress since the last call. Call it once per retransmission interval. */
   takeOverdue(): readonly Overdue[] {
     return this.#streams.flatMap((stream) => stream.takeOverdue() ?? []);
-  }
-
-  /** The activations that have held output or unapplied forwards. */
-  get activations(): readonly number[] {
-    return [
-      ...this.#held.map(({ activation }) => activation),
-      ...this.#streams.flatMap(({ activations }) => activations),
-    ];
-  }
-
-  /** Describes the state between activations. Streams are independent, so they are sorted into a canonical order. */
-  describe(rank: Rank): Description {
-    const streams = [...this.#streams].sort((a, b) => a.receiver - b.receiver || (a.channel < b.channel ? -1 : 1));
-    return [
-      streams.map((stream) => stream.describe(rank)),
-      this.#held.map(({ messages, activation, about }) => [messages.map(describeMessage), rank(activation), about]),
-    ];
   }
 
   #transmit(messages: readonly Outgoing[], activation: number): void {

@@ -5,7 +5,6 @@ import { FragmentIntake } from "../barriers/fragmentIntake.ts";
 import { PATIENCE_SECONDS, type PartitionGate } from "../barriers/partitionGate.ts";
 import { coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
 import type { DeployedHandler } from "../../kernel/system/deployment.ts";
-import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
 import { weigh, type Incoming, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 import { printInstance } from "../../kernel/wire/address.ts";
 import type { KeyFunction, KeyValue } from "../../kernel/routing/routingTable.ts";
@@ -229,25 +228,8 @@ export class HostChannels implements Channels {
       this.#receiver.applied(stamp);
       this.#options.onDue();
     };
-    if (stamp.channel === "acknowledged")
-      this.#sender.whenApplied(activation, acknowledge, [stamp.sender, stamp.sequence]);
+    if (stamp.channel === "acknowledged") this.#sender.whenApplied(activation, acknowledge);
     else acknowledge();
-  }
-
-  get activations(): readonly number[] {
-    return this.#sender.activations;
-  }
-
-  describe(rank: Rank): Description {
-    return [
-      this.#sender.describe(rank),
-      this.#receiver.describe(),
-      this.#parking.describe(describeMessage),
-      this.#watermarks.describe(),
-      this.#requests.map(({ receiver, sequence }) => [receiver, sequence]),
-      this.#intake.describe(),
-      this.#woken.map(describeMessage),
-    ];
   }
 
   wake(message: Incoming): void {

@@ -1,5 +1,4 @@
 /** Holds messages until an entry that another component writes exists, or their tickets expire; see watermarks.ts. */
-import type { Description } from "../../kernel/wire/description.ts";
 import type { KeyValue } from "../../kernel/routing/routingTable.ts";
 
 /** The number of entries whose arrival is remembered. A message for an older one waits for a watermark. */
@@ -90,11 +89,6 @@ export class Parking<M> {
 
   hasArrived(field: string, key: KeyValue): boolean {
     return this.#arrived.size > 0 && this.#arrived.has(entryId(field, key));
-  }
-
-  describe(describeMessage: (message: M) => string): Description {
-    const waiting = [...this.#messages].map(({ message, ticket }) => [ticket, describeMessage(message)]);
-    return [this.#tickets, ...waiting, ...[...this.#arrived].sort()];
   }
 
   #remove(parked: Parked<M>): void {

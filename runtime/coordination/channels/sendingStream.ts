@@ -1,5 +1,4 @@
 import type { Overdue } from "../../kernel/parts/coordinationPart.ts";
-import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
 import type { Outgoing } from "../../kernel/wire/message.ts";
 import type { Bound, InternalChannel } from "../../kernel/routing/routingTable.ts";
 import { exceeds } from "./bound.ts";
@@ -89,28 +88,6 @@ export class SendingStream {
   /** The sent but unacknowledged forwards, oldest first. */
   get inFlight(): readonly Outgoing[] {
     return this.#unacknowledged.filter(({ isSent: left }) => left).map(({ message }) => message);
-  }
-
-  /** The activations with unacknowledged forwards. Their order matters only on acknowledged channels. */
-  get activations(): readonly number[] {
-    return this.channel === "acknowledged" ? this.#unacknowledged.map(({ activation }) => activation) : [];
-  }
-
-  /** Describes the stream without its retransmission timing, which the simulator does not model. */
-  describe(rank: Rank): Description {
-    const place = ({ activation }: Unacknowledged): number => (this.channel === "acknowledged" ? rank(activation) : 0);
-    return [
-      this.channel,
-      this.receiver,
-      this.#acknowledged,
-      this.#unacknowledged.map((forward) => [
-        describeMessage(forward.message),
-        forward.bound,
-        place(forward),
-        forward.isSent,
-      ]),
-      [...this.#bounds].sort(([a], [b]) => (a < b ? -1 : 1)),
-    ];
   }
 
   /** Reports the stream if a forward was in flight at the last call and none has been acknowledged since. */

@@ -1,5 +1,3 @@
-import type { Description } from "../../kernel/wire/description.ts";
-
 /** Tracks sequence numbers that start at 1 and arrive out of order, and the length of their gapless prefix. */
 export class SequenceSet {
   #upTo = 0;
@@ -27,9 +25,5 @@ export class SequenceSet {
     }
     this.#upTo = number;
     while (this.#beyond.delete(this.#upTo + 1)) this.#upTo++;
-  }
-
-  describe(): Description {
-    return [this.#upTo, [...this.#beyond].sort((a, b) => a - b)];
   }
 }

@@ -8,7 +8,6 @@
 import type { InternalChannel } from "../../kernel/routing/routingTable.ts";
 import type { DeployedRole } from "../../kernel/system/deployment.ts";
 import type { DeployedInstance } from "../../kernel/wire/address.ts";
-import type { Description } from "../../kernel/wire/description.ts";
 import type { Acknowledgement, Stamp } from "../../kernel/wire/stamp.ts";
 import { SequenceSet } from "./sequenceSet.ts";
 
@@ -77,16 +76,6 @@ export class Watermarks {
     if (feed === undefined) return;
     feed.handled.add(sequence);
     advance(feed);
-  }
-
-  describe(): Description {
-    return this.#feeds.map(({ handled, asked, cleared, answer }) => [
-      handled.describe(),
-      asked,
-      cleared,
-      answer?.ticket,
-      answer?.watermark,
-    ]);
   }
 
   #feedOf(sender: number, channel: InternalChannel): Feed | undefined {

@@ -18,7 +18,6 @@ import { describeError } from "../../kernel/system/errors.ts";
 import { printLogical } from "../../kernel/wire/address.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
-import type { Description } from "../../kernel/wire/description.ts";
 import { BorrowedState, type Lending, type Need } from "./borrowedState.ts";
 import { keysOf } from "./containers.ts";
 import { KeyOrder } from "./keyOrder.ts";
@@ -130,15 +129,6 @@ export class Borrower {
       if (need === undefined) this.#decide(loan, this.#encodeCommits(loan, []));
       else this.#widen(loan, need, sizeOf(lent, need.field));
     });
-  }
-
-  describe(): Description {
-    const loans = [...this.#loans.values()].map(({ input: _input, votes, ...loan }) => ({
-      ...loan,
-      votes: votes.toSorted((a, b) => a.partition - b.partition),
-    }));
-    const orders = [...this.orders.values()].map(({ keys }) => keys);
-    return Buffer.from(encodePayload([loans, orders])).toString("latin1");
   }
 
   #conclude(loan: Loan, isSuspended: boolean): void {

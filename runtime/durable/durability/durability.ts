@@ -4,7 +4,6 @@
  * a sync, and their records share the next one (group commit).
  */
 import type { Storage, ActivationLog } from "../../kernel/parts/durablePart.ts";
-import type { Description, Rank } from "../../kernel/wire/description.ts";
 import { journalEntriesOf } from "./durableRecord.ts";
 import { DurableState, SIZE_LIMITS, type SizeLimits } from "./durableState.ts";
 import { FieldDependencies } from "../../kernel/state/fieldDependencies.ts";
@@ -133,29 +132,12 @@ export class Durability implements ActivationLog {
     else if (bytes > Math.max(this.#limits.dueBytes, this.#snapshotBytes)) this.#beginSnapshot();
   }
 
-  whenStable(activation: number, call: () => void, about?: Description): void {
-    this.#gate.whenDurable(this.#dependsOn, activation, call, about);
+  whenStable(call: () => void): void {
+    this.#gate.whenDurable(this.#dependsOn, call);
   }
 
   fence(): void {
     this.#floor = Math.max(this.#floor, this.#dependsOn);
-  }
-
-  get activations(): readonly number[] {
-    return this.#gate.activations;
-  }
-
-  describe(fields: Iterable<FieldSlot>, rank: Rank): Description {
-    const distanceOf = (position: number): number => this.#gate.distanceTo(position);
-    return [
-      [...fields].map(({ name, position }) => [name, distanceOf(position)]),
-      distanceOf(this.#position),
-      distanceOf(this.#floor),
-      distanceOf(this.#timers.position),
-      distanceOf(this.dependencies.latest),
-      this.dependencies.shared,
-      this.#gate.describe(rank),
-    ];
   }
 
   #beginSnapshot(): void {

@@ -1,4 +1,3 @@
-import { describeMessage, type Description, type Rank } from "../../kernel/wire/description.ts";
 import { weigh, type Outgoing, type Emit } from "../../kernel/wire/message.ts";
 
 interface Held {
@@ -9,9 +8,7 @@ interface Held {
 
 interface Callback {
   readonly position: number;
-  readonly activation: number;
   readonly call: () => void;
-  readonly about: Description;
 }
 
 /**
@@ -54,15 +51,10 @@ export class OutputGate {
     this.#count(messages, 1);
   }
 
-  /**
-   * Calls `call` once the records up to `position` are durable, which may be immediately.
-   *
-   * @param activation The activation on whose behalf the call waits.
-   * @param about Distinguishes this call from others in a description.
-   */
-  whenDurable(position: number, activation: number, call: () => void, about?: Description): void {
+  /** Calls `call` once the records up to `position` are durable, which may be immediately. */
+  whenDurable(position: number, call: () => void): void {
     if (position <= this.#durable) call();
-    else this.#callbacks.push({ position, activation, call, about });
+    else this.#callbacks.push({ position, call });
   }
 
   /**
@@ -77,35 +69,10 @@ export class OutputGate {
       this.#emit(next.messages, next.activation);
     }
     if (2 * this.#released > this.#held.length) {
-      this.#held = this.#waiting;
+      this.#held = this.#held.slice(this.#released);
       this.#released = 0;
     }
     if (this.#callbacks.length > 0) this.#callBack();
-  }
-
-  /** Returns how far a record is ahead of the last durable one, or 0 if it is durable. */
-  distanceTo(position: number): number {
-    return Math.max(0, position - this.#durable);
-  }
-
-  /** The activations that wait for a sync. */
-  get activations(): readonly number[] {
-    return [...this.#waiting, ...this.#callbacks].map(({ activation }) => activation);
-  }
-
-  describe(rank: Rank): Description {
-    return [
-      this.#waiting.map(({ position, messages, activation }) => [
-        this.distanceTo(position),
-        messages.map(describeMessage),
-        rank(activation),
-      ]),
-      this.#callbacks.map(({ position, activation, about }) => [this.distanceTo(position), rank(activation), about]),
-    ];
-  }
-
-  get #waiting(): Held[] {
-    return this.#held.slice(this.#released);
   }
 
   #callBack(): void {

@@ -13,7 +13,6 @@ import { printInstance, printLogical, type DeployedInstance } from "../wire/addr
 import { requestMethodOf } from "../routing/roleHandlers.ts";
 import type { Choose, ClientDriver } from "../system/system.ts";
 import { takingPayload, type Method } from "../system/componentObject.ts";
-import type { Description, Rank } from "../wire/description.ts";
 import type { ComponentHostOptions, HostCounters, HostTimer } from "./hostOptions.ts";
 import type { FieldSlot } from "../state/changes.ts";
 import type { Incoming } from "../wire/message.ts";
@@ -22,16 +21,6 @@ import type { OwnershipError } from "./ownershipError.ts";
 import { NodeReference } from "../system/references.ts";
 import { requestIn } from "../system/replies.ts";
 import { HostAssembly, type HostedHandler, undecoded } from "./hostAssembly.ts";
-
-/** The state of a host. See {@link ComponentHost.describe}. */
-export interface HostDescription {
-  /** The live state fields of the object. Callers must not modify them. */
-  readonly fields: readonly FieldSlot[];
-  /** The runtime's own state. */
-  readonly runtime: Description;
-  /** True once the host has created a promise or a timer. The description omits what those hold. */
-  readonly hasContinued: boolean;
-}
 
 export class ComponentHost {
   readonly instance: DeployedInstance;
@@ -181,29 +170,9 @@ export class ComponentHost {
     return this.#assembly.membrane.inspect(this.instance.id);
   }
 
-  /**
-   * Describes all state that determines the host's future behaviour, except its storage and clock. Two hosts of one
-   * instance with equal descriptions respond equally to equal inputs, and have equal descriptions afterwards. Call it
-   * only between activations.
-   */
-  describe(): HostDescription {
-    const { durability, membrane, continuations, options, outbox } = this.#assembly;
-    const { channels, coordination } = this;
-    const waiting = [...(channels?.activations ?? []), ...(durability?.activations ?? [])].sort((a, b) => a - b);
-    const rank: Rank = (activation) => waiting.indexOf(activation);
-    const fields = [...membrane.fields()];
-    return {
-      fields,
-      hasContinued: continuations?.wasUsed === true,
-      runtime: [
-        options.incarnation ?? 0,
-        this.violation !== undefined,
-        outbox.describe(),
-        channels?.describe(rank),
-        coordination?.describe(),
-        durability?.describe(fields, rank),
-      ],
-    };
+  /** The live state fields of the object. Callers must not modify them. */
+  get fields(): readonly FieldSlot[] {
+    return [...this.#assembly.membrane.fields()];
   }
 
   /** See {@link Scheduler.awaited}. */
@@ -298,9 +267,6 @@ export class ComponentHost {
     const { durability } = this.#assembly;
     const activation = this.counters.activations;
     if (durability === undefined) channels.applied(forward, activation);
-    else {
-      const about = forward.stamp && [forward.stamp.channel, forward.stamp.sender, forward.stamp.sequence];
-      durability.whenStable(activation, () => channels.applied(forward, activation), about);
-    }
+    else durability.whenStable(() => channels.applied(forward, activation));
   }
 }

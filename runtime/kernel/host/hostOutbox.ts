@@ -12,7 +12,6 @@ import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
 import { encodePayload, hasEncodedNaN } from "../wire/codec/payloadEncoder.ts";
 import { PayloadError } from "../wire/codec/payloadError.ts";
-import type { Description } from "../wire/description.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { ComponentHostOptions, DeadLetter, HostCounters } from "./hostOptions.ts";
 
@@ -101,10 +100,6 @@ export class HostOutbox implements Outbox {
     this.#deadLetters = [];
     this.fault = undefined;
     this.#unencoded = undefined;
-  }
-
-  describe(): Description {
-    return this.#router.describe();
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */

@@ -3,7 +3,6 @@ import type { InternalChannel } from "../routing/routingTable.ts";
 import type { SealedColumns } from "../system/coordinationLayout.ts";
 import type { DeployedHandler, DeployedRole, Deployment } from "../system/deployment.ts";
 import type { DeployedInstance } from "../wire/address.ts";
-import type { Description, Rank } from "../wire/description.ts";
 import type { Incoming, Outgoing, Emit } from "../wire/message.ts";
 import type { Acknowledgement } from "../wire/stamp.ts";
 import type { Delivery, Log, Transport } from "../wire/transport.ts";
@@ -87,8 +86,6 @@ export interface Channels {
   readonly stopped: readonly Incoming[];
   /** The fragments of incomplete messages. */
   readonly fragments: readonly Incoming[];
-  /** The activations that have held output or unapplied forwards. */
-  readonly activations: readonly number[];
   /**
    * Accepts an arrival and returns the messages to deliver now, in order. The result is empty if the arrival is out of
    * order, a duplicate, an incomplete fragment, parked, queued at a barrier or shed. It has several elements if the
@@ -128,8 +125,6 @@ export interface Channels {
   applied(forward: Incoming, activation: number): void;
   /** Unparks the messages whose entries the activation of `message` created, even if it then threw. */
   wake(message: Incoming): void;
-  /** Describes the state between activations, except the gate, which coordination describes. */
-  describe(rank: Rank): Description;
 }
 
 /** Message counts since the host was created. */

@@ -5,7 +5,6 @@ import type { FieldSlot } from "../state/changes.ts";
 import type { StateTracker } from "../state/membraneTracker.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { InstanceAddress } from "../wire/address.ts";
-import type { Description, Rank } from "../wire/description.ts";
 import type { Emit, Outgoing } from "../wire/message.ts";
 
 export interface DurablePart {
@@ -32,8 +31,6 @@ export interface ActivationLog {
   readonly dependencies: FieldDependencies;
   /** The bytes of the messages that are held back. */
   readonly held: number;
-  /** The activations that wait for a sync. */
-  readonly activations: readonly number[];
   /**
    * Restores the fields from the log, and appends the first record of this incarnation. Every output waits for that
    * record, because the recovered ones may never have been synced.
@@ -66,23 +63,10 @@ export interface ActivationLog {
   rollback(): void;
   /** Releases the rejection of an activation that was rolled back, once the state that it read is stable. */
   release(messages: readonly Outgoing[], activation: number): void;
-  /**
-   * Calls `call` once every record that the latest activation depends on is stable.
-   *
-   * @param activation The number of the latest activation.
-   * @param about Distinguishes this call from others in a description.
-   */
-  whenStable(activation: number, call: () => void, about?: Description): void;
+  /** Calls `call` once every record that the latest activation depends on is stable. */
+  whenStable(call: () => void): void;
   /** Makes all later activations wait for the records that the latest one depends on, whatever they read. */
   fence(): void;
-  /**
-   * Describes the state between activations, excluding the log's content. Positions are relative to the last stable
-   * record, because no output waits for an earlier one. The time of the next snapshot is omitted, because a snapshot
-   * changes no value.
-   *
-   * @param fields All fields, durable or not.
-   */
-  describe(fields: Iterable<FieldSlot>, rank: Rank): Description;
 }
 
 /** The durable fields of an instance, as its membrane sees them. */

@@ -1,7 +1,6 @@
 /** The interface between a host and the coordination logic of a coordinator or a coordinated partition. */
 import type { DeployedRole } from "../system/deployment.ts";
 import type { Method } from "../system/componentObject.ts";
-import type { Description } from "../wire/description.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../wire/message.ts";
 import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
@@ -141,8 +140,6 @@ export interface Participant extends HostCoordination {
    * durable state, it calls `done` immediately.
    */
   settle(done: () => void): void;
-  /** Must be called between activations. */
-  describe(): Description;
   /** Is called when the receiver of a forward has applied it, and its writes are on stable storage. */
   acknowledged?(forward: Outgoing): void;
 }

@@ -56,11 +56,6 @@ export class FieldDependencies {
     this.#usesSeveral = this.#touchesAll = false;
   }
 
-  /** The latest record on which any field depends. */
-  get latest(): number {
-    return this.#latest;
-  }
-
   /** The latest record on which the activation's touched fields depend, or 0 if there is none. */
   get position(): number {
     if (this.#touchesAll) return this.#latest;

@@ -1,7 +1,6 @@
 /** Chooses the instance that receives a message. Hosts and applications share these rules. */
 import { partitionOfMessage } from "../routing/partitionOf.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
-import type { Description } from "../wire/description.ts";
 import { MAX_FORWARD_BYTES, MAX_PAYLOAD_BYTES } from "../wire/message.ts";
 import type { DeployedHandler } from "./deployment.ts";
 import type { Target } from "./references.ts";
@@ -36,10 +35,6 @@ export class Router {
     if (key !== undefined) return partitions[partitionOfMessage(key, payload, from, partitions.length)];
     if (onward !== undefined) return partitions[this.#scatter(partitions)];
     return partitions[rotates === true && !isFragment ? this.#rotate(partitions) : 0];
-  }
-
-  describe(): Description {
-    return [...this.#turns].sort(([a], [b]) => a - b);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
  * The restart agreement, by which the processes of one node (siblings) lose all of its volatile state or none. It is a
- * state machine without I/O, so the model checker can run it.
+ * state machine without I/O, so a test can visit all of its states.
  *
  * A **view** assigns an incarnation to each volatile process, and each process incarnation runs in at most one view.
  * Two processes never run in different views: a process reports a later view only after it has stopped running, and a

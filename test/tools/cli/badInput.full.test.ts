@@ -29,10 +29,7 @@ test.each([
   [["explain", "RVN999"], "error: There is no diagnostic RVN999.\n"],
   [["verify", "--seeds", "many"], "'--seeds <n>' argument 'many' is invalid. Expected a whole number, 1 or more.\n"],
   [["verify", "--seeds", "0"], "'0' is invalid. Expected a whole number, 1 or more.\n"],
-  [["verify", "--crashes", "2"], "error: --crashes requires --exact.\n"],
-  [["verify", "--seconds", "9"], "error: --seconds requires --exact.\n"],
-  [["verify", "--exact", "--save", "a.json"], "option '--exact' cannot be used with option '--save <file>'\n"],
-  [["verify", "--replay", "a", "--crashes", "1"], "cannot be used with option '--crashes <n>'\n"],
+  [["verify", "--replay", "a", "--clients", "1"], "cannot be used with option '--clients <n>'\n"],
   [["run", "--partitions", "1.5"], "'1.5' is invalid. Expected a whole number, from 1 to 256.\n"],
   [
     ["run", "--seconds", "-1"],

@@ -1,5 +1,5 @@
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
-import { verifyExactly, verifySystem } from "../../../tools/verify/index.ts";
+import { verifySystem } from "../../../tools/verify/index.ts";
 import { bank, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
 
@@ -24,9 +24,9 @@ describe.each([false, true])("accepts loans, escalation and shares (faults: %s)"
   });
 });
 
-it("accepts every schedule of an escalation and another message", () => {
+it("accepts an escalation that races with another message", () => {
   const program = bank({ operations: ["deposit", "close"], ids: "c" });
-  const { verdict } = verifyExactly({ ...program, clients: 1, operations: 2, partitions: 2, salts: 1, firings: 0 });
+  const { verdict } = verifySystem({ ...program, clients: 2, operations: 2, partitions: 2, seeds: 40 });
   expect(verdict).toBe("refines");
 });
 

@@ -1,9 +1,6 @@
 import { On, peer, Role, type Ref } from "riven";
-import { coloursFor } from "../../../plugin/diagnostics/index.ts";
-import { renderExact } from "../../../tools/cli/verify/renderExact.ts";
 import { hasGaps, renderReach } from "../../../tools/cli/verify/renderReach.ts";
-import { verifyExactly, type ExactOptions } from "../../../tools/verify/exhaustive/verifyExactly.ts";
-import { verifySystem, type Verification } from "../../../tools/verify/index.ts";
+import { verifySystem, type Verification, type VerifyOptions } from "../../../tools/verify/index.ts";
 import { instances, system, type NodeClass } from "../../../runtime/kernel/system/system.ts";
 
 @Role({ external: true })
@@ -41,7 +38,7 @@ function workerOf(work: Work): NodeClass {
   return Worker;
 }
 
-function systemsOf(original: Work, rewritten: Work): Required<Pick<ExactOptions, "system" | "rewritten">> {
+function systemsOf(original: Work, rewritten: Work): Pick<VerifyOptions, "system" | "rewritten"> {
   const Worker = workerOf(original);
   class Driver extends Caller {
     private readonly worker = peer(() => Worker as new () => { run(m: { times: number }): void });
@@ -72,14 +69,6 @@ function verify(original: Work, rewritten: Work): Verification {
 }
 
 describe("the watchdog", () => {
-  it("ends an exact verification whose activation does not end, and leaves the next one unaffected", () => {
-    const size = { clients: 1, operations: 1 };
-    expect(() => verifyExactly({ ...systemsOf(spin, spin), ...size, bounds: { milliseconds: 500 } })).toThrow(
-      "an activation does not end",
-    );
-    expect(verifyExactly({ ...systemsOf(finish, fail), ...size }).verdict).toBe("counterexample");
-  });
-
   it.each([
     ["loops", spin],
     ["sends", flood],
@@ -110,14 +99,6 @@ describe("the watchdog", () => {
 });
 
 describe("the reach of a verification", () => {
-  it("lists the handlers that no run of an exact verification reached", () => {
-    const verification = verifyExactly({ ...systemsOf(finish, finish), clients: 1, operations: 1 });
-    expect(verification.unreachedHandlers).toEqual(["Worker.unused"]);
-    expect(renderExact(verification, "work", coloursFor(false))).toMatch(
-      /^partly verified[^]*1 handler: Worker.unused\./,
-    );
-  });
-
   it("lists handlers that never ran, and handlers that threw", () => {
     const { reach } = verify(fail, fail);
     expect(hasGaps(reach)).toBe(true);

@@ -4,19 +4,17 @@ import { verifyStages, totalsOf, type Stage, type VerifiedStage, MAX_STEPS } fro
 import type { VerifyProgress } from "../../verify/campaign/verifyOptions.ts";
 import { shrinkIfRepeatable, asUnrepeatable } from "../../verify/counterexample/counterexample.ts";
 import type { ShrinkProgress } from "../../verify/counterexample/shrinkRun.ts";
-import { verifyExactly } from "../../verify/exhaustive/verifyExactly.ts";
 import { comparedRuns } from "../../verify/verdict.ts";
 import type { UnstableRoute } from "../../verify/worker/routingStability.ts";
 import { WORKLOADS, type Violation, type Workload, type WorkloadName } from "../../verify/index.ts";
 import type { RivenCommand } from "../command.ts";
 import type { Context } from "../context.ts";
 import { existingFolder, displayPath } from "../folder.ts";
-import { loadProbedWorkloads, type LoadedWorkloads, loadWorkloads } from "../loadModules.ts";
+import { loadProbedWorkloads, type LoadedWorkloads } from "../loadModules.ts";
 import { withUsageErrors } from "../../usageError.ts";
 import { MAX_CLIENTS, MAX_OPERATIONS, wholeNumber } from "../numbers.ts";
 import type { Outcome } from "../outcome.ts";
 import { checkOutputs, type OutputOptions } from "../verify/outputs.ts";
-import { renderExact } from "../verify/renderExact.ts";
 import {
   renderUnstableRoute,
   isInconclusive,
@@ -34,30 +32,12 @@ interface VerifyCommandOptions extends OutputOptions {
   readonly operations?: number;
   readonly partitions?: number;
   readonly faults?: boolean | undefined;
-  readonly exact?: true;
-  readonly crashes?: number;
-  readonly seconds: number;
   readonly shrink: number;
   readonly replay?: string;
 }
 
 /** A saved counterexample already determines these options. */
-const CONFLICTS_WITH_REPLAY = [
-  "workload",
-  "seeds",
-  "seed",
-  "clients",
-  "operations",
-  "partitions",
-  "faults",
-  "shrink",
-  "exact",
-  "crashes",
-  "seconds",
-];
-
-/** These options apply only to sampled runs. */
-const CONFLICTS_WITH_EXACT = ["seeds", "seed", "faults", "shrink", "save", "saveTest", "svg"];
+const CONFLICTS_WITH_REPLAY = ["workload", "seeds", "seed", "clients", "operations", "partitions", "faults", "shrink"];
 
 export function declare(command: RivenCommand): void {
   command
@@ -87,33 +67,23 @@ export function declare(command: RivenCommand): void {
     .partitionsOption("partitions per partitioned component (default: from the plan)")
     .option("--faults", "inject message loss, crashes and restarts (default: from run.ts)")
     .option("--no-faults", "inject no faults")
-    .addOption(
-      new Option("--exact", "model check small configurations instead of sampling schedules").conflicts(
-        CONFLICTS_WITH_EXACT,
-      ),
-    )
-    .option("--crashes <n>", "with --exact: maximum number of node crashes and restarts", wholeNumber(0, MAX_CRASHES))
-    .option("--seconds <n>", "with --exact: time limit in seconds", wholeNumber(1), 60)
     .tuningOption("--shrink <n>", wholeNumber(0), 1000)
     .option("--save <file>", "write the counterexample to a file that --replay reads")
     .option("--save-test <file>", "write a Jest test that fails while the counterexample reproduces")
     .option("--svg <file>", "write a diagram of both runs")
     .addOption(new Option("--replay <file>", "replay a saved counterexample").conflicts(CONFLICTS_WITH_REPLAY))
-    .onlyWith("exact", ["crashes", "seconds"])
     .examples(
       "riven verify voting",
       "riven verify voting --seed 17",
       "riven verify voting --workload boundary",
       "riven verify twopc --faults --seeds 5000",
-      "riven verify voting --exact --clients 2 --operations 1",
       "riven verify voting --save lost-vote.json --svg lost-vote.svg",
       "riven verify --replay lost-vote.json --save-test lost-vote.test.ts",
     )
     .addHelpText("after", "\n--save, --save-test and --svg write a file only if there is a counterexample.")
     .performs((folder: string | undefined, options: VerifyCommandOptions, context: Context) => {
       if (options.replay !== undefined) return replayFile(options.replay, folder, options, context);
-      const path = existingFolder(folder ?? ".", context.io.cwd);
-      return options.exact === true ? checkAllRuns(path, options, context) : sampleRuns(path, options, context);
+      return sampleRuns(existingFolder(folder ?? ".", context.io.cwd), options, context);
     });
 }
 
@@ -230,36 +200,5 @@ function commandFor(folder: string, options: VerifyCommandOptions): string {
   ].join(" ");
 }
 
-/** Runs `riven verify --exact`, which model checks small configurations. */
-async function checkAllRuns(folder: string, options: VerifyCommandOptions, context: Context): Promise<Outcome> {
-  const { io, colours, progress } = context;
-  const { workloads, rewritten } = await loadWorkloads(folder, io, options.workload);
-  const [{ system }] = workloads;
-  const { clients, operations, partitions, crashes, seconds } = options;
-  const verification = await withUsageErrors(() =>
-    verifyExactly({
-      system,
-      rewritten,
-      clients,
-      operations,
-      partitions,
-      crashes,
-      bounds: { milliseconds: 1000 * seconds },
-      onProgress: ({ configuration, coverage, waiting }) =>
-        progress(
-          `${String(configuration.clients)} x ${String(configuration.operations)} operations: ${String(coverage.pairs)} pairs, ` +
-            `${String(waiting)} pending, all runs checked up to ${String(coverage.depth)} steps ...`,
-        ),
-    }),
-  );
-  return {
-    text: renderExact(verification, system.name, colours),
-    result: verification,
-    failed: verification.verdict !== "refines",
-  };
-}
-
 /** Progress is reported after this many runs, or after this time if runs are slow. */
 const [PROGRESS_STEP, PROGRESS_MILLISECONDS] = [50, 2000];
-/** With more crashes, the state space is too large to explore. */
-const MAX_CRASHES = 10;

@@ -103,7 +103,7 @@ export function renderUnreached(noun: string, names: readonly string[]): readonl
 }
 
 /** Returns one item about the rejected messages, if there were any. */
-export function renderRejected(rejected: Rejected | undefined): readonly string[] {
+function renderRejected(rejected: Rejected | undefined): readonly string[] {
   if (rejected === undefined) return [];
   return [`Input validation rejected ${count(rejected.messages, "message")}. For example, ${rejected.example}`];
 }

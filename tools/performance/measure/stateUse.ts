@@ -52,7 +52,7 @@ export class StateHistory {
 
   /** Measures the fields of the instance as they are now. */
   sizes(): { readonly [field: string]: FieldSize } {
-    const fields = Object.fromEntries(this.host.describe().fields.map(({ name, value }) => [name, value]));
+    const fields = Object.fromEntries(this.host.fields.map(({ name, value }) => [name, value]));
     const valueAt = (field: string): unknown =>
       field.split(".").reduce((value: unknown, name): unknown => Reflect.get(Object(value) as object, name), fields);
     return Object.fromEntries([...Object.keys(fields), ...this.parts].map((field) => [field, sizeOf(valueAt(field))]));

@@ -53,7 +53,7 @@ let areInstalled = false;
  *
  * @throws HostCallError even if a handler caught it, because the handler's result still depends on the call.
  * @example
- * const successors = withoutHostCalls(() => space.successors(space.initial));
+ * const cluster = withoutHostCalls(() => new SimulatedCluster(deployment, deployment.instances));
  */
 export function withoutHostCalls<T>(simulation: () => T): T {
   return withHostTraps(() => {

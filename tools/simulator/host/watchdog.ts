@@ -178,14 +178,9 @@ function createGuard(stretch: number, attempt: Attempt): Guard {
   };
 }
 
-/**
- * Calls `run`, and terminates it after some time, whatever it executes. Returns undefined in that case.
- *
- * @example
- * const finished = withTimeLimit(60_000, () => search(space));
- */
+/** Calls `run`, and terminates it after some time, whatever it executes. Returns undefined in that case. */
 export function withTimeLimit<T>(milliseconds: number, run: () => T): { readonly value: T } | undefined {
-  const result = milliseconds < 2 ** 31 ? within(Math.ceil(milliseconds), run) : { value: run() };
+  const result = within(milliseconds, run);
   if (result === undefined) resetAmbient();
   return result;
 }

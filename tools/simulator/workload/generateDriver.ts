@@ -60,8 +60,6 @@ interface ClientState {
 }
 
 const LOAD: Profile = { waits: true, keys: 64, variety: 2, memory: 16 };
-/** The model checker offers no choices, and every value that a client remembers enlarges its state space. */
-const EXHAUSTIVE: Profile = { waits: false, keys: 2, variety: 1, memory: 0 };
 /** Operations without a reply stay pending, so the list needs a bound. */
 const MAX_PENDING = 10_000;
 const REJECT_ONE_IN = 6;
@@ -99,7 +97,7 @@ export function generateDriver(
     if (style === "long" && scheduler) state.burst = nextBurst(state.burst, operation, spec, scheduler);
     const choose = state.burst ? choicesOf(state.burst.seed) : (scheduler ?? choicesOf(fresh));
     const profile = (state.profile ??=
-      style === "load" ? LOAD : scheduler ? drawProfile(scheduler, spec, style) : EXHAUSTIVE);
+      style === "load" || scheduler === undefined ? LOAD : drawProfile(scheduler, spec, style));
     const isFirst = rivenOwnRole.ids[0] === rivenSelf.id;
     const permitted = targets.filter(({ dependencies }) => isFirst || !determinesSender(dependencies));
     if (permitted.length === 0) return undefined;

@@ -79,7 +79,7 @@ it("logs only the elements that a `fill` or a `sort` changes", () => {
   const records: Uint8Array[] = [];
   const { host, deliver } = hostOf(Table, [], storingIn(records));
   deliver("run");
-  expect(replayFields(records).get("rows")).toEqual(host.describe().fields[0]?.value);
+  expect(replayFields(records).get("rows")).toEqual(host.fields[0]?.value);
   expect(records[1]?.length).toBeLessThan(50);
 });
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { hasGaps } from "../../../../tools/cli/verify/renderReach.ts";
 import { writeEmitted } from "../../../../plugin/emit/output/writeEmitted.ts";
 import { compile } from "../../../../plugin/pipeline.ts";
-import { verifyExactly, verifySystem } from "../../../../tools/verify/index.ts";
+import { verifySystem } from "../../../../tools/verify/index.ts";
 import { planRuns } from "../../../../tools/verify/campaign/plannedRun.ts";
 import { encodePayload } from "../../../../runtime/kernel/wire/codec/payloadEncoder.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
@@ -93,13 +93,12 @@ test("the verifier gives the original the schema of the rewrite", () => {
   expect(planRuns({ system: { ...names, schema: undefined }, rewritten }).original.schema).toBe(rewritten.schema);
 });
 
-test("both verifiers report rejected messages", () => {
+test("the verifier reports rejected messages", () => {
   const options = { system: names, rewritten, clients: 1, operations: 2 };
   const example = expect.stringContaining(NUMBER_AS_NAME) as unknown;
   const { reach } = verifySystem({ ...options, seeds: 3 });
   expect(reach.rejected).toEqual({ messages: 3, example });
   expect(hasGaps({ ...reach, unreachedHandlers: [], unreachedPartitions: [] })).toBe(true);
-  expect(verifyExactly({ ...options, salts: 1 }).rejected).toMatchObject({ example });
 });
 
 test("deploy() refuses a rewrite that was built for other types", () => {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { verifyExactly } from "../../../../tools/verify/exhaustive/verifyExactly.ts";
+import { verifySystem } from "../../../../tools/verify/index.ts";
 import { RunReplayer } from "../../../../tools/verify/counterexample/recordedRun.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
 import { instances, system } from "riven/runtime";
@@ -36,8 +36,8 @@ describe("a system with several external roles", () => {
     expect(new RunReplayer(options).setupOf(options, 1).clients).toBe(2);
   });
 
-  it("is verified exactly", () => {
-    expect(verifyExactly({ system: market, rewritten, clients: 1, operations: 2, salts: 2 }).verdict).toBe("refines");
+  it("is verified", () => {
+    expect(verifySystem({ system: market, rewritten, clients: 1, operations: 2, seeds: 16 }).verdict).toBe("refines");
   });
 
   it("runs in memory", async () => {

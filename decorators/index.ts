@@ -16,7 +16,6 @@ export {
   OnRecover,
   Durable,
   Fifo,
-  Forget,
   Determines,
   type AskOptions,
   type DurableOptions,

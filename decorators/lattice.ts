@@ -46,6 +46,11 @@ export function contentOf(lattice: Lattice): LatticeContent {
   return lattice[CONTENT];
 }
 
+/** Unwraps a lattice to its container, and returns any other value unchanged. */
+export function containerOf(value: unknown): unknown {
+  return typeof value === "object" && value !== null && isLattice(value) ? contentOf(value) : value;
+}
+
 /**
  * Clones a lattice around another container. The membrane uses this to build a lattice's view from its container's
  * view.

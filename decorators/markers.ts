@@ -15,10 +15,9 @@ import {
   type OnOptions,
   type Trigger,
   type Dependency,
-  type ForgetCondition,
 } from "./metadata.ts";
 
-export type { Dependency, ForgetCondition, RoleDescription, Trigger };
+export type { Dependency, RoleDescription, Trigger };
 
 /** In milliseconds. */
 export const DEFAULT_DEADLINE = 5000;
@@ -250,26 +249,6 @@ export interface DurableOptions {
 }
 
 /**
- * Deletes finished entries from a `Map`, a record, a `GrowMap` or a `Tally`. At the end of each activation, the runtime
- * tests the entries that the activation wrote and deletes those that satisfy `condition`. The deletion is part of the
- * activation.
- *
- * The compiler analyses the condition as if it ended every handler that writes the field. If the condition throws, the
- * entry stays, and the failure is logged.
- *
- * @param condition An arrow function of an entry's value (for a `Tally`, the set of a key's sources). It may use only
- *   the entry, constants and pure functions, and must not modify anything.
- * @example
- * ```ts
- * @Forget((ballot: Ballot) => ballot.decided && ballot.acks.size === 3)
- * private readonly ballots = new Map<string, Ballot>();
- * ```
- */
-export function Forget(condition: ForgetCondition): FieldMarker {
-  return markField("@Forget", ({ forget }, name) => forget.set(name, condition));
-}
-
-/**
  * Declares an assumption about the messages that one node receives at this handler: messages with equal values in the
  * column or columns `from` have equal values in column `to`. The compiler may rely on it to route and reorder messages,
  * and every simulated run checks it. A handler may declare several assumptions.
@@ -353,15 +332,6 @@ export function describeDurable(target: RoleClass): readonly string[] {
 /** Lists the classes that the `@Durable` decorators of a class name. */
 export function describeDurableClasses(target: RoleClass): readonly AnyClass[] {
   return ancestorsOf(target).flatMap(({ marks }) => [...marks.durable.values()].flatMap((classes) => classes()));
-}
-
-/** Maps the `@Forget` fields of a class, including inherited ones, to their conditions. */
-export function describeForget(target: RoleClass): ReadonlyMap<string, ForgetCondition> {
-  const found = new Map<string, ForgetCondition>();
-  for (const { marks } of ancestorsOf(target)) {
-    for (const [name, condition] of marks.forget) if (!found.has(name)) found.set(name, condition);
-  }
-  return found;
 }
 
 /** Lists the `@Determines` assumptions about a handler, including those that other handlers share with it. */

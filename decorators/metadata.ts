@@ -60,12 +60,6 @@ export interface Dependency {
   readonly handlers: readonly string[];
 }
 
-/**
- * Tests whether an entry can be deleted. It must be an arrow function whose parameter, the entry's value, has a type
- * annotation.
- */
-export type ForgetCondition = (entry: never) => boolean;
-
 // Engines do not define `Symbol.metadata` yet. Code compiled by `tsc` reads it when a decorated class is evaluated,
 // which happens after this module loads. esbuild and swc fall back to the registered symbol.
 const known: unknown = Reflect.get(Symbol, "metadata");
@@ -84,7 +78,6 @@ export interface Marks {
   readonly dependencies: Map<string, readonly Dependency[]>;
   /** The durable fields, each with the classes that it lists. */
   readonly durable: Map<string, () => readonly AnyClass[]>;
-  readonly forget: Map<string, ForgetCondition>;
   readonly invariants: Set<string>;
 }
 
@@ -193,7 +186,6 @@ function noMarks(): Marks {
     fifo: new Set(),
     dependencies: new Map(),
     durable: new Map(),
-    forget: new Map(),
     invariants: new Set(),
   };
 }

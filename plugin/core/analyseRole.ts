@@ -15,7 +15,6 @@ import { converge, hasOpaqueHandler, strayContinuation, type Hypotheses, type Ro
 import { call } from "./interpreter/calls.ts";
 import { inline, runCode } from "./interpreter/execute.ts";
 import { fieldRole, latticeOf } from "./interpreter/fields.ts";
-import { forgetWritten } from "./interpreter/forgetting.ts";
 import { constructRole, fieldsThatMayDiffer } from "./initialisation/initialHeap.ts";
 import {
   arePeriodic,
@@ -483,8 +482,6 @@ function activate(
   // A view outlives its activation only if that activation stores it.
   for (const [object, span] of run.viewed)
     if (reachable([...run.published]).has(object)) world.heap.markViewed(object, span);
-  run.context = { ...run.context, stack: [] };
-  for (const forget of role.forgets) forgetWritten(run, self, forget);
   for (const { name, isDurable } of role.fields) {
     const what = isDurable ? (unstorableIn(instance, name) ?? stored.refusedIn(name)) : undefined;
     if (what !== undefined) noteFailing(run, name, `the field may hold ${what}, which the log cannot store`);

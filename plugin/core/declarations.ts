@@ -4,7 +4,6 @@ import type { OpaqueConstruct } from "../model/effect.ts";
 import type { Field, Role, Variant } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
 import type { Term } from "../model/term.ts";
-import type { Forget } from "./interpreter/forgetting.ts";
 import type { Construction } from "./initialisation/initialHeap.ts";
 import type { TimerHandler } from "./interpreter/initialTimers.ts";
 import type { FrozenConstant, TopLevel } from "./initialisation/constants.ts";
@@ -15,7 +14,7 @@ import type { World } from "./memory/activation.ts";
 import type { Precision } from "./memory/precision.ts";
 import type { HeldClass } from "./interpreter/instances.ts";
 
-export type { Analysed, Forget, FrozenConstant, Loading, Precision, TopLevel };
+export type { Analysed, FrozenConstant, Loading, Precision, TopLevel };
 
 /** The declarations of a protocol. */
 export interface Declarations {
@@ -46,7 +45,6 @@ export interface RoleDeclaration extends Omit<Construction, "fields"> {
   readonly beforeHandler?: ((name: string) => void) | undefined;
   readonly fields: readonly FieldDeclaration[];
   readonly handlers: readonly HandlerDeclaration[];
-  readonly forgets: readonly Forget[];
   /** Set for a generated component: the names of its handlers. It runs no other timer of the constructor. */
   readonly runs?: readonly string[];
   readonly omitted?: Omitted | undefined;

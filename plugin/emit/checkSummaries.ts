@@ -57,7 +57,7 @@ export function checkSummaries(open: OpenProject, classes: readonly GeneratedCla
     const found = analysis.role(node)?.handlers ?? new Map<string, never>();
     const changed = analysis.role(node)?.changedPayloads ?? [];
     const at = spanOf(node.getNameNode() ?? node, open.root);
-    const owned = new Set(work.flatMap(({ fields, forgetting, sinks }) => [...fields, ...forgetting, ...sinks]));
+    const owned = new Set(work.flatMap(({ fields, sinks }) => [...fields, ...sinks]));
     const extra = [...found.keys()].filter((name) => !work.some((one) => one.name === name));
     return [
       ...extra.map((name) => ({ message: `\`${name}\` is a handler of another component`, span: at })),

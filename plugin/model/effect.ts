@@ -101,11 +101,6 @@ export interface WriteEffect extends EffectBase {
   readonly operation: WriteOperation;
   readonly cell: Cell;
   readonly value: Term | undefined;
-  /**
-   * Marks the deletion that `@Forget` performs after the handler's statements. It belongs to no region, and moves with
-   * the writes to its field.
-   */
-  readonly forgets?: true;
 }
 
 export type Destination =
@@ -638,7 +633,7 @@ export function printEffect(effect: Effect, print: TermPrinter = printTerm): str
   switch (effect.kind) {
     case "write": {
       const value = effect.value === undefined ? "" : ` ${print(effect.value)}`;
-      return `${effect.forgets === true ? "forget" : effect.operation} ${printCell(effect.cell, print)}${value}${when}`;
+      return `${effect.operation} ${printCell(effect.cell, print)}${value}${when}`;
     }
     case "send":
       return `send ${effect.roles.join("|")}.${effect.message} to ${printDestination(effect.destination, print)} ${

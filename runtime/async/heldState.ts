@@ -44,7 +44,7 @@ export class HeldState {
   #revived: Holder | undefined;
   /** True if the running activation has run the code of any such holder. */
   #hasRevived = false;
-  /** A continuation is never rolled back, so its changes matter only to a log, an observer or `@Forget`. */
+  /** A continuation is never rolled back, so its changes matter only to a log or an observer. */
   readonly #needsChanges: boolean;
   readonly #shared = new SharedValues({
     isState: (container) => this.#isState(container),
@@ -60,7 +60,7 @@ export class HeldState {
   constructor(tracker: StateTracker, log?: ContainerLog) {
     this.#log = log;
     this.#tracker = tracker;
-    this.#needsChanges = tracker.seesEveryWrite || tracker.dependencies !== undefined;
+    this.#needsChanges = tracker.observer !== undefined || tracker.dependencies !== undefined;
   }
 
   /** Returns the object by which a continuation knows a container, if one may hold it. */
@@ -99,8 +99,8 @@ export class HeldState {
       const owner = this.#pins.get(container)?.owner;
       return (owner === undefined || leaderOf(owner) !== leader) && seen.add(container);
     });
-    const { seesEveryWrite, lent, fresh } = this.#tracker;
-    if ((leader.idle !== undefined || seen.size > FEW_HELD) && !seesEveryWrite && !this.#hasRevived) {
+    const { observer, lent, fresh } = this.#tracker;
+    if ((leader.idle !== undefined || seen.size > FEW_HELD) && observer === undefined && !this.#hasRevived) {
       this.#hasIdle = true;
       const unused = [...seen].filter((container) => lent.get(container) === undefined && !fresh.has(container));
       leader.held = [];
@@ -284,7 +284,7 @@ export class HeldState {
         tracker.hasStoredCode ||= mayHideLocals(key) || mayHideLocals(value);
         if (isContainer(key) && tracker.lent.get(key) === undefined) stored.add(key);
         if (!isContainer(value) || tracker.lent.get(value) !== undefined) continue;
-        if (tracker.seesEveryWrite) tracker.noteHolder(value, container, key as CellStep);
+        tracker.noteHolder(value, container, key as CellStep);
         stored.add(value);
       }
     }

@@ -47,7 +47,7 @@ function printRoles(tree: ProtocolTree): string {
 }
 
 const VALUES = [
-  ...["After", "Counter", "Determines", "Durable", "Every", "Fifo", "Forget", "GrowMap", "GrowSet", "MaxReg", "On"],
+  ...["After", "Counter", "Determines", "Durable", "Every", "Fifo", "GrowMap", "GrowSet", "MaxReg", "On"],
   ...["OnRecover", "OnStart", "Once", "Role", "Tally"],
   ...["injective", "journal", "peer", "peers", "self", "timers"],
 ];
@@ -67,9 +67,8 @@ function printRole(role: Role, tree: ProtocolTree): string {
   return `@Role()\nexport class ${role.name} {\n${parts.join("\n\n")}\n}`;
 }
 
-function printField({ name, code, readonly, durable, forget }: Field): string {
-  const markers = `${durable ? "@Durable() " : ""}${forget === undefined ? "" : `@Forget(${forget}) `}`;
-  return `  ${markers}private ${readonly ? "readonly " : ""}${name}${code};`;
+function printField({ name, code, readonly, durable }: Field): string {
+  return `  ${durable ? "@Durable() " : ""}private ${readonly ? "readonly " : ""}${name}${code};`;
 }
 
 function printHandler({ name, trigger, body }: Handler, tree: ProtocolTree): string {

@@ -30,8 +30,6 @@ export interface Field {
   readonly code: string;
   readonly readonly: boolean;
   readonly durable: boolean;
-  /** The predicate of its `@Forget` decorator. */
-  readonly forget?: string | undefined;
 }
 
 /** A `@Determines` assumption: messages that agree on `from` also agree on `to`. */

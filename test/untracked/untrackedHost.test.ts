@@ -17,7 +17,7 @@ const PLAN = `import { plan } from "riven"; import { Server } from "./protocol.t
 
 /** Compiles a role with these members, and hosts its first instance as a deployment does. */
 function hostOf(members: string, files: { readonly "riven.plan.ts"?: string } = {}, edit = (text: string) => text) {
-  const protocol = `import { Durable, Forget, journal, On, Role, type Ref } from "riven";
+  const protocol = `import { Durable, journal, On, Role, type Ref } from "riven";
     @Role({ external: true }) export abstract class Client { abstract told(m: { n: number }): void; }
     @Role() export class Server { ${members} }`;
   const { deployments, sources } = protocolSubject({ "protocol.ts": protocol, "run.ts": RUN, ...files }, 0);
@@ -64,7 +64,6 @@ it.each([
   ["@Durable() rows = new Map<string, number>();", true],
   ["@Durable() readonly rows = new Map<string, unknown>();", true],
   ["@Durable() readonly rows: number[] = [];", true],
-  ["@Forget((n: number) => n > 1) readonly rows = new Map<string, number>();", true],
 ])("with %s, tracks the volatile state: %s", (field, isTracked) => {
   expect(hostOf(`${field} @On() ping(): void {}`).host.isTracked).toBe(isTracked);
 });

@@ -7,7 +7,6 @@
  * and forwards appears in terms as an uninterpreted function of the message.
  */
 import { loopsIn } from "../../model/comprehension.ts";
-import { isInForgetCondition, withForgetting } from "../footprints/forgetting.ts";
 import type { Access, Condition, Effect, HandlerBody, Reply, ThrowSite } from "../../model/effect.ts";
 import { cached } from "../../model/lookUp.ts";
 import { findHandler, type Handler, type Role } from "../../model/protocol.ts";
@@ -61,19 +60,14 @@ export function projectComponent(role: Role, code: ComponentCode): Role {
 function withoutSlices(handler: Handler, slices: readonly PlacedSlice["slice"][]): Handler {
   const { body } = handler;
   if (body === undefined || slices.length === 0) return handler;
-  const movedEffects = withForgetting(
-    body,
-    slices.flatMap(({ effects }) => effects),
-  );
+  const movedEffects = new Set(slices.flatMap(({ effects }) => effects));
   const movedReads = slices.map((slice) => findReads(body, slice));
   return {
     ...handler,
     body: {
       ...body,
       effects: body.effects.filter(({ id }) => !movedEffects.has(id)),
-      reads: body.reads.filter(
-        (read) => !movedReads.some(({ only }) => only.has(read)) && !isInForgetCondition(body, movedEffects, read),
-      ),
+      reads: body.reads.filter((read) => !movedReads.some(({ only }) => only.has(read))),
       throws: body.throws.filter(
         (one) => !slices.some((slice) => contains(slice.region.span, one.span) && throwsDownstream(slice, one)),
       ),
@@ -87,18 +81,13 @@ function asHandler(handler: Handler, name: string, slice: PlacedSlice["slice"]):
   if (body === undefined) return { ...handler, name, trigger };
   const { region } = slice;
   const reads = findReads(body, slice);
-  const done = withForgetting(body, slice.effects);
-  const here = (slice.handOff === undefined ? body.reads : []).filter(
-    (read) => reads.all.has(read) || isInForgetCondition(body, done, read),
-  );
+  const here = (slice.handOff === undefined ? body.reads : []).filter((read) => reads.all.has(read));
   const view = forwardedView(body, slice, here, forwardedColumns(handler, slice));
   const places = spansOf(region);
   const isInside = (span: Span): boolean => places.some((place) => contains(place, span));
   const effects = body.effects
-    .filter(({ id }) => done.has(id))
-    .map((effect) =>
-      translateEffect(effect, view, (span) => isInside(span) || isInForgetCondition(body, done, { span })),
-    );
+    .filter(({ id }) => slice.effects.includes(id))
+    .map((effect) => translateEffect(effect, view, isInside));
   return {
     ...withForwardedColumns(handler, slice),
     name,

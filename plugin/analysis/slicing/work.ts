@@ -15,8 +15,6 @@ export interface Work {
   readonly effects: readonly Effect[];
   /** The state fields and timers that it reads or writes. */
   readonly fields: ReadonlySet<string>;
-  /** The fields that the `@Forget` conditions of its writes access. */
-  readonly forgetting: ReadonlySet<string>;
   /** The fields that the whole handler logs or counts in. */
   readonly sinks: readonly string[];
   /** The forwards that it sends. */
@@ -46,17 +44,9 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
       slice === undefined ? body.root.reads : readsOf(body, slice),
       forwards.flatMap((one) => readsOf(body, one)),
     );
-    const written = effects.filter((effect) => effect.kind !== "write" || effect.forgets !== true);
-    const fields = fieldsOf(written, reads);
-    const forgets = body.effects.filter(
-      (one) => one.kind === "write" && one.forgets === true && fields.has(one.cell.field),
-    );
-    const forgetting = fieldsOf(
-      [],
-      forgets.flatMap((one) => one.reads),
-    );
+    const fields = fieldsOf(effects, reads);
     const { sinks = [] } = body;
-    return [{ name, handler, effects, fields, forgetting, sinks, forwards, isUnderstood: body.opaque.length === 0 }];
+    return [{ name, handler, effects, fields, sinks, forwards, isUnderstood: body.opaque.length === 0 }];
   });
 }
 

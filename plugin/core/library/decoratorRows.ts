@@ -11,7 +11,7 @@ export const INERT_DECORATOR = "$inertDecorator";
  */
 export const DECORATORS: ReadonlySet<string> = new Set([
   ...["Role", "On", "Ask", "Every", "After", "OnStart", "OnRecover"],
-  ...["Durable", "Fifo", "Forget", "Determines", "Invariant"],
+  ...["Durable", "Fifo", "Determines", "Invariant"],
 ]);
 
 const METADATA: Row = { class: "memory", primitive: "metadata" };

@@ -208,7 +208,7 @@ export function remove(run: Activation, object: Value, key: Value): Value {
   });
 }
 
-export function markAbsent({ heap }: Activation, object: HeapObject, name: Name): void {
+function markAbsent({ heap }: Activation, object: HeapObject, name: Name): void {
   for (const own of object.properties.keys())
     if (name === undefined || own === name) heap.add(object, own, primitive(ABSENT));
   if (object.kind === "array") heap.add(object, undefined, primitive(ABSENT));

@@ -78,7 +78,7 @@ function receiverEdits(node: ts.ClassElement, { selected, sources: { checker } }
 
 /**
  * Removes Riven's decorators where they are not true of the component: from a handler that it only calls as a helper,
- * and from a field that it does not store. `@Forget` applies wherever its field is.
+ * and from a field that it does not store.
  */
 function decoratorEdits(node: ts.ClassElement, { role, component, selected, sources }: MemberContext): readonly Edit[] {
   const name = nameOf(node) ?? "";
@@ -90,9 +90,6 @@ function decoratorEdits(node: ts.ClassElement, { role, component, selected, sour
   const decorators = applies || !ts.canHaveDecorators(node) ? [] : (ts.getDecorators(node) ?? []);
   return decorators
     .filter((one) => !role.foreignDecorators.some((span) => sources.rangeAt(span).end === one.end))
-    .filter(
-      ({ expression }) => !ts.isCallExpression(expression) || sources.libraryName(expression.expression) !== "Forget",
-    )
     .map((decorator) => removeWithSpace(rangeOf(decorator)));
 }
 

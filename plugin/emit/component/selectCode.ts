@@ -92,8 +92,7 @@ export function selectCode(
     rewritten.components.some((other) =>
       workOf(role, rewritten, other).some(({ fields }) => [...fields].map(memberOfField).includes(name)),
     );
-  const isElsewhere = (name: string): boolean =>
-    hasDeadBranches && isState(name) && !work.some(({ forgetting }) => forgetting.has(name)) && isAccessed(name);
+  const isElsewhere = (name: string): boolean => hasDeadBranches && isState(name) && isAccessed(name);
   const helpers = work.flatMap(({ fields }) =>
     [...fields].filter((name) => memberOfField(name) !== name).map(memberOfField),
   );

@@ -101,7 +101,7 @@ function printShare(role: Role, partitioning: Partitioning | undefined, name: st
 function findOwner(role: Role, field: string, components: readonly Component[]): Component | undefined {
   const writers = role.handlers.flatMap((handler) =>
     (handler.body?.effects ?? [])
-      .filter((effect) => effect.kind === "write" && effect.forgets !== true && effect.cell.field === field)
+      .filter((effect) => effect.kind === "write" && effect.cell.field === field)
       .map(({ id }) => findPerformer(handler, id, components)),
   );
   return (

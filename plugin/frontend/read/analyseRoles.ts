@@ -36,7 +36,7 @@ import { holdsCode } from "../types/typeKinds.ts";
 import { describePayload } from "../types/payloadType.ts";
 import { describeKeyInput } from "./keyInput.ts";
 import { listedClasses } from "./listedClasses.ts";
-import { durableFields, fieldDeclarations, readForgetConditions, timerNames } from "./readFields.ts";
+import { durableFields, fieldDeclarations, timerNames } from "./readFields.ts";
 import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
@@ -238,12 +238,6 @@ export function analyseClasses(
         };
       }),
       handlers: methods.flatMap((method) => withVariants(declareHandler(node, method), variants)),
-      forgets: [...readForgetConditions(node)].map(([field, condition]) => ({
-        field,
-        code: desugared.expression(condition.compilerNode),
-        span: spanOf(condition, root),
-        body: spanOf(condition.getBody(), root),
-      })),
     };
   }
 

@@ -1,11 +1,5 @@
 /** Finds the fields of a class. */
-import {
-  Node,
-  type ArrowFunction,
-  type ClassDeclaration,
-  type ParameterDeclaration,
-  type PropertyDeclaration,
-} from "ts-morph";
+import { Node, type ClassDeclaration, type ParameterDeclaration, type PropertyDeclaration } from "ts-morph";
 import { lineageOf, nearest } from "../syntax/lineage.ts";
 import { decoratorOf } from "../syntax/riven/decoratorOf.ts";
 
@@ -45,17 +39,6 @@ export function durableFields(owner: ClassDeclaration): ReadonlySet<string> {
     everyFieldDeclaration(owner)
       .filter(isDurable)
       .map((field) => field.getName()),
-  );
-}
-
-/** Collects the conditions of `@Forget`. Validation rejects any that is not an inline arrow function. */
-export function readForgetConditions(owner: ClassDeclaration): ReadonlyMap<string, ArrowFunction> {
-  return new Map(
-    [...everyFieldDeclaration(owner)].reverse().flatMap((field) => {
-      const decorator = Node.isPropertyDeclaration(field) ? decoratorOf(field, "Forget") : undefined;
-      const [condition] = decorator?.node.getArguments() ?? [];
-      return Node.isArrowFunction(condition) ? [[field.getName(), condition] as const] : [];
-    }),
   );
 }
 

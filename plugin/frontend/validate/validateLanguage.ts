@@ -12,7 +12,6 @@ import { SearchedCode } from "./searchedCode.ts";
 import { validateLoading } from "./validateLoading.ts";
 import { validateAsync } from "./checks/validateAsync.ts";
 import { validateDecorators } from "./checks/validateDecorators.ts";
-import { validateForget } from "./checks/validateForget.ts";
 import { validateHandlers } from "./checks/validateHandlers.ts";
 import { validateLattices } from "./checks/validateLattices.ts";
 import { validateMembers } from "./checks/validateMembers.ts";
@@ -38,7 +37,6 @@ const validators: readonly Validator[] = [
   validateMembers,
   validateHandlers,
   validateTimers,
-  validateForget,
   validateAssumptions,
   validateAsync,
   validateOutsideWorld,

@@ -25,9 +25,7 @@ function checkWrites({ role, components }: Composition): readonly Diagnostic[] {
   const writes = components
     .flatMap((component) => durableWritesOf(role, component, components))
     .flatMap(({ component, effect }) =>
-      effect.kind === "write" && effect.forgets !== true
-        ? [{ component, field: effect.cell.field, span: effect.span }]
-        : [],
+      effect.kind === "write" ? [{ component, field: effect.cell.field, span: effect.span }] : [],
     );
   for (const { component, field, span } of writes) {
     const member = memberOfField(field);

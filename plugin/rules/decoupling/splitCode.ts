@@ -12,7 +12,7 @@ import { refuseUpstreamAccess, refuseDependentComponents } from "./refusals/depe
 import { refuseSeparatedDurability } from "./refusals/separatedDurability.ts";
 import { refuseSeparatedFifo, refuseOrderedFragment } from "./refusals/separatedFifo.ts";
 import { refuseInexactSlice, refuseOpaqueComponents } from "./refusals/opaqueCode.ts";
-import { assertOneDirection, refuseForgottenBetween, refuseTriggers } from "./refusals/splitRefusals.ts";
+import { assertOneDirection, refuseTriggers } from "./refusals/splitRefusals.ts";
 import { refuseThrows } from "./refusals/separatedExceptions.ts";
 import { statefulFragments, type DecouplingStep, type MovedFragment, type OtherComponent } from "../rule.ts";
 import type { SplitComponent, Split, SplitSlice } from "../split.ts";
@@ -81,7 +81,6 @@ function checkSplit(step: DecouplingStep, split: Split): Prepared {
     ...refuseDependentComponents(step, split),
     ...refuseThrows(split),
     ...refuseSeparatedDurability(step, split),
-    ...refuseForgottenBetween(step, split),
     ...step.others.flatMap((other) => refuseSeparatedFifo(step, other)),
     ...split.slices.flatMap(({ fragment }) => {
       const handler = findHandler(step.role, fragment.handler);
@@ -96,14 +95,14 @@ function checkSplit(step: DecouplingStep, split: Split): Prepared {
  * forwards, so it does not matter how many an activation sends, or whether a continuation sends them.
  */
 function isExecutor({ role, handlers, hold, owned }: DecouplingStep, fragments: readonly MovedFragment[]): boolean {
-  const actsAtEnd = (fragment: MovedFragment): boolean =>
-    movedEffects(role, fragment).some((one) => isDurable(role, one) || (one.kind === "write" && one.forgets === true));
+  const hasDurableEffect = (fragment: MovedFragment): boolean =>
+    movedEffects(role, fragment).some((effect) => isDurable(role, effect));
   return (
     role.isSummary !== true &&
     handlers.length === 0 &&
     hold === undefined &&
     owned.length > 0 &&
-    !fragments.some(actsAtEnd)
+    !fragments.some(hasDurableEffect)
   );
 }
 

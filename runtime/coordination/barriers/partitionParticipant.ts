@@ -13,7 +13,7 @@ import { Lender } from "../loans/lender.ts";
 import type { Escalation, LoanCommit, LoanRequest, LoanVote } from "../loans/messages.ts";
 import { PartitionGate, type Arrival } from "./partitionGate.ts";
 import { coordinationHandler, coordinationKind } from "../../kernel/wire/reservedHandlers.ts";
-import { containerOf } from "../../kernel/state/forgetting/entryIndex.ts";
+import { containerOf } from "../../../decorators/lattice.ts";
 
 /** An activation that every partition runs. */
 export interface Running {

@@ -76,8 +76,6 @@ export class Activations {
   readonly #completed: string[] = [];
   /** The failures of the running activation, which are reported once it has committed. */
   readonly #failures: Failure[] = [];
-  /** The name of the running activation's entry. */
-  #handler = "";
   #hasCrashed = false;
 
   constructor(parts: ActivationParts) {
@@ -111,7 +109,6 @@ export class Activations {
     if (entry.isOneShot === true) durability?.timerFired();
     let result: unknown;
     let hasEnded = false;
-    this.#handler = entry.name;
     scope.enter(entry);
     try {
       const { guard } = options;
@@ -182,11 +179,6 @@ export class Activations {
     } catch (error) {
       this.#reject(request.ask.message, error, request);
     }
-  }
-
-  /** Records an exception of the running activation that has not ended its handler. */
-  noteException(error: unknown): void {
-    this.#reject(this.#handler, error, undefined);
   }
 
   /** Counts and reports an error that no code has handled. */

@@ -13,11 +13,10 @@
  * A Uint8Array cannot be wrapped, so its contents are copied when an activation first accesses it.
  */
 import { BOUND, type RoleClass } from "../../../decorators/binding.ts";
-import { describeDurableClasses, describeForget } from "../../../decorators/markers.ts";
+import { containerOf } from "../../../decorators/lattice.ts";
+import { describeDurableClasses } from "../../../decorators/markers.ts";
 import type { Scheduler } from "../parts/asyncPart.ts";
 import type { ActivationLog } from "../parts/durablePart.ts";
-import { containerOf, EntryIndex } from "../state/forgetting/entryIndex.ts";
-import { forgetEntries } from "../state/forgetting/forgetEntries.ts";
 import { inspectState } from "./inspectState.ts";
 import { installDormantField, installField, installLateFields } from "../state/membraneFields.ts";
 import { isBound, StateTracker } from "../state/membraneTracker.ts";
@@ -38,8 +37,6 @@ export interface MembraneOptions {
    * Receives the tracker of the state that continuations hold. Those of the constructor may have captured any instance.
    */
   readonly continuations?: Pick<Scheduler, "hold" | "wasUsed" | "wasSuspended"> | undefined;
-  /** Receives the exception of a condition of `@Forget`. */
-  readonly onConditionError?: (error: unknown) => void;
   /** The durable fields that hold only primitives. If there is another, or the list is absent, all state is tracked. */
   readonly primitives?: readonly string[];
   readonly tracksAll?: boolean;
@@ -56,8 +53,7 @@ export interface MembraneOptions {
  */
 export function createMembrane(instance: object, options: MembraneOptions): StateMembrane {
   const { observer, guard, durable } = options;
-  const forgets = describeForget(instance.constructor as RoleClass);
-  const tracker = new StateTracker(observer, durable?.dependencies, observer !== undefined || forgets.size > 0, guard);
+  const tracker = new StateTracker(observer, durable?.dependencies, guard);
   const initial = new Map<string, unknown>(
     Reflect.ownKeys(instance).map((name) => [String(name), Object.getOwnPropertyDescriptor(instance, name)?.value]),
   );
@@ -65,7 +61,7 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const fields = stateOf(instance).map(([name, value]) => ({ name, value }));
   // A field of the type `Map<string, number>` may hold a subclass, which has further state.
   const primitives = options.primitives?.filter((name) => !(ENTRIES in Object(initial.get(name))));
-  const isWatched = options.tracksAll === true || tracker.seesEveryWrite || guard?.needsViews(fields) === true;
+  const isWatched = options.tracksAll === true || observer !== undefined || guard?.needsViews(fields) === true;
   const mayLogObjects = primitives === undefined || durable?.state.names.some((name) => !primitives.includes(name));
   const isTracked = isWatched || mayLogObjects === true;
   if (durable !== undefined && mayLogObjects === true) refuseNativePrivates(instance);
@@ -104,28 +100,18 @@ export function createMembrane(instance: object, options: MembraneOptions): Stat
   const overlaps = durable?.state.watch(tracker, durable.dependencies);
   tracker.instance = instance;
   const held = isTracked ? options.continuations?.hold(tracker, durable?.state) : undefined;
-  const index = forgets.size > 0 ? new EntryIndex(tracker.slots, [...forgets.keys()]) : undefined;
-  const onConditionError = (error: unknown): void => options.onConditionError?.(error);
   return {
     view: instance,
-    begin: () => {
-      tracker.begin();
-      index?.prepare();
-    },
+    begin: () => tracker.begin(),
     commit: () => tracker.commit(),
     rollback: () => {
       held?.close();
       overlaps?.rollback();
-      index?.rollback();
       tracker.rollback();
     },
     conclude: () => {
       if (tracker.held !== undefined) held?.close();
       tracker.conclude();
-      if (index !== undefined) {
-        forgetEntries(forgets, instance, tracker, index, onConditionError);
-        held?.close();
-      }
       overlaps?.check();
       guard?.conclude(tracker);
     },

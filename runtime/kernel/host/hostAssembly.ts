@@ -344,8 +344,7 @@ export class HostAssembly {
     // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
     const tracksAll = this.options.tracksAll === true || this.ownership?.isUnproven === true || own.length > 0;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
-    const onConditionError = (error: unknown): void => this.activations.noteException(error);
-    return createMembrane(object, { ...watchers, observer, primitives, tracksAll, onConditionError });
+    return createMembrane(object, { ...watchers, observer, primitives, tracksAll });
   }
 
   /** Restores the durable state, and checks what the rewrite assumes about it. Returns whether a log had records. */

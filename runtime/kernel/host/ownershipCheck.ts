@@ -7,11 +7,10 @@
  * entries below the key have none, and cost nothing. A constant container may be stored anywhere, so writes to those
  * are found by identity, in the undo log.
  */
-import { contentOf, isLattice } from "../../../decorators/lattice.ts";
+import { containerOf, contentOf, isLattice } from "../../../decorators/lattice.ts";
 import { ownerOf } from "../routing/ownerOf.ts";
 import { partitionOf } from "../routing/partitionOf.ts";
 import type { KeyedState, KeyFunction, KeyValue, RoleRoutes, StateShare } from "../routing/routingTable.ts";
-import { containerOf } from "../state/forgetting/entryIndex.ts";
 import { type StateActivity, listenToTargets } from "../state/changes.ts";
 import type { Field, Place, StateGuard } from "../state/membrane.ts";
 import { isBound } from "../state/membraneTracker.ts";

@@ -129,7 +129,7 @@ export function anchorInitial(
     }
     const raw = known?.raw ?? (isOfClass(value) && canAnchor(value) ? anchor(value, tracker, true) : value);
     // A closure reaches the instance without a path, so the observer must know the path beforehand.
-    if (tracker.seesEveryWrite) tracker.noteHolder(raw, holder, key);
+    tracker.noteHolder(raw, holder, key);
     seen.add(raw);
     return raw;
   };

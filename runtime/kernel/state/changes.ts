@@ -1,4 +1,4 @@
-/** The changes of an activation, which the write-ahead log, `@Forget` and the ownership check read. */
+/** The changes of an activation, which the write-ahead log and the ownership check read. */
 import { isCollection } from "../wire/codec/plainData.ts";
 
 /** The storage behind a field's accessor. */
@@ -28,13 +28,8 @@ export interface ChangeListener {
   entry(container: object, key: unknown): void;
   /** Reports a deleted property, entry or member. If it exists, it was re-added at the end. */
   removal(container: object, key: unknown): void;
-  /**
-   * Reports the elements in `[from, to)`. The length may also have changed.
-   *
-   * @param removed Set if the change has only removed this many elements, so that the others in the range have merely
-   * moved.
-   */
-  elements(array: unknown[], from: number, to: number, removed?: number): void;
+  /** Reports the elements in `[from, to)`. The length may also have changed. */
+  elements(array: unknown[], from: number, to: number): void;
 }
 
 /** Creates a listener that learns only which container or field each change concerns. */

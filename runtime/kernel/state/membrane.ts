@@ -69,7 +69,6 @@ export type DeletionChecks = Map<string, () => void>;
 /** The part of `StateTracker` to which views report. */
 export interface ViewTracker {
   readonly observer: StateObserver | undefined;
-  readonly seesEveryWrite: boolean;
   readonly hasFixedProperties: boolean;
   readonly changes: Change[];
   /** The checks that follow every activation, and those that follow only the running one. */

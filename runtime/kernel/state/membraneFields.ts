@@ -64,7 +64,7 @@ function track(slot: FieldSlot, tracker: StateTracker): Accessor {
     const lent = tracker.lend(container, slot, undefined, place);
     const isUntracked = !tracker.isTracked && !tracker.fresh.has(container);
     const isPermanent = isUntracked || lent === quickViewOf(container) || isLattice(container);
-    if (!tracker.seesEveryWrite && isPermanent) [viewed, view] = [container, lent];
+    if (tracker.observer === undefined && isPermanent) [viewed, view] = [container, lent];
     return lent;
   };
   return {

@@ -97,15 +97,10 @@ export class StateTracker implements StateActivity {
   private readonly written = new WeakSet<object>();
   private readonly latticeContents = new WeakSet<object>();
 
-  /**
-   * @param dependencies Present when the component has durable state.
-   * @param seesEveryWrite True if every write must pass a view or be logged by its continuation, as an observer and
-   * `@Forget` require.
-   */
+  /** @param dependencies Present when the component has durable state. */
   constructor(
     readonly observer: StateObserver | undefined,
     readonly dependencies: FieldDependencies | undefined,
-    readonly seesEveryWrite = observer !== undefined,
     readonly guard?: StateGuard,
   ) {}
 
@@ -179,7 +174,7 @@ export class StateTracker implements StateActivity {
   lend(value: unknown, holder: object, key: CellStep, place?: Place): unknown {
     if (typeof value !== "object" || value === null) return value;
     if (!this.isTracked) return this.lendUntracked(value, holder, place);
-    if (this.seesEveryWrite) this.noteHolder(value, holder, key);
+    if (this.observer !== undefined) this.noteHolder(value, holder, key);
     if (this.fresh.size !== 0 && this.fresh.has(value)) return this.lendFresh(value);
     if (this.guard?.followsReplicas === true) this.guard.follow(value, holder);
     const held = this.held?.lend(value);
@@ -236,13 +231,13 @@ export class StateTracker implements StateActivity {
 
   /** Lends a container that has no view in this activation yet. */
   private lendOther(value: object, holder: object, key: CellStep): unknown {
-    if (!this.seesEveryWrite && isImmutable(value)) return value;
+    if (this.observer === undefined && isImmutable(value)) return value;
     if (isPlainRecord(value)) {
       // A lattice retains the view of its content across activations, so that record cannot be opened.
       const isOpen =
         this.opensRecords &&
         !this.hasFixedProperties &&
-        !this.seesEveryWrite &&
+        this.observer === undefined &&
         !isLattice(holder) &&
         this.opened.open(value, this);
       return this.lent.remember(value, isOpen ? value : TrackedRecord.proxyFor(value, this));
@@ -269,7 +264,7 @@ export class StateTracker implements StateActivity {
       return value;
     }
     if (this.dependencies !== undefined && this.fresh.has(value)) this.dependencies.shared = true;
-    if (this.seesEveryWrite) this.noteHolder(value, holder, key); // a continuation may change it without being lent it
+    this.noteHolder(value, holder, key); // a continuation may change it without being lent it
     this.fresh.add(this.lendFresh(value));
     if (Object.getPrototypeOf(value) !== Object.prototype && isOfClass(value))
       this.storedInstances.push({ holder, key, value });
@@ -287,7 +282,7 @@ export class StateTracker implements StateActivity {
     const raw = rawOf(value) ?? (this.isOpen(value) ? value : undefined);
     if (raw === undefined) return undefined;
     if (this.dependencies !== undefined) this.dependencies.shared = true;
-    if (this.seesEveryWrite) this.noteHolder(raw, holder, key);
+    this.noteHolder(raw, holder, key);
     return raw;
   }
 
@@ -373,7 +368,7 @@ export class StateTracker implements StateActivity {
   anchorNew(value: object, holder: object, key: CellStep): object | undefined {
     if (!needsAnchor(value)) return undefined;
     const raw = anchor(value, this);
-    if (this.seesEveryWrite) this.noteHolder(raw, holder, key);
+    this.noteHolder(raw, holder, key);
     return raw;
   }
 

@@ -60,7 +60,7 @@ export class Spliced implements Change {
   }
 
   report(to: ChangeListener): void {
-    to.elements(this.array, this.start, this.end, this.inserted === 0 ? this.removed.length : undefined);
+    to.elements(this.array, this.start, this.end);
   }
 }
 

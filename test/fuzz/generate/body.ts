@@ -20,8 +20,6 @@ export interface StateField {
   readonly name: string;
   readonly form: KeyForm;
   readonly durable: boolean;
-  /** The predicate of its `@Forget` decorator. */
-  readonly forget?: string | undefined;
 }
 
 const CONSTANTS: { readonly [T in Type]: readonly string[] } = {

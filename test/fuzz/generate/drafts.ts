@@ -78,8 +78,7 @@ export function draftRole(random: Random, name: string, key: Column): RoleDraft 
     const forms = formsFor(style, key.type === "number" ? "number" : "string");
     const isDurable = kind.kind !== "limit" && kind.kind !== "log" && random.chance(durability);
     const own = random.chance(0.85) ? form : random.weighted(forms);
-    const forget = random.chance(0.12) ? kind.forget : undefined;
-    return [{ kind: kind.kind, name: field, form: own, durable: isDurable, forget }];
+    return [{ kind: kind.kind, name: field, form: own, durable: isDurable }];
   });
   const nodes = random.chance(0.3) ? 2 : 1;
   return { name, nodes, style, key, fields, handlers: [], helpers: [], timers: [], taken };

@@ -76,13 +76,11 @@ function finishRole({ name, nodes, key, fields, handlers, helpers, timers }: Rol
   const keyType = key.type === "number" ? "number" : "string";
   const state = fields.map((field): Field => {
     const { code, readonly } = kindOf(field);
-    const { durable, forget } = field;
     return {
       name: field.name,
       code: code.replaceAll("KEY", keyTypeOf(field.form, keyType)),
       readonly,
-      durable,
-      forget,
+      durable: field.durable,
     };
   });
   const text = JSON.stringify(handlers);

@@ -32,8 +32,6 @@ function* smallerRoles(tree: ProtocolTree, role: Role): Generator<ProtocolTree> 
       tree,
       mapBodies({ ...role, fields }, (body) => withoutStatements(body, word(`this.${field.name}`))),
     );
-    if (field.forget !== undefined)
-      yield withRole(tree, { ...role, fields: [...fields, { ...field, forget: undefined }] });
     if (field.durable) yield withRole(tree, { ...role, fields: [...fields, { ...field, durable: false }] });
   }
   for (const helper of role.helpers) {

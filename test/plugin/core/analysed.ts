@@ -8,7 +8,7 @@ import type { Protocol } from "../../../plugin/model/protocol.ts";
 
 const PRELUDE = `
 import {
-  After, Counter, Durable, Every, Forget, GrowMap, GrowSet, journal, MaxReg, On, Once, OnRecover, OnStart, peer, peers, pure,
+  After, Counter, Durable, Every, GrowMap, GrowSet, journal, MaxReg, On, Once, OnRecover, OnStart, peer, peers, pure,
   Role, self, Tally, timers, type Ref,
 } from "riven";
 @Role({ external: true })

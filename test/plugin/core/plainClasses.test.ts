@@ -10,7 +10,7 @@ const PLAN = `import { plan } from "riven"; import { Server } from "./protocol.t
   export default plan(Server, { main: { by: "id", into: 2 } });`;
 
 function check(members: string, body: string, plan?: string, classes = CLASSES): ReturnType<typeof checkFixture> {
-  const protocol = `import { Ask, Durable, Forget, On, Role } from "riven"; ${classes}
+  const protocol = `import { Ask, Durable, On, Role } from "riven"; ${classes}
     @Role({ external: true }) export abstract class Client {}
     @Role() export class Server {
       private readonly seen = new Set<string>(); ${members}
@@ -39,7 +39,6 @@ it.each([
   ["@On() #put(): void {}", "", "RVN112"],
   ["static #n = 0;", "Server.#n++;", "RVN106"],
   ["constructor(private readonly table: Table<number>) {}", "", "RVN122"],
-  ["@Forget((n: number) => n > 1) private readonly table = new Table<number>();", "", "RVN120"],
   [
     "@Durable() private at = new Date(0); private later = (): number => 0;",
     "this.later(); const { at } = this; this.later = () => at.setTime(1);",

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as elapse } from "node:timers/promises";
-import { Durable, Forget, journal, OnStart, Role } from "riven";
+import { Durable, journal, OnStart, Role } from "riven";
 import { instances, start, system, type NodeClass, type Program } from "riven/runtime";
 import { ComponentHost } from "../../../runtime/kernel/host/componentHost.ts";
 import { loadParts } from "../../../runtime/loading/loadParts.ts";
@@ -33,15 +33,6 @@ class Counter {
 @Role()
 class Auditor {
   readonly log = journal<string>();
-}
-
-@Role()
-class Cache {
-  @Forget((text: string) => JSON.parse(text) === null) entries = new Map<string, string>();
-
-  @OnStart() begin(): void {
-    this.entries.set("a", "{");
-  }
 }
 
 /** Imitates a build that has found no use of promises or journals. */
@@ -77,12 +68,6 @@ test("loads what unanalysed code could need, but not in a client", async () => {
 
 test("refuses to start a role that has gained a journal since the build", async () => {
   await expect(start(built(Auditor))).rejects.toThrow(/durable part is not loaded.*riven build/);
-});
-
-test("reports the exception of a condition of @Forget without the async part", async () => {
-  const log = jest.fn();
-  await (await start({ ...built(Cache), log })).stop();
-  expect(log.mock.calls.join()).toContain("SyntaxError");
 });
 
 test.each<[string, () => unknown]>([

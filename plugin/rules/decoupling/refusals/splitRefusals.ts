@@ -1,6 +1,4 @@
 /** Refuses splits that break the atomicity of an activation, or the precedence of start and recovery handlers. */
-import { fieldsForgottenAfter } from "../../../analysis/footprints/forgetting.ts";
-import { accessesBy, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { areMutuallyExclusive } from "../../../analysis/footprints/mutualExclusion.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -81,25 +79,6 @@ export function refuseSeveralFragments(step: DecouplingStep, split: Split): read
   });
 }
 
-/**
- * Refuses two fragments of one activation if one completes an entry that the other uses. `@Forget` acts when an
- * activation ends, and the downstream component treats each fragment as an activation.
- */
-export function refuseForgottenBetween(step: DecouplingStep, split: Split): readonly Diagnostic[] {
-  const usesOf = ({ name }: SplitSlice): readonly StateAccess[] => accessesBy(split.receiver.role, name);
-  const found = split.slices.flatMap((slice) => {
-    const body = findHandler(step.role, slice.handler)?.body;
-    const forgotten = body === undefined ? [] : fieldsForgottenAfter(body, slice.slice.effects);
-    if (body === undefined || forgotten.length === 0) return [];
-    const others = split.slices.filter((one) => one !== slice && mayBothRun(body, one, slice));
-    const again = [...others, ...(runsOnce(body.root, slice.slice.region) ? [] : [slice])];
-    const use = again.flatMap(usesOf).find(({ cell }) => forgotten.includes(cell.field));
-    return use === undefined ? [] : [{ slice, use }];
-  });
-  const first = found.filter(({ slice }, i) => found.findIndex((one) => one.slice.handler === slice.handler) === i);
-  return first.map(({ slice, use }) => refuseForgotten(split, slice, use));
-}
-
 /** Tests whether one activation may reach both slices. */
 export function mayBothRun(body: HandlerBody, one: SplitSlice, other: SplitSlice): boolean {
   return one.handler === other.handler && mayBothHappen(body, one.slice, other.slice);
@@ -113,22 +92,6 @@ export function mayBothHappen(body: HandlerBody, one: Outputs, other: Outputs): 
   const guardsOf = ({ effects }: Outputs): readonly (readonly Condition[])[] =>
     body.effects.filter(({ id }) => effects.includes(id)).map(({ guard }) => guard);
   return !guardsOf(one).every((guard) => guardsOf(other).every((opposite) => areMutuallyExclusive(guard, opposite)));
-}
-
-function refuseForgotten({ receiver }: Split, slice: SplitSlice, use: StateAccess): Diagnostic {
-  const { field } = use.cell;
-  const message = cannotSlice(slice.handler, receiver.component, "`@Forget` would delete an entry too early");
-  return createDiagnostic("RVN216", message, slice.slice.region.span, {
-    label: `this fragment completes an entry of \`${field}\``,
-    related: [
-      { message: `another fragment or iteration uses \`${field}\``, span: use.span },
-      ...requestedAt(slice.fragment.request, "the move"),
-    ],
-    scenario: [
-      `\`${receiver.component}\` would forget the entry after this fragment, and the next fragment would not find it. The original node keeps it until \`${slice.handler}\` returns.`,
-    ],
-    help: `make the moved statements of \`${slice.handler}\` adjacent, so that they form one forward.`,
-  });
 }
 
 function refuseInterleaving({ receiver, slices }: Split, slice: SplitSlice, other: SplitSlice | undefined): Diagnostic {

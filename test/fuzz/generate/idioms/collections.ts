@@ -9,7 +9,6 @@ export const COLLECTIONS: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 6, loose: 5, monotone: 1, epochs: 4 },
     keyed: true,
-    forget: "(n: number) => n >= 2",
     uses: [
       {
         weight: 5,
@@ -58,7 +57,6 @@ export const COLLECTIONS: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 6, loose: 4, monotone: 0, epochs: 5 },
     keyed: true,
-    forget: '(text: string) => text === "k0"',
     uses: [
       { weight: 4, use: (body, key, { name }) => [stmt(`this.${name}.set(#0, #1);`, key, body.value("string"))] },
       {
@@ -102,7 +100,6 @@ export const COLLECTIONS: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 5, loose: 4, monotone: 8, epochs: 2 },
     keyed: true,
-    forget: "(group: Set<string>) => group.size >= 2",
     uses: [
       {
         weight: 4,

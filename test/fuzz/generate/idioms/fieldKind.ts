@@ -14,8 +14,6 @@ export interface FieldKind {
   readonly weight: { readonly [M in RoleStyle]: number };
   /** True for collections, false for scalars. */
   readonly keyed: boolean;
-  /** A predicate for `@Forget`. */
-  readonly forget?: string;
   readonly uses: readonly { readonly weight: number; readonly monotone?: boolean; readonly use: Use }[];
 }
 

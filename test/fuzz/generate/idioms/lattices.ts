@@ -43,7 +43,6 @@ export const LATTICES: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 2, loose: 1, monotone: 4, epochs: 1 },
     keyed: true,
-    forget: "(family: GrowSet<string>) => family.size >= 2",
     uses: [
       {
         weight: 3,
@@ -68,7 +67,6 @@ export const LATTICES: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 2, loose: 1, monotone: 5, epochs: 1 },
     keyed: true,
-    forget: "(sources: ReadonlySet<string>) => sources.size >= 2",
     uses: [
       {
         weight: 4,
@@ -107,7 +105,6 @@ export const LATTICES: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 1, loose: 1, monotone: 3, epochs: 0 },
     keyed: true,
-    forget: "(stake: Counter) => stake.value >= 2",
     uses: [
       {
         weight: 3,

@@ -9,7 +9,6 @@ export const RECORDS: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 4, loose: 3, monotone: 0, epochs: 3 },
     keyed: true,
-    forget: "(entry: { count: number; last: string; open: boolean }) => !entry.open",
     uses: [
       {
         weight: 3,
@@ -107,7 +106,6 @@ export const RECORDS: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 3, loose: 2, monotone: 0, epochs: 1 },
     keyed: true,
-    forget: "(list: string[]) => list.length >= 2",
     uses: [
       {
         weight: 3,
@@ -146,7 +144,6 @@ export const RECORDS: readonly FieldKind[] = [
     readonly: true,
     weight: { keyed: 2, loose: 1, monotone: 0, epochs: 1 },
     keyed: true,
-    forget: "(level: number) => level >= 2",
     uses: [
       { weight: 2, use: (_, key, { name }) => [stmt(`this.${name}[#0] = (this.${name}[#0] ?? 0) + 1;`, key)] },
       {

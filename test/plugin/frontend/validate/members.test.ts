@@ -22,13 +22,6 @@ it.each([
   expect(headlinesOf(members, BY_ID, table)).toEqual(headlines);
 });
 
-it("refuses `@Forget` in a helper", () => {
-  const table = `import { Forget } from "riven";
-    class Table { @Forget((n: number) => n > 3) private readonly all = new Map<string, number>(); add(id: string) { this.all.set(id, 1); } }`;
-  const members = "private readonly table = new Table(); @Ask() put(m: { id: string }): void { this.table.add(m.id); }";
-  expect(headlinesOf(members, BY_ID, table)).toEqual(["`@Forget` has no effect outside a role"]);
-});
-
 it("says how to declare a payload whose class comes from a package, and accepts that", () => {
   const errorsOf = (type: string) => {
     const { files } = serverFixture(`@On() put(m: { id: string; part: ${type} }): void {}`, "{}");

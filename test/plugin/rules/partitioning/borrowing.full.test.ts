@@ -166,13 +166,6 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     member("constructor() { setInterval(() => { this.promised = this.votes.size; }, 50); }"),
   ],
   [
-    "entries that are forgotten",
-    ACCEPTOR,
-    "escalates",
-    ["{ Role,", "{ Forget, Role,"],
-    ["private readonly votes", "@Forget((vote: Vote) => vote.ballot > 1) $&"],
-  ],
-  [
     "a recovery handler",
     ACCEPTOR,
     "escalates",

@@ -29,6 +29,6 @@ export function relatedMessages({ messages, roles }: Picture, selection: Selecti
 /** Tests whether an access such as `set votes[m.id]` refers to `field`. */
 export function mentions(access: string, field: string): boolean {
   const [, name] =
-    /^(?:(?:all of|has|set|putIfAbsent|add|delete|clear|increment|max|append|forget) )?([\w$]+)/.exec(access) ?? [];
+    /^(?:(?:all of|has|set|putIfAbsent|add|delete|clear|increment|max|append) )?([\w$]+)/.exec(access) ?? [];
   return name === field;
 }

@@ -86,23 +86,6 @@ it("accepts several fragments if the receiver has no direct input or only a star
   expect(refusals(TWO_FRAGMENTS, OPEN, "open")).toEqual([]);
 });
 
-it("refuses a fragment per iteration if an entry may be forgotten between iterations", () => {
-  const teller = (mark: string, reply: string): string => `import { Forget, GrowMap, GrowSet } from "riven";
-@Role() export class Teller {
-  private entries = 0;
-  ${mark} private readonly replies = new GrowMap<string, GrowSet<string>>(() => new GrowSet());
-  @On() reply(m: { ballot: string; ids: readonly string[] }): void { ${reply} }
-}`;
-  const codes = (mark: string, reply: string): readonly string[] =>
-    codesOf(applySource(teller(mark, reply), 'plan(Teller, { archive: { moves: ["replies"] } })'));
-  const forget = "@Forget((ids: GrowSet<string>) => ids.size >= 2)";
-  const add = "this.replies.at(m.ballot).add(id);";
-  const perIteration = `for (const id of m.ids) { ${add} ${COUNT} }`;
-  expect(codes(forget, perIteration)).toEqual(["RVN216"]);
-  expect(codes("", perIteration)).toEqual([]);
-  expect(codes(forget, `${COUNT} for (const id of m.ids) ${add}`)).toEqual([]);
-});
-
 it("slices a start handler only if no other activation can precede its forward", () => {
   const start = OPEN.replace("{ this", `{ ${COUNT} this`);
   const put = `${COUNT} this.book.push(m.id);`;

@@ -106,13 +106,6 @@ export interface ComponentStep<R = object> {
    */
   readonly order?: "any";
   /**
-   * Partitions a role although Riven cannot analyse all of its code. An activation that uses the state of another key
-   * then fails, and has no effect. A conflict that the compiler finds remains an error.
-   *
-   * @defaultValue The compiler must prove the partitioning.
-   */
-  readonly checked?: "at run time";
-  /**
    * Lets each partition restart while the others keep their state and serve. This changes what clients can observe: a
    * crash may lose the volatile state of only some keys. The partitions must share nothing.
    *

@@ -56,7 +56,7 @@ export {
 export { type PlanText, isUneditedPlan, printOptions } from "./describe/printPlan.ts";
 export type { OpenProject } from "./frontend/project/project.ts";
 export { type Fragment, describeFragments } from "./planner/describeFragments.ts";
-export { type Concessions, enumeratePlans, named } from "./planner/enumeratePlans.ts";
+export { enumeratePlans, named } from "./planner/enumeratePlans.ts";
 export { type Candidates, type Heat, calledByClients, findCandidates } from "./planner/findCandidates.ts";
 export { type ComponentRequest, type Trial, tryPlan } from "./planner/trial.ts";
 export {

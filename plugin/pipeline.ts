@@ -250,7 +250,7 @@ function runPasses(open: OpenProject, options: CompileOptions): CompileResult {
         ...warnOfLostTimers(protocol),
         ...warnOfSplitWrites(protocol),
         ...warnOfUnreachableRecovery(protocol),
-        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics, requested.plans),
+        ...warnOfOpaqueRoles(protocol, language, applied.diagnostics),
         ...hintAtClockSkew(protocol, applied.rewrite),
         ...hintAtLoggedState(protocol, applied.rewrite),
         ...requested.diagnostics,

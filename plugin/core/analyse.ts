@@ -11,18 +11,16 @@ import { primitive, STRING, type Type } from "./domain/types.ts";
 import type { Binding } from "./domain/values.ts";
 import { call } from "./interpreter/calls.ts";
 import { inline } from "./interpreter/execute.ts";
-import { constantsUsed, type FrozenConstant } from "./initialisation/constants.ts";
-import { constructRole, initializeModules } from "./initialisation/initialHeap.ts";
+import { constantsUsed } from "./initialisation/constants.ts";
+import { initializeModules } from "./initialisation/initialHeap.ts";
 import { distrustLateChanges, type Loading } from "./initialisation/loading.ts";
 import { distrustModuleState, modifiedAt } from "./initialisation/moduleState.ts";
 import type { Program } from "./ir/ir.ts";
-import type { Instance, World } from "./memory/activation.ts";
+import type { World } from "./memory/activation.ts";
 import { effort } from "./memory/precision.ts";
 import { conforms } from "./operations/conformance.ts";
 import type { Declarations, RoleDeclaration, AnalysedRole, Analysis, Coverage } from "./declarations.ts";
 import { analyseKey, escapedIn, prepare, sharedObjects } from "./analyseRole.ts";
-import type { Confinement } from "../model/protocol.ts";
-import { examineConfinement } from "./initialisation/confinement.ts";
 
 /**
  * Analyses each role in a world of its own, so that its result does not depend on the others and an editor can keep it.
@@ -70,27 +68,6 @@ export function analyseComponents(program: Program, declarations: Declarations, 
   const world = createWorld(program, declarations, new Map(), span);
   const { results } = execute(world, declarations.roles, declarations);
   return { roles: results, alone: undefined, ...coverageOf(world), constants: [], ...queriesOf(world, declarations) };
-}
-
-/** Examines a role in a world in which no handler has run, so that its opaque code has let nothing escape. */
-export function analyseConfinement(
-  program: Program,
-  declarations: Declarations,
-  role: RoleDeclaration,
-): { readonly confinement: Confinement; readonly constants: readonly FrozenConstant[] } {
-  const { topLevel } = declarations;
-  const { span } = role;
-  const world = createWorld(program, declarations, new Map(), span);
-  distrustModuleState(world, topLevel);
-  const instance: Instance = { key: role.name, root: undefined, state: new Set(), moduleObjects: new Map() };
-  const definitions = declarations.definitions();
-  const parameters = omitting(role.omitted, role.parameters, definitions);
-  constructRole(world, instance, { ...role, parameters, fields: [] }, definitions);
-  const confinement =
-    instance.root === undefined
-      ? { leak: { why: "a constructor that it cannot analyse", span } }
-      : examineConfinement(world, instance.root, topLevel, span);
-  return { confinement, constants: constantsUsed(world, world.loading, topLevel) };
 }
 
 /** Describes the arguments of a role's constructor that remain if some are omitted. */

@@ -1,6 +1,6 @@
 /** Constructs one role, runs its handlers for each round of `fixpoint.ts`, and describes the result. */
 import { ALL_INITIAL_TIMERS, isPlainSchema, omitting, type Definitions } from "../../decorators/schema.ts";
-import { hasKind, isCheckable, withDefaultFix, type Reason } from "../model/reason.ts";
+import { hasKind, withDefaultFix, type Reason } from "../model/reason.ts";
 import { causeOf } from "../model/effect.ts";
 import type { Field } from "../model/protocol.ts";
 import type { Span } from "../model/span.ts";
@@ -331,7 +331,6 @@ function describeRole(constructed: Constructed, { keyedMaps }: Hypotheses, round
       ...undeclaredFields(instance, fields, handlers, role.span),
       ...constructed.undescribed,
     ]
-      .toSorted((a, b) => Number(isCheckable(a.why)) - Number(isCheckable(b.why)))
       .slice(0, 1)
       .map(({ why, span }) => ({ why, span })),
   };

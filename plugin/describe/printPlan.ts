@@ -45,14 +45,14 @@ export function printPlan({ summary, roles }: PlanText, folder: string, ending: 
 }
 
 /** Prints the properties of a component, without braces. */
-export function printOptions({ moves, ahead, hold, by, into, borrows, order, checked }: ComponentRequest): string {
+export function printOptions({ moves, ahead, hold, by, into, borrows, order }: ComponentRequest): string {
   const options = [
     ...(moves === undefined ? [] : [`moves: [${moves.map((move) => JSON.stringify(move)).join(", ")}]`]),
     ...(ahead === undefined ? [] : [`ahead: [${ahead.map((name) => JSON.stringify(name)).join(", ")}]`]),
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(by === undefined ? [] : [`by: ${JSON.stringify(by)}`]),
     ...(into === undefined ? [] : [`into: ${String(into)}`]),
-    ...Object.entries({ borrows, order, checked }).flatMap(([name, value]) =>
+    ...Object.entries({ borrows, order }).flatMap(([name, value]) =>
       value === undefined ? [] : [`${name}: ${JSON.stringify(value).replaceAll('","', '", "')}`],
     ),
   ];

@@ -775,12 +775,6 @@ const entries = {
     label: "this no longer visits the oldest entry first",
     help: "sort the entries if their order matters here.",
   },
-  RVN375: {
-    name: "unconfined-opaque-code",
-    severity: "error",
-    label: "the run-time check does not cover this",
-    help: "keep all state in the fields of the role.",
-  },
   RVN380: {
     name: "messages-reordered",
     severity: "warning",

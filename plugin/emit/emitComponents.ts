@@ -86,8 +86,7 @@ export function emitComponents(
     selections.find((one) => one.component === component)?.selected.used ??
     new Set(role.fields.map(({ name }) => name));
   // Without a rewritten role, no proof relies on a constant.
-  const checked = rewrite.roles.filter((role) => role.components.some(({ partitioning }) => partitioning?.isChecked));
-  const constants = selections.length === 0 ? [] : analysis.constants(checked.map(({ role }) => role));
+  const constants = selections.length === 0 ? [] : analysis.constants();
   const tables = [
     "routing",
     ...(options.schema === undefined ? [] : ["schema"]),

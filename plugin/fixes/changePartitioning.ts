@@ -41,20 +41,6 @@ export function separateField(diagnostic: Diagnostic, context: FixContext): read
   return [{ title: `Move the handlers that use \`${field}\` to an unpartitioned component`, edits: [edit] }];
 }
 
-export function checkAtRunTime(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
-  const { component } = refusedPartitioning(diagnostic, context.plans) ?? {};
-  if (component?.into === undefined || component.isChecked === true) return [];
-  const { file, end } = component.into.span;
-  const edit = insertAt(context, file, end, ', checked: "at run time"');
-  return [
-    {
-      title: `Add \`checked: "at run time"\` to \`${component.name}\` in the plan`,
-      edits: [edit],
-      addsAssumption: true,
-    },
-  ];
-}
-
 export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): readonly Fix[] {
   const { component } = refusedPartitioning(diagnostic, context.plans) ?? {};
   if (component?.span === undefined) return [];
@@ -65,7 +51,7 @@ export function dropPartitioning(diagnostic: Diagnostic, context: FixContext): r
 /** Prints the options of a component without `by`. */
 function printOptions(
   context: FixContext,
-  { moves, hold, into, order, borrows, restart, isChecked }: RequestedComponent,
+  { moves, hold, into, order, borrows, restart }: RequestedComponent,
   isPartitioned: boolean,
 ): string {
   const options = [
@@ -73,7 +59,6 @@ function printOptions(
     ...(hold === undefined ? [] : ["hold: true"]),
     ...(isPartitioned && into !== undefined ? [`into: ${String(into.partitions)}`] : []),
     ...(isPartitioned && order !== undefined ? ['order: "any"'] : []),
-    ...(isPartitioned && isChecked === true ? ['checked: "at run time"'] : []),
     ...(isPartitioned && restart !== undefined ? ['restart: "alone"'] : []),
     ...(isPartitioned && borrows !== undefined
       ? [`borrows: ${JSON.stringify(borrows && borrows.map(({ text }) => text))}`]

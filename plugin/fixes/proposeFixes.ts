@@ -10,7 +10,7 @@ import { delayOutputs } from "./delayOutputs.ts";
 import { giveUpOrder } from "./giveUpOrder.ts";
 import { nameKeys } from "./nameKeys.ts";
 import { assumeDependency } from "./assumeDependency.ts";
-import { changeKey, checkAtRunTime, dropPartitioning, separateField } from "./changePartitioning.ts";
+import { changeKey, dropPartitioning, separateField } from "./changePartitioning.ts";
 
 /** The proposers for each code. Fixes that preserve the protocol's behaviour precede those that change it. */
 const proposers: Partial<Record<Code, readonly Proposer[]>> = {
@@ -40,7 +40,6 @@ const proposers: Partial<Record<Code, readonly Proposer[]>> = {
   RVN240: [delayOutputs],
   RVN241: [delayOutputs],
   RVN305: [nameKeys, addColumn],
-  RVN315: [checkAtRunTime],
   RVN335: [giveUpOrder],
 };
 

@@ -7,14 +7,12 @@ import { hasKind, isSameReason } from "../model/reason.ts";
 import type { Protocol, Role } from "../model/protocol.ts";
 import type { OpaqueConstruct } from "../model/effect.ts";
 import { overlap } from "../model/span.ts";
-import type { RequestedPlan } from "../model/requestedPlan.ts";
 
 /** Gives one warning for each cause, at its first place, unless a violation of the language or a refusal reports it. */
 export function warnOfOpaqueRoles(
   { roles }: Protocol,
   violations: readonly Diagnostic[],
   refusals: readonly Diagnostic[],
-  plans: readonly RequestedPlan[],
 ): readonly Diagnostic[] {
   const reaches = violations.flatMap((violation) => reachOf(violation) ?? []);
   if (reaches.includes("everything")) return [];
@@ -22,9 +20,8 @@ export function warnOfOpaqueRoles(
   const errors = [...violations, ...refusals.filter((refusal) => !followsFrom(violations, refusal))]
     .filter((diagnostic) => reachOf(diagnostic) !== undefined)
     .map(({ span }) => span);
-  const checked = plans.filter(({ components }) => components.some(({ isChecked }) => isChecked));
   const found = roles
-    .filter(({ external, name }) => !external && !checked.some(({ role }) => role === name))
+    .filter(({ external }) => !external)
     .flatMap((role) =>
       causesIn(role).map((construct) => ({
         role: role.name,

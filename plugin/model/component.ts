@@ -135,8 +135,6 @@ export interface Partitioning {
   readonly owners?: { readonly [field: string]: RoutingKey };
   /** The fields for which no such function can be printed, as with a declared dependency. @defaultValue none */
   readonly unknownOwners?: readonly string[];
-  /** Only the ownership check confines the code to its keys. Every field without a position is constant. */
-  readonly isChecked?: true;
   /** The handlers that create entries under random ids. @defaultValue none */
   readonly draws?: { readonly [handler: string]: Draw };
   /** The forwards that take one position in the sequence of every partition. @defaultValue none */

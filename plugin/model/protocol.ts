@@ -196,15 +196,7 @@ export interface Member {
   readonly uses: readonly string[];
 }
 
-/** Says whether the runtime can see all state that the opaque code of a role may reach. */
-export type Confinement =
-  | { readonly leak: { readonly why: Reason; readonly span: Span } }
-  /** For each field that starts with an empty collection, the number of properties on the way to it. */
-  | { readonly collections: { readonly [field: string]: number } };
-
 export interface Role {
-  /** Present if the role has opaque code. */
-  readonly confinement?: Confinement;
   readonly name: string;
   readonly external: boolean;
   /** The role is external, and is derived from the type of a port. It has no class, and sends only replies. */

@@ -18,7 +18,6 @@ export type ReasonKind =
   | "drawn"
   | "escaped-module-object"
   | "generic"
-  | "private-member"
   | "pure-throw"
   | "reply"
   | "stale-function"
@@ -61,9 +60,4 @@ export function isSameReason(first: Reason | undefined, second: Reason): boolean
 export function printReason(reason: Reason): string {
   const { what, fix } = reasonParts(reason);
   return fix === undefined ? what : `${what}; instead, ${fix}`;
-}
-
-/** Tests for a reason that makes a whole role opaque, but that `checked: "at run time"` may overcome. */
-export function isCheckable(reason: Reason): boolean {
-  return hasKind(reason, "private-member") || hasKind(reason, "escaped-module-object");
 }

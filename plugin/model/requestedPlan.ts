@@ -39,8 +39,6 @@ export interface RequestedComponent {
   readonly borrows?: readonly RequestedMove[] | false | undefined;
   /** The place of `order: "any"`. */
   readonly order?: Span | undefined;
-  /** Set by `checked: "at run time"`. */
-  readonly isChecked?: true | undefined;
   /** The place of `restart: "alone"`. */
   readonly restart?: Span | undefined;
 }

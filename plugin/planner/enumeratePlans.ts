@@ -23,8 +23,8 @@ export interface Guide {
   readonly entries: readonly string[];
   /** Tests whether a pure function takes enough time to be computed ahead. */
   readonly isCostly?: (name: string) => boolean;
-  /** The options that a component gets if it has no key without them, or only one that costs more. */
-  readonly concessions?: Concessions | undefined;
+  /** Gives `order: "any"` to a component that has no key without it, or only one that costs more. */
+  readonly mayGiveUpOrder?: boolean;
   readonly beforeTrial?: () => void;
 }
 
@@ -122,8 +122,7 @@ function withFronts(role: Role, plans: readonly Trial[], { isCostly }: Guide, at
   return [...new Set(plans)].map(({ requests }) => attempt([...requests, { ...front, ahead }])).filter(isLegal);
 }
 
-export type Concessions = Pick<ComponentRequest, "order" | "checked">;
-type Key = Pick<ComponentRequest, "by" | "borrows"> & Concessions;
+type Key = Pick<ComponentRequest, "by" | "borrows" | "order">;
 type Attempt = (requests: readonly ComponentRequest[]) => Trial;
 
 /** Returns the legal key that spreads a component's load best, or undefined if it has none. */
@@ -141,8 +140,9 @@ function findKey(role: Role, trial: Trial, component: Component, guide: Guide, a
   const costOf = (one: Trial): number => (isLegal(one) ? guide.cost(one.components, name) : Infinity);
   // The compiler finds a key if there is one, so its refusal saves a trial for every column.
   const plain = partitioned({});
-  const conceded = guide.concessions === undefined ? plain : partitioned(guide.concessions);
-  const [automatic, options] = costOf(conceded) < costOf(plain) ? [conceded, guide.concessions] : [plain, {}];
+  const anyOrder: Key = { order: "any" };
+  const unordered = guide.mayGiveUpOrder === true ? partitioned(anyOrder) : plain;
+  const [automatic, options] = costOf(unordered) < costOf(plain) ? [unordered, anyOrder] : [plain, {}];
   if (!isLegal(automatic)) return undefined;
   const routes = automatic.components.find((one) => one.name === name)?.partitioning?.keys ?? {};
   const chosen = Object.values(routes).flatMap((key) => key.map((segment) => printKeySegment(segment)));

@@ -56,7 +56,6 @@ export function partitionComponent(
     borrows: request.borrows,
     order: request.order,
     partitions: request.into.partitions,
-    isChecked: request.isChecked,
     request: request.into.span,
   };
   const refusals: (readonly Diagnostic[])[] = [];

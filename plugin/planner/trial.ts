@@ -18,7 +18,6 @@ export interface ComponentRequest {
   readonly into?: number;
   readonly borrows?: readonly string[] | false;
   readonly order?: "any";
-  readonly checked?: "at run time";
 }
 
 export interface Trial extends Decision {
@@ -57,20 +56,17 @@ export function toRequestedPlan(
   requests: readonly ComponentRequest[],
   span: Span = { ...role.nameSpan },
 ): RequestedPlan {
-  const components = requests.map(
-    ({ name, moves, ahead, hold, by, into, borrows, order, checked }): RequestedComponent => ({
-      name,
-      nameSpan: span,
-      moves: moves?.map((text) => ({ text, span })),
-      ahead: ahead?.map((text) => ({ text, span })),
-      hold: hold && span,
-      by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
-      into: into === undefined ? undefined : { partitions: into, span },
-      borrows: borrows && borrows.map((text) => ({ text, span })),
-      order: order && span,
-      isChecked: checked && true,
-    }),
-  );
+  const components = requests.map(({ name, moves, ahead, hold, by, into, borrows, order }): RequestedComponent => ({
+    name,
+    nameSpan: span,
+    moves: moves?.map((text) => ({ text, span })),
+    ahead: ahead?.map((text) => ({ text, span })),
+    hold: hold && span,
+    by: by === undefined ? undefined : { kind: "everywhere", key: [requestedColumn(by)], span },
+    into: into === undefined ? undefined : { partitions: into, span },
+    borrows: borrows && borrows.map((text) => ({ text, span })),
+    order: order && span,
+  }));
   return { role: role.name, span, components };
 }
 

@@ -10,7 +10,6 @@ import {
 import { functional } from "./decoupling/functional.ts";
 import { handOff } from "./decoupling/handOff.ts";
 import { mutuallyIndependent } from "./decoupling/mutuallyIndependent.ts";
-import { checkedAtRunTime } from "./partitioning/checkedAtRunTime.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
 import { partialPartitioning } from "./partitioning/partialPartitioning.ts";
@@ -18,16 +17,9 @@ import { compositionRules } from "./rules.ts";
 
 /** These rules argue from accesses and keys alone. NaN is a key like any other, for a `Map` and for routing. */
 const IGNORE_VALUES: ReadonlySet<string> = new Set(
-  [
-    mutuallyIndependent,
-    functional,
-    handOff,
-    coHashing,
-    checkedAtRunTime,
-    dependencies,
-    partialPartitioning,
-    ...compositionRules,
-  ].map(({ name }) => name),
+  [mutuallyIndependent, functional, handOff, coHashing, dependencies, partialPartitioning, ...compositionRules].map(
+    ({ name }) => name,
+  ),
 );
 
 /** Returns undefined if no role is rewritten. A front relies on nothing. */

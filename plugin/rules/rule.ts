@@ -150,7 +150,6 @@ export interface PartitioningStep extends Pick<RequestedComponent, "borrows" | "
   readonly forwarding?: readonly string[];
   readonly by: RequestedComponent["by"];
   readonly partitions: number;
-  readonly isChecked?: true | undefined;
   /** The span of the plan's request, or undefined in a search. */
   readonly request: Span | undefined;
 }

@@ -7,7 +7,6 @@ import { channelShapes } from "./composition/channelShapes.ts";
 import { startupDurability } from "./composition/startupDurability.ts";
 import { asymmetric } from "./decoupling/asymmetric.ts";
 import { borrowing } from "./partitioning/borrowing.ts";
-import { checkedAtRunTime } from "./partitioning/checkedAtRunTime.ts";
 import { coHashing } from "./partitioning/coHashing.ts";
 import { dependencies } from "./partitioning/dependencies.ts";
 import { functional } from "./decoupling/functional.ts";
@@ -37,7 +36,6 @@ export const decouplingRules: readonly DecouplingRule[] = [
 
 /** These rules are tried in order, and the first proof is used. */
 export const partitioningRules: readonly PartitioningRule[] = [
-  checkedAtRunTime,
   orderedPartitioning,
   coHashing,
   dependencies,

@@ -368,9 +368,6 @@ export const WORKLOADS: Partial<Record<Code, Workload>> = {
       request: "if (n === 1) this.store.link({ source: 5, target: 6 }); else this.store.hit({ id: n === 2 ? 6 : 5 });",
     },
   },
-  RVN375: {
-    client: { request: 'for (const id of ["a", "b", "c", "d"]) this.store.add({ id }).catch(() => undefined);' },
-  },
   RVN385: {
     client: {
       request:

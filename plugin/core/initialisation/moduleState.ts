@@ -69,7 +69,7 @@ function noteWrites(world: World, closure: Closure): void {
   }
 }
 
-export function changedBy(world: World, closure: Closure, use: DirectUse): readonly (HeapObject | Binding)[] {
+function changedBy(world: World, closure: Closure, use: DirectUse): readonly (HeapObject | Binding)[] {
   const isMutated = ({ prototype }: HeapObject): boolean =>
     typeof prototype === "string" && MUTATORS.get(prototype)?.includes(use.method ?? "") === true;
   switch (use.kind) {
@@ -107,11 +107,11 @@ function isRegistry({ escape }: HeapObject): boolean {
   return escape?.isAfterLoading === true;
 }
 
-export function bindingOf({ globals }: World, { bindings }: Closure, slot: Slot): Binding | undefined {
+function bindingOf({ globals }: World, { bindings }: Closure, slot: Slot): Binding | undefined {
   return bindings.get(slot) ?? globals.get(slot);
 }
 
-export function hasState(object: HeapObject): boolean {
+function hasState(object: HeapObject): boolean {
   if (!isOfModule(object) || isClassPrototype(object)) return false;
   const isData = ["record", "array", "map", "set", "bytes"].includes(object.kind);
   const hasSetters = object.prototype === "Date" || object.prototype === "URL";

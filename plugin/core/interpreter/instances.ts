@@ -85,7 +85,6 @@ export function privateMembers(instance: Instance, span: Span): readonly OpaqueC
     .filter(([, objects]) => objects.some(hasPrivate))
     .map(([field]) => ({
       why: {
-        kind: "private-member",
         what: `an instance with a \`#\` member in \`${field}\``,
         fix: "declare it `private`",
       },

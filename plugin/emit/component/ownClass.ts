@@ -8,7 +8,7 @@ import { nearestConfig } from "../../frontend/config/nearestConfig.ts";
 import { hasStandardFields } from "../../frontend/desugar/classes.ts";
 import { compilerOptionsIn } from "../../frontend/project/openProject.ts";
 import type { RewrittenRole } from "../../model/component.ts";
-import { callOf, isWrapper, unwrapped } from "../../frontend/syntax/references.ts";
+import { callOf, unwrapped } from "../../frontend/syntax/references.ts";
 import { EmissionError } from "../emissionError.ts";
 import type { Sources } from "../source/sources.ts";
 import { findNodes, rangeOf } from "../text/ranges.ts";
@@ -75,8 +75,7 @@ export function assertClassIsHidden(context: MemberContext, rewritten: Rewritten
         ({ name, node }) => name === undefined || !names.includes(name) || (methods.includes(name) && !callOf(node)),
       )
       .map(({ node }) => node)
-      .filter((node) => ts.findAncestor(node, ts.isTypeNode) === undefined)
-      .filter((node) => component.partitioning?.isChecked !== true || !selectsMember(node)),
+      .filter((node) => ts.findAncestor(node, ts.isTypeNode) === undefined),
     ...findNodes(code, ts.isMetaProperty).filter(
       (node) => node.keywordToken === ts.SyntaxKind.NewKeyword && selected.classes.some((one) => one === classOf(node)),
     ),
@@ -86,10 +85,4 @@ export function assertClassIsHidden(context: MemberContext, rewritten: Rewritten
     label: "this may reveal the class of the node, and a component has another class",
     help: `name \`${role.name}\` or the members that the code needs, or remove the opaque code from \`${component.name}\`.`,
   });
-}
-
-/** Tests for the `this` of `this[name]`. A component that is its whole role has the same members. */
-function selectsMember(node: ts.Node): boolean {
-  const { parent } = node;
-  return isWrapper(parent) ? selectsMember(parent) : ts.isElementAccessExpression(parent) && parent.expression === node;
 }

@@ -172,9 +172,7 @@ function printComponent(
     `partitioned: ${String(partitioning !== undefined)}`,
     ...(fields.length === 0 ? [] : [`durable: ${printStrings(new Set(fields.map((one) => memberOfField(one.name))))}`]),
     ...(fields.length === 0 && mustRecordStart(role, component) ? ["remembersStart: true"] : []),
-    ...(fields.length > 0 && (role.observesRestart ?? partitioning?.isChecked) !== undefined
-      ? ["observesRestart: true"]
-      : []),
+    ...(fields.length > 0 && role.observesRestart !== undefined ? ["observesRestart: true"] : []),
     ...(component.restartsAlone ? ['restart: "alone"'] : []),
     ...(continues === false ? [] : [`continues: ${continues}`]),
     ...printOwners(role, component, fields, names),

@@ -39,7 +39,6 @@ export function printShares(
   const merged = Object.keys(partitioning?.replication?.borrowing?.merges ?? {});
   const state = role.fields.flatMap(({ name, is }) => {
     if (is.kind !== "state" || partitioning?.replication?.fields.includes(name) === true) return [];
-    if (partitioning?.isChecked === true) return Object.hasOwn(partitioning.positions, name) ? [print(name, name)] : [];
     const shares = merged.filter((path) => path === name || path.startsWith(`${name}.`));
     if (shares.length > 0) return shares.map((path) => `${printTableKey(path)}: "whole"`);
     const owner = findOwner(role, name, components);
@@ -60,7 +59,6 @@ export function printShares(
   const isPrivate = (field: string): boolean =>
     components.every((other) => other === component || !membersOf(other).has(field));
   return [
-    ...(partitioning?.isChecked === true ? ['checked: "at run time"'] : []),
     `state: ${state.length === 0 ? "{}" : printObject(state)}`,
     ...(role.mayDiffer ? [`mayDiffer: ${printStrings(role.mayDiffer)}`] : []),
     ...(timers.length === 0 ? [] : [`timers: ${printObject(timers)}`]),

@@ -1,7 +1,7 @@
 /** Hands a project to the core: desugars its modules, and describes the declarations that the analysis starts from. */
 import { ts, type ClassDeclaration, type MethodDeclaration, type Type, Node } from "ts-morph";
 import type { Omitted } from "../../../decorators/schema.ts";
-import { analyse, analyseComponents, analyseConfinement } from "../../core/analyse.ts";
+import { analyse, analyseComponents } from "../../core/analyse.ts";
 import type {
   Analysed,
   AnalysedKey,
@@ -41,8 +41,6 @@ import { handlerMethods, type HandlerMethod } from "./readHandlers.ts";
 import { variantsOf } from "../types/unions.ts";
 import { readTopLevel, type UsedConstant } from "./readTopLevel.ts";
 import { classesOf, errorClassesOf } from "./classesOf.ts";
-import type { Confinement } from "../../model/protocol.ts";
-import { memoise } from "../../model/term.ts";
 import { readSignatures } from "./signatures.ts";
 
 /** A class to analyse. */
@@ -72,9 +70,7 @@ export interface ProjectAnalysis extends Coverage {
   ): readonly Pick<HandlerDeclaration, "name" | "variant">[];
   /** Finds one of the author's classes that is not a role. */
   classNamed(name: string): ClassDeclaration | undefined;
-  /** @param checked The roles that are checked at run time, whose opaque code may use further constants. */
-  constants(checked: readonly string[]): readonly UsedConstant[];
-  confinementOf(role: string): Confinement | undefined;
+  constants(): readonly UsedConstant[];
   readonly loading: Loading;
   /** The plan has functions, which run with the modules, or a handler has variants, among which the plan selects. */
   readonly dependsOnPlan: boolean;
@@ -281,10 +277,6 @@ export function analyseClasses(
     },
   };
   const analysis = (areComponents ? analyseComponents : analyse)(desugared, declarations, startOfFile(""));
-  const confine = memoise((role: (typeof declared)[number]) =>
-    analyseConfinement(desugared, declarations, { ...role, omitted: analysis.roles[declared.indexOf(role)]?.omitted }),
-  );
-  const confined = (name: string) => declared.filter((role) => role.name === name).map((role) => confine(role));
 
   function signatureAt(expression: Span): ts.Signature | undefined {
     const node = desugared.nodeOf(expression);
@@ -338,9 +330,7 @@ export function analyseClasses(
     droppedCallbacks: analysis.droppedCallbacks,
     unanalysedCalls: analysis.unanalysedCalls,
     executed: analysis.executed,
-    constants: (checked) =>
-      topLevel.locate([...checked.flatMap(confined), analysis].flatMap(({ constants }) => constants)),
-    confinementOf: (role) => confined(role)[0]?.confinement,
+    constants: () => topLevel.locate(analysis.constants),
     loading: analysis.loading,
     dependsOnPlan: hasFunctions(open.plan) || hasVariants,
     identitiesOf: (node) => analysis.roles[subjects.findIndex((one) => one.node.compilerNode === node)]?.identities,

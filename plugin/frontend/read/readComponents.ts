@@ -12,7 +12,7 @@ import { literalOf, withoutAssertions } from "../syntax/literalOf.ts";
 import type { RoleDeclaration } from "../syntax/riven/roleDeclarations.ts";
 import { spanOf } from "../syntax/source/spanOf.ts";
 
-const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "checked", "restart"];
+const STEP_PROPERTIES = ["moves", "ahead", "by", "into", "hold", "borrows", "order", "restart"];
 
 /** A component's name becomes part of a file name and of a class name. */
 const COMPONENT_NAME = /^[a-z][A-Za-z0-9]*$/;
@@ -55,7 +55,7 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
         suggestName(unknown.name, STEP_PROPERTIES) ?? `use ${names(STEP_PROPERTIES, "or")}, or remove the property.`,
     });
   }
-  const { moves, ahead, by, hold, into, borrows, order, checked, restart } = Object.fromEntries(
+  const { moves, ahead, by, hold, into, borrows, order, restart } = Object.fromEntries(
     properties.map((property) => [property.name, property]),
   );
   return {
@@ -69,7 +69,6 @@ function readComponent({ name, nameNode, value }: NamedValue, open: OpenProject,
     into: into && readInto(into.value, root, report),
     borrows: borrows && readBorrows(borrows.value, root, report),
     order: order && readChoice(order, "any", root, report),
-    isChecked: checked && readChoice(checked, "at run time", root, report) && true,
     restart: restart && readChoice(restart, "alone", root, report),
   };
 }

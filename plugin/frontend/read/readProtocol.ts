@@ -177,8 +177,6 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
   const fields = fieldDeclarations(owner).flatMap((field) => readFields(field));
   const declared = new Set([...members, ...fields].map(({ name }) => name));
   const undeclared = analysed?.properties.filter((name) => !declared.has(name)) ?? [];
-  const isOpaque = analysed && [analysed, ...analysed.handlers.values()].some(({ opaque }) => opaque.length > 0);
-  const confinement = isOpaque === true ? analysis.confinementOf(declaration.name) : undefined;
   return {
     name: declaration.name,
     external: declaration.external,
@@ -203,7 +201,6 @@ function readRole(declaration: RoleDeclaration, open: OpenProject, analysis: Pro
     ...(analysed?.keyProperties && { keyProperties: analysed.keyProperties }),
     ...(analysed?.mayDiffer && { mayDiffer: analysed.mayDiffer }),
     ...(analysed?.observesRestart && { observesRestart: analysed.observesRestart }),
-    ...(confinement && { confinement }),
     ...(active.length > 0 && { wrappers: active.map((one) => one.span) }),
     opaque: [
       ...active.flatMap(({ why, span: at }) => (why === undefined ? [] : [{ why, span: at }])),

@@ -106,8 +106,7 @@ function findSharedTrigger({ name, nameSpan: span, trigger }: Handler): readonly
   }
 }
 
-function findStateWithoutKey(role: Role, { positions, isChecked }: Partitioning): readonly Blocker[] {
-  if (isChecked === true) return []; // the ownership check keeps every field without a position constant
+function findStateWithoutKey(role: Role, { positions }: Partitioning): readonly Blocker[] {
   return role.handlers
     .flatMap((handler) => inferFootprint(role, handler).accesses)
     .filter(({ cell }) => !Object.hasOwn(positions, cell.field))

@@ -281,10 +281,6 @@ export class Activations {
   #abort(handler: string, error: unknown, isFatal: boolean, request: Request | undefined): void {
     const { counters, durability, channels, ownership } = this.#parts;
     const violation = ownership?.violation;
-    if (violation !== undefined && ownership?.survivesViolations === true) {
-      ownership.violation = undefined;
-      return this.#abort(handler, violation, isFatal, request);
-    }
     if (this.#parts.isServer) restoreBuiltIns();
     this.#failures.length = 0;
     const rejection =

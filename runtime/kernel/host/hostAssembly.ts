@@ -184,8 +184,8 @@ export class HostAssembly {
     const { deployment, instance, comparesRoutingKeys } = this.options;
     const { role, route, deployed } = this.routes;
     const routes = deployment.table.roles[role.name];
-    // The check decides which messages escalate, and may stand in for a proof.
-    const isNeeded = deployed.loans.size > 0 || route?.checked !== undefined;
+    // The check decides which messages escalate.
+    const isNeeded = deployed.loans.size > 0;
     const isWanted = deployment.system.checkOwnership !== false || isNeeded;
     const isChecked = route?.state !== undefined && isWanted;
     return isChecked ? routes && new OwnershipCheck(routes, role, instance, comparesRoutingKeys === true) : undefined;
@@ -342,7 +342,7 @@ export class HostAssembly {
     const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
     const own = this.coordination?.own ?? [];
     // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
-    const tracksAll = this.options.tracksAll === true || this.ownership?.isUnproven === true || own.length > 0;
+    const tracksAll = this.options.tracksAll === true || own.length > 0;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
     return createMembrane(object, { ...watchers, observer, primitives, tracksAll });
   }

@@ -1,7 +1,6 @@
 /**
  * Checks at run time that each activation touches only what the routing table gives to its instance. The compiler has
  * proved that it does, so a violation reveals a defect in the compiler, or code that breaks one of its assumptions.
- * Under `checked: "at run time"`, this check takes the place of that proof.
  *
  * Fields, and containers above the routing key, have a {@link Place} that sees each access before it happens. The
  * entries below the key have none, and cost nothing. A constant container may be stored anywhere, so writes to those
@@ -49,10 +48,6 @@ export class OwnershipCheck implements StateGuard {
   scope: Scope;
 
   readonly instance: DeployedInstance;
-  /** Nothing has proved that the handlers obey the table. */
-  readonly isUnproven: boolean;
-  /** A violation fails only its activation. The simulator stops at each, so that the verifier reports it. */
-  readonly survivesViolations: boolean;
   readonly #routes: RoleRoutes;
   readonly #partitions: number;
   readonly #isExact: boolean;
@@ -76,10 +71,7 @@ export class OwnershipCheck implements StateGuard {
     this.instance = instance;
     this.#routes = routes;
     const own = routes.components[instance.component];
-    this.isUnproven = own?.checked !== undefined;
-    this.survivesViolations = this.isUnproven && !isExact;
-    // Otherwise the number of partitions would decide which activations fail.
-    this.#isExact = isExact || this.isUnproven;
+    this.#isExact = isExact;
     this.#partitions = own?.partitions ?? 1;
     for (const [component, { state = {}, replicates = [] }] of Object.entries(routes.components))
       for (const path of [...Object.keys(state), ...replicates]) this.#rules.set(path, { component });
@@ -264,11 +256,7 @@ export class OwnershipCheck implements StateGuard {
   refuse(field: string, keys: readonly unknown[], did: string): void {
     const { handler, unchecked } = this.scope;
     if (unchecked.includes(field) || isPausedInDebugger()) return;
-    throw (this.violation ??= new OwnershipError(
-      { instance: this.instance, handler, field, keys },
-      did,
-      this.isUnproven,
-    ));
+    throw (this.violation ??= new OwnershipError({ instance: this.instance, handler, field, keys }, did));
   }
 
   /** Builds the place of a field or of a property below it. A rule also covers what lies below its path. */
@@ -499,8 +487,7 @@ class KeyedPlace implements Place {
 
   /** Each partition creates the outer containers for itself, but must not replace or delete one. */
   write(previous?: unknown, next?: unknown): void {
-    // Only a proof shows that no handler observes which of them its partition has created.
-    const mayCreate = this.outer.length > 0 && !this.check.isUnproven;
+    const mayCreate = this.outer.length > 0;
     if (!mayCreate || previous !== undefined || !isContainer(next)) {
       if (!isContainer(next) || (rawOf(next) ?? next) !== previous) this.whole();
     } else this.check.noteInsertion(this, next);

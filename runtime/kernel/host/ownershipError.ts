@@ -1,7 +1,6 @@
 import { inspect } from "node:util";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 
-const KEEP_TO_KEY = 'Under checked: "at run time", a handler may change only the entries of its routing key.';
 const REPORT_DEFECT =
   "The rewrite is unsafe for this code. Run riven build again, and resolve its warnings. If the error remains, remove the step from the plan, and report a defect in Riven.";
 
@@ -16,8 +15,7 @@ export interface ForbiddenAccess {
 
 /**
  * Reports that a handler touched state that its instance does not own. The activation had no effect, and the instance
- * has stopped unless its plan says `checked: "at run time"`. The stack trace leads to the access, unless the write was
- * found after the handler returned.
+ * has stopped. The stack trace leads to the access, unless the write was found after the handler returned.
  */
 export class OwnershipError extends Error {
   override readonly name = "OwnershipError";
@@ -28,11 +26,9 @@ export class OwnershipError extends Error {
   constructor(
     readonly access: ForbiddenAccess,
     did: string,
-    isUnproven = false,
   ) {
-    const outcome = isUnproven ? "refused an activation" : "stopped";
-    const summary = `${printInstance(access.instance)} ${outcome}, because its handler ${access.handler} ${did}.`;
-    super(`${summary} The activation had no effect. ${isUnproven ? KEEP_TO_KEY : REPORT_DEFECT}`);
+    const summary = `${printInstance(access.instance)} stopped, because its handler ${access.handler} ${did}.`;
+    super(`${summary} The activation had no effect. ${REPORT_DEFECT}`);
     this.summary = summary;
   }
 }

@@ -239,11 +239,6 @@ export interface ComponentRoute {
    * checked.
    */
   readonly state?: { readonly [field: string]: StateShare };
-  /**
-   * No proof says that handlers keep to `state`. The ownership check is then always on, and a violation fails only its
-   * activation.
-   */
-  readonly checked?: "at run time";
   /** The fields whose initial values the instances of a node do not compare, such as a logger or a drawn id. */
   readonly mayDiffer?: readonly string[];
   /** The one-shot timers of a partitioned component, by name. */

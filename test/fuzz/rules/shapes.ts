@@ -34,21 +34,6 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ acks: { moves: ["ack", "pending"]«, by: "n", into: 2¦» } }`,
   },
-  "opaque code under a check": {
-    rule: "co-hashing, checked at run time",
-    members: `
-      private limit = 2;
-      «¦@Durable()» private readonly rows = new Map<string, { n: number }>();
-      private readonly step = «() => 1¦() => this.limit¦((n) => () => ++n)(0)¦((all: number[]) => () => all.push(1))([])»;
-      @On() add(m: { id: string; other: string }, from: Ref<Client>): void {
-        const row = this.rows.get(«m.id¦unescape(escape(m.id))¦m.other») ?? { n: 0 };
-        «¦¦this.limit += 1;¦row.n += this.rows.size;»
-        this.rows.set(m.id, row);
-        Reflect.apply(() => «(row.n += this.step())¦this.rows.delete(m.id)¦this.rows.set(m.id, { n: this.step() })», undefined, []);
-        from.told({ id: m.id, value: row.n + this.limit });
-      }`,
-    plan: `{ main: { by: "id", into: 2, checked: "at run time" } }`,
-  },
   "a pure call in front of the state": {
     rule: "computing ahead",
     declarations: `

@@ -84,7 +84,7 @@ function keyText(component: Component | undefined, handler: string | undefined):
 /** Returns the requests of a choice, with its numbers of partitions. */
 export function requestsOf({ option, partitions }: Choice): readonly ComponentRequest[] {
   return option.trial.requests.map(({ borrows: _cold, ...request }) => {
-    const { by: _by, into: _into, order: _order, checked: _checked, ...whole } = request;
+    const { by: _by, into: _into, order: _order, ...whole } = request;
     const index = option.loads.findIndex(({ name }) => name === request.name);
     const into = partitions[index] ?? 1;
     // The pauses have been priced, so the build need not warn of them.

@@ -5,7 +5,6 @@
 import {
   calledByClients,
   type Candidates,
-  type Concessions,
   enumeratePlans,
   findCandidates,
   type Trial,
@@ -38,7 +37,7 @@ export interface SearchedRole extends ProfiledRole {
 export function searchRole(
   profiled: ProfiledRole,
   beforeTrial: () => void = () => undefined,
-  concessions?: Concessions,
+  { mayGiveUpOrder = false } = {},
 ): SearchedRole {
   const { protocol, role, profile, calibration } = profiled;
   const heat = heatOf(profile);
@@ -48,7 +47,7 @@ export function searchRole(
     entries: entriesOf(profiled),
     beforeTrial,
     isCostly: (name) => isCostly(profiled, name),
-    concessions,
+    mayGiveUpOrder,
     skew: (handler, column) => skewOf(profile, handler, column),
     cost: (components, only) =>
       Math.max(

@@ -5,7 +5,6 @@
 import type { Diagnostic } from "../../../plugin/diagnostics/index.ts";
 import {
   type ComponentRequest,
-  type Concessions,
   describeFragments,
   type Limit,
   named,
@@ -26,11 +25,9 @@ const FIXES_TRIED = 3;
 /** A smaller gain is within the error of the prices. */
 const LEAST_GAIN = 1.1;
 
-/** The options that give up a guarantee, so that only the author may choose them. */
-const CONCESSIONS: readonly { readonly options: Concessions; readonly price: string }[] = [
-  { options: { order: "any" }, price: "Handlers then see the entries in any order, not in that of their insertion." },
-  { options: { checked: "at run time" }, price: "An activation that leaves its key then fails." },
-];
+/** This option gives up a guarantee, so only the author may choose it. */
+const GIVE_UP_ORDER =
+  'Write `order: "any"` in the plan. Handlers then see the entries in any order, not in that of their insertion.';
 
 /** Applies a quick fix in memory that makes a role's refused plan legal, and returns the changed protocol. */
 export type Fixer = (
@@ -80,13 +77,13 @@ export function suggest(situation: Situation): readonly Suggestion[] {
       nextBottleneck: `${load.role}.${name}`,
     };
   };
-  const conceded = CONCESSIONS.flatMap(({ options, price }) => {
-    const isLegal = tryPlan(protocol, role, partitioned(options)).refusals.length === 0;
-    const span = tryPlan(protocol, role, partitioned({})).refusals[0]?.span ?? role.nameSpan;
-    const change = `Write \`${printOptions({ name: "", ...options })}\` in the plan. ${price}`;
-    const found = isLegal && !scales(bottleneck.load) ? ifFaster(searchRole(searched, undefined, options).options) : [];
-    return found.map((allocation) => ({ ...outcomeOf(allocation), change, span }));
-  });
+  const isLegalInAnyOrder = tryPlan(protocol, role, partitioned({ order: "any" })).refusals.length === 0;
+  const span = tryPlan(protocol, role, partitioned({})).refusals[0]?.span ?? role.nameSpan;
+  const faster =
+    isLegalInAnyOrder && !scales(bottleneck.load)
+      ? ifFaster(searchRole(searched, undefined, { mayGiveUpOrder: true }).options)
+      : [];
+  const inAnyOrder = faster.map((allocation) => ({ ...outcomeOf(allocation), change: GIVE_UP_ORDER, span }));
   const promising =
     fix === undefined ? [] : refusedPlans(bottleneck, (option) => ifFaster([...searched.options, option]).length > 0);
   for (const requests of promising) {
@@ -96,9 +93,9 @@ export function suggest(situation: Situation): readonly Suggestion[] {
     const [allocation] = ifFaster(searchRole({ ...searched, protocol: fixed.protocol, role: changed }).options);
     if (allocation === undefined) continue;
     const suggestion = { ...outcomeOf(allocation), change: `${fixed.title}.`, span: fixed.refusal.span };
-    return [...conceded, suggestion].sort((a, b) => b.speedup - a.speedup);
+    return [...inAnyOrder, suggestion].sort((a, b) => b.speedup - a.speedup);
   }
-  return conceded.sort((a, b) => b.speedup - a.speedup);
+  return inAnyOrder;
 }
 
 function bottleneckOf(roles: readonly SearchedRole[], best: Allocation): Bottleneck | undefined {

@@ -35,12 +35,9 @@ it("applies a quick fix in memory, and plans again", async () => {
   expect(first?.change).toContain("Add `key` to `saved`");
 });
 
-it.each([
-  ["unsorted-listing", 'order: "any"'],
-  ["opaque-call", 'checked: "at run time"'],
-])("suggests a concession for %s, but does not choose it", async (name, option) => {
-  const { prediction, file } = await (await plannerOfFixture(name, { put: 20 }))({ machines: 5 });
+it("suggests giving up the order of a listing, but does not choose that", async () => {
+  const { prediction, file } = await (await plannerOfFixture("unsorted-listing", { put: 20 }))({ machines: 5 });
   expect(file).toBeUndefined();
-  expect(prediction.suggestions.map(({ plan }) => plan)).toEqual([expect.stringContaining(option)]);
+  expect(prediction.suggestions.map(({ plan }) => plan)).toEqual([expect.stringContaining('order: "any"')]);
   expect(prediction.suggestions[0]?.speedup).toBeGreaterThan(2);
 });

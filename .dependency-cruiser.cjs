@@ -11,6 +11,7 @@ const entries = {
     "plugin/diagnostics/index.ts",
     "plugin/model/index.ts",
     "plugin/editor/index.ts",
+    "plugin/transformer/index.ts",
     // `riven lsp` loads this file alone, because the server keeps the compiler in another thread.
     "plugin/editor/lsp/serveStandardStreams.ts",
   ],
@@ -148,7 +149,13 @@ module.exports = {
       "verifier-is-independent",
       "The verifier checks the compiler, so it must not share the compiler's code, even indirectly.",
       { path: "^tools/(verify|simulator)/" },
-      { path: "^plugin/", reachable: true },
+      { path: "^plugin/", pathNot: "^plugin/loader/", reachable: true },
+    ),
+    forbid(
+      "loader-imports-no-pass",
+      "The verifier and deployed programs use the loader, and must not get the compiler with it.",
+      { path: "^plugin/loader/" },
+      { path: ["^plugin/", ...typescript], pathNot: "^plugin/loader/" },
     ),
     forbid(
       "run-files-can-be-bundled",
@@ -167,7 +174,7 @@ module.exports = {
         "entry-files-only",
         `Tools import ${product} through its entry files.`,
         { path: "^tools/" },
-        { path: `^${product}/`, pathNot: exactly(files) },
+        { path: `^${product}/`, pathNot: [...exactly(files), "^plugin/loader/[^/]+$"] },
       ),
     ),
     forbid(

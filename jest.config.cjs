@@ -1,14 +1,33 @@
 const { paths } = require("./tsconfig.json").compilerOptions;
 
-/** The name of a test file states its tier. Without RIVEN_TIER, and in the long tier, Jest runs any file. */
+/** A tier runs its files through test/suites. Without one, as in `npx jest <path>`, each file runs by itself. */
 const FILES_OF_TIER = {
-  standard: ["**/*.test.ts", "!**/*.{full,long}.test.ts"],
-  full: ["**/*.full.test.ts"],
+  standard: ["**/*.suite.ts", "**/*.isolated.test.ts"],
+  full: ["**/*.suite.ts", "**/*.isolated.full.test.ts"],
+  nightly: ["**/*.suite.ts", "**/*.isolated?(.*).test.ts"],
 };
+
+/** These packages are ES modules only, which Jest's `require` cannot load as they are. */
+const ES_MODULES = [
+  ...["@hpcc-js", "@noble", "@peculiar", "asn1js", "chokidar", "magic-string", "pvtsutils", "pvutils"],
+  ...["readdirp", "sugar-high", "unplugin"],
+];
+
+/**
+ * In Jest's sandbox, each use of a global calls a proxy. Passing the frequent ones to each module as parameters avoids
+ * that. The list omits those that tests or the simulator replace, such as `Date` and `Promise`.
+ */
+const FREQUENT_GLOBALS = [
+  ...["Array", "ArrayBuffer", "BigInt", "Boolean", "DataView", "Error", "Function", "Infinity", "JSON", "Map"],
+  ...["Math", "Number", "Object", "Proxy", "Reflect", "RegExp", "Set", "String", "Symbol", "Uint8Array"],
+  ...["WeakMap", "WeakSet", "globalThis"],
+];
 
 /** @type {import('jest').Config} */
 module.exports = {
   roots: ["<rootDir>/test"],
+  testMatch: FILES_OF_TIER[process.env.RIVEN_TIER] ?? ["**/*.test.ts"],
+  testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   maxWorkers: "100%",
   // Ends tests that hang. Machines differ in speed by a factor of four, so no test has a tighter limit.
   testTimeout: 300_000,
@@ -16,18 +35,16 @@ module.exports = {
   workerGracefulExitTimeout: 10_000,
   // A worker's heap grows with each file.
   workerIdleMemoryLimit: "1GB",
-  testMatch: FILES_OF_TIER[process.env.RIVEN_TIER] ?? ["**/*.test.ts"],
-  testSequencer: "<rootDir>/test/support/jest/sequencer.cjs",
-  testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   globalSetup: "<rootDir>/test/support/jest/globalSetup.cjs",
-  testEnvironment: "<rootDir>/test/support/jest/environment.cjs",
-  runtime: "<rootDir>/test/support/jest/runtime.cjs",
+  setupFiles: ["<rootDir>/test/support/jest/seedProperties.cjs"],
+  sandboxInjectedGlobals: FREQUENT_GLOBALS,
   moduleNameMapper: {
-    "^fast-check$": "<rootDir>/test/support/jest/fastCheck.cjs",
+    "^riven/package.json$": "<rootDir>/package.json",
     ...Object.fromEntries(Object.entries(paths).map(([name, [path]]) => [`^${name}$`, `<rootDir>/${path}`])),
   },
+  transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES.join("|")})/)`],
   transform: {
-    "^.+\\.ts$": [
+    "\\.ts$|/node_modules/.*\\.m?js$": [
       "<rootDir>/test/support/jest/transform.cjs",
       {
         sourceMaps: "inline",

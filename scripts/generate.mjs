@@ -7,9 +7,9 @@ dispatch("Usage: npm run generate -- <name>... [options]", {
   },
   samples: { about: "the rewritten code and the picture of each sample", command: tsx("scripts/buildSamples.ts") },
   diagnostics: { about: "the generated blocks of docs/diagnostics", command: tsx("test/diagnostics/refresh.ts") },
-  "fixture-results": {
-    about: "test/verdicts/caught.json; measures new fixtures, and those that match --only <pattern>",
-    command: tsx("test/verdicts/writeResults.ts"),
+  seeds: {
+    about: "the seeds that expose forced plans; searches for new fixtures, and those that match --only <pattern>",
+    command: tsx("test/verdicts/writeSeeds.ts"),
   },
   "trusted-base": { about: "the sizes in ARCHITECTURE.md", command: ["scripts/countTrustedBase.mjs"] },
   release: {

@@ -16,26 +16,6 @@ const CHECKS_OF_TIER = {
   full: Object.keys(STATIC_CHECKS).filter((name) => name !== "types"),
 };
 
-/** More failing files than this are no accident of their order. */
-const MOST_REPEATED = 30;
-
-/**
- * The files of a worker share a realm, so one can disturb a later one. A file that fails is therefore run again in a process of
- * its own, and that result counts. The output names each file whose result depended on its neighbours.
- */
-function runTier(args, env) {
-  const files = runJest(args, env);
-  const failing = files.filter(({ failed, path }) => failed > 0 && path !== undefined);
-  if (files.length === 1 || failing.length > MOST_REPEATED) return files;
-  const repeated = failing.flatMap(({ path }) => {
-    const alone = runJest(["--runTestsByPath", path], env);
-    if (alone.every(({ failed }) => failed === 0))
-      console.log(`WARNING ${path} failed with other files, and passed alone.`);
-    return alone;
-  });
-  return [...files.filter((file) => !failing.includes(file)), ...repeated];
-}
-
 /** Returns the counts of each file. */
 function runJest(args, env) {
   const scratch = mkdtempSync(join(tmpdir(), "riven-test-"));
@@ -51,9 +31,9 @@ function runJest(args, env) {
 }
 
 /** A test file that cannot load counts as one failure. */
-function countFile({ name, status, assertionResults }) {
+function countFile({ status, assertionResults }) {
   const count = (wanted) => assertionResults.filter((test) => test.status === wanted).length;
-  return { path: name, passed: count("passed"), failed: Math.max(count("failed"), status === "failed" ? 1 : 0) };
+  return { passed: count("passed"), failed: Math.max(count("failed"), status === "failed" ? 1 : 0) };
 }
 
 if (!ensureInstalled(root)) process.exit(1);
@@ -62,7 +42,7 @@ const isWhole = args.length === 0;
 // The tests that need dist would build it too, but other workers might have to wait for them.
 const results = isWhole && !ensureBuilt() ? [{ passed: 0, failed: 1 }] : [];
 if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
-results.push(...runTier(args, { RIVEN_TIER: tier }));
+results.push(...runJest(args, { RIVEN_TIER: tier }));
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
 process.exitCode = total("failed") === 0 ? 0 : 1;

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import { verifyOutput } from "../../tools/build/verifyOutput.ts";
 import type { Diagnostic } from "../diagnostics/index.ts";
 import { Engine } from "../editor/index.ts";
 import {
   changesBetween,
+  type CompileResult,
   type InputFiles,
   OUTPUT_FOLDER,
   readInputFiles,
@@ -27,10 +27,18 @@ export interface BuiltProtocol {
   readonly outputs: readonly string[];
 }
 
+/** Tests the output of a compilation against the original. An error among the results keeps it from being written. */
+export type VerifyOutput = (compiled: CompileResult) => readonly Diagnostic[];
+
 /** Builds protocols incrementally for a bundler or test runner, and writes any output that is out of date. */
 export class BuiltProtocols {
   readonly #engine = new Engine();
   readonly #known = new Map<string, InputFiles>();
+  readonly #verify: VerifyOutput;
+
+  constructor(verify: VerifyOutput) {
+    this.#verify = verify;
+  }
 
   /**
    * @param folder Absolute path of the protocol's folder.
@@ -42,7 +50,7 @@ export class BuiltProtocols {
     this.#known.set(folder, inputs);
     const compiled = this.#engine.check(folder);
     const { root, files, protocol } = compiled;
-    const diagnostics = [...compiled.diagnostics, ...verifyOutput(compiled).diagnostics];
+    const diagnostics = [...compiled.diagnostics, ...this.#verify(compiled)];
     const isWritten = !diagnostics.some(({ severity }) => severity === "error");
     if (isWritten) {
       writeEmitted(root, relativePath(root, join(folder, OUTPUT_FOLDER)), files);

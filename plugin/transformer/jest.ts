@@ -11,6 +11,7 @@ import { buildSync } from "esbuild";
 import { hashFiles, isGenerated, nearestConfig, OUTPUT_FOLDER, readInputFiles } from "../internal.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import { adaptGenerated, type AdaptedModule, type RivenOptions } from "./adaptModule.ts";
+import type { BuiltProtocols } from "./builtProtocols.ts";
 import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 import { finishCompiled, prepareSource, renderAll, splitInlineMap, textOf } from "./transform.ts";
 import { transpile } from "./transpile.ts";
@@ -43,10 +44,19 @@ const { version } = createRequire(import.meta.url)("riven/package.json") as { re
 /** Each project of a run has its own configuration, and so its own compiler. */
 const compilers = new Map<string, Compiler>();
 
-export const jestTransformer = {
+/** The functions that Jest calls on a transformer. */
+export interface JestTransformer {
   /** @throws Error if a protocol or its plan has errors. */
-  process(text: string, file: string, options: JestOptions): { readonly code: string; readonly map: object | null } {
-    const source = prepareSource(text, file, options.transformerConfig ?? {}) ?? { code: text, built: [] };
+  process(text: string, file: string, options: JestOptions): { readonly code: string; readonly map: object | null };
+  getCacheKey(text: string, file: string, options: JestOptions): string;
+}
+
+export function createJestTransformer(protocols: BuiltProtocols): JestTransformer {
+  return { process: (text, file, options) => transformModule(text, file, options, protocols), getCacheKey };
+}
+
+function transformModule(text: string, file: string, options: JestOptions, protocols: BuiltProtocols): ReturnType<JestTransformer["process"]> {
+    const source = prepareSource(text, file, options.transformerConfig ?? {}, protocols) ?? { code: text, built: [] };
     const errors = renderAll(source.built, "error");
     if (errors !== "") throw new Error(errors);
     const compiler = compilerOf(options);
@@ -54,9 +64,9 @@ export const jestTransformer = {
       compiler === undefined ? compileWithEsbuild(source, file, options) : compileWith(compiler, source, file, options);
     // Istanbul would ignore a source map that is text.
     return { code: `${code}\n${PROTECT_AMBIENT}\n`, map: map === undefined ? null : (JSON.parse(map) as object) };
-  },
+}
 
-  getCacheKey(text: string, file: string, options: JestOptions): string {
+function getCacheKey(text: string, file: string, options: JestOptions): string {
     const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
     const others = dependencies(text, file, transformerConfig);
     const parts = [
@@ -71,8 +81,7 @@ export const jestTransformer = {
       ...others,
     ];
     return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
-  },
-};
+}
 
 /**
  * Returns the other inputs of the cache key. They include the generated output, so that deleting it triggers a rebuild.

@@ -9,11 +9,10 @@ import type { ts } from "ts-morph";
 import { messageOf } from "../editor/index.ts";
 import { isNamed, PLAN_FILE } from "../internal.ts";
 import type { RivenOptions } from "./adaptModule.ts";
-import type { BuiltProtocol } from "./builtProtocols.ts";
+import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 import {
   finishCompiled,
   prepareSource,
-  protocols,
   renderAll,
   splitInlineMap,
   textOf,
@@ -29,8 +28,8 @@ export type Program = ts.Program & { getBindAndCheckDiagnostics: ts.Program["get
 /** The modules whose text the first step has supplied, by absolute path. */
 type Sources = ReadonlyMap<string, PreparedSource>;
 
-export function patchProgram(typescript: TypeScript, program: Program, options: RivenOptions): void {
-  const { sources, built } = prepareProgram(program, options);
+export function patchProgram(typescript: TypeScript, program: Program, options: RivenOptions, protocols: BuiltProtocols): void {
+  const { sources, built } = prepareProgram(program, options, protocols);
   const prepared = createPrepared(typescript, program, sources);
   redirectChecks(program, prepared);
   redirectEmit(typescript, program, prepared, sources);
@@ -49,6 +48,7 @@ export function patchProgram(typescript: TypeScript, program: Program, options: 
 function prepareProgram(
   program: Program,
   options: RivenOptions,
+  protocols: BuiltProtocols,
 ): { sources: Sources; built: readonly BuiltProtocol[] } {
   const own = program
     .getSourceFiles()
@@ -56,7 +56,7 @@ function prepareProgram(
   const sources = new Map<string, PreparedSource>();
   const built = new Map<string, BuiltProtocol>();
   const prepare = (file: string, text: string): void => {
-    const source = prepareSource(text, file, { ...options, importsJavaScript: true });
+    const source = prepareSource(text, file, { ...options, importsJavaScript: true }, protocols);
     if (source !== undefined) sources.set(file, source);
     // A library may have a plan, but no system.
     const isPlan = options.rewrite !== false && isNamed(basename(file), PLAN_FILE);

@@ -5,16 +5,16 @@
  * 2. `bindModule` lowers `async`, binds the globals and records the constants.
  *
  * `riven/register` and `bundleModules` take only the second step, because they run what `riven build` has written.
+ *
+ * The compiler runs no protocol, so the entry files `riven/transformer` and `riven/unplugin` in tools/build supply the
+ * verifier.
  */
 import remapping from "@jridgewell/remapping";
 import { renderDiagnostics, sourceFiles, type Diagnostic } from "../diagnostics/index.ts";
 import { bindModule, isProjectModule, withInlineMap } from "../loader/bindModule.ts";
 import { adaptationOf } from "./adaptationOf.ts";
 import type { AdaptedModule, AdaptOptions } from "./adaptModule.ts";
-import { BuiltProtocols, type BuiltProtocol } from "./builtProtocols.ts";
-
-/** Shared by all builds in this process, such as a client build and a server build. */
-export const protocols = new BuiltProtocols();
+import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
 
 export interface PreparedSource extends AdaptedModule {
   /** The protocols whose diagnostics the integration must report. */
@@ -22,7 +22,7 @@ export interface PreparedSource extends AdaptedModule {
 }
 
 /** Returns the TypeScript to compile in place of a module's text, or undefined if that needs no change. */
-export function prepareSource(text: string, file: string, options: AdaptOptions): PreparedSource | undefined {
+export function prepareSource(text: string, file: string, options: AdaptOptions, protocols: BuiltProtocols): PreparedSource | undefined {
   const adaptation = adaptationOf(text, file, options);
   if (adaptation === undefined) return undefined;
   const built = adaptation.folders.map((folder) => protocols.build(folder));

@@ -9,7 +9,7 @@ import * as decorators from "../../decorators/index.ts";
 import * as invariant from "../../decorators/invariant.ts";
 import * as markers from "../../decorators/markers.ts";
 import { describeDurable, describeHandlers, describeRole } from "../../decorators/markers.ts";
-import { itLong } from "../support/tier.ts";
+import { itNightly } from "../support/tier.ts";
 
 const root = join(__dirname, "../..");
 const fixture = join(root, "test/fixtures/decorators");
@@ -125,7 +125,7 @@ describe.each([
 
   // Each run of tsc takes seconds, so only the long tier runs it on every program.
   for (const mode of modes)
-    (name === "marked" ? it : itLong)(`checked and compiled by tsc, ${mode} decorators`, () => {
+    (name === "marked" ? it : itNightly)(`checked and compiled by tsc, ${mode} decorators`, () => {
       const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));
       try {
         symlinkSync(join(root, "node_modules"), join(folder, "node_modules"));

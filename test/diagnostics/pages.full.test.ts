@@ -14,7 +14,7 @@ const NOT_SIMULATED = ["RVN260", "RVN310", "RVN316", "RVN320", "RVN324", "RVN325
 
 /** These examples need a verified build, which takes seconds. The tests of `riven build` produce the same codes. */
 const SLOW = ["RVN432", "RVN435"];
-const CHECKED = byTier({ standard: CODES.filter((code) => !SLOW.includes(code)), long: CODES });
+const CHECKED = byTier({ standard: CODES.filter((code) => !SLOW.includes(code)), nightly: CODES });
 
 it.each(CHECKED)("%s is reported for its wrong example as quoted, and not for its right example", (code) => {
   const page = readPage(code);

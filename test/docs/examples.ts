@@ -63,7 +63,7 @@ export function writeExamples(): string {
   const { compilerOptions } = JSON.parse(readFileSync("tsconfig.json", "utf8")) as {
     compilerOptions: { paths: Record<string, string[]> };
   };
-  const entries = Object.entries({ ...compilerOptions.paths, "riven/unplugin": ["plugin/transformer/unplugin.ts"] });
+  const entries = Object.entries({ ...compilerOptions.paths, "riven/unplugin": ["tools/build/unplugin.ts"] });
   const root = writeTemporaryProject(EXAMPLES, {
     paths: Object.fromEntries(entries.map(([name, files]) => [name, files.map((file) => resolve(file))])),
     types: ["node", "jest"],

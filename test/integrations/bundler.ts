@@ -1,7 +1,7 @@
 import { relative, resolve } from "node:path";
 import { build, type BuildFailure, type Message } from "esbuild";
 import { messageOf } from "../../plugin/editor/messageOf.ts";
-import riven from "../../plugin/transformer/unplugin.ts";
+import riven from "../../tools/build/unplugin.ts";
 import type { Integration } from "./integration.ts";
 
 /** Opens the bundler plugin in esbuild. It reports errors and warnings with their start positions. */

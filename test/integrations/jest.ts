@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import transformer from "../../plugin/transformer/transformer.ts";
+import transformer from "../../tools/build/transformer.ts";
 import { renderDiagnostics } from "../../plugin/diagnostics/render.ts";
 import { sourceFiles } from "../../plugin/diagnostics/sourceFiles.ts";
 import type { Integration } from "./integration.ts";

@@ -47,14 +47,13 @@ export function testFiles(): readonly string[] {
 export async function bundleTests(...more: readonly Plugin[]): Promise<(given: Injected) => readonly Test[]> {
   const { outputFiles } = await bundle({
     stdin: {
-      contents: testFiles()
+      contents: ["./test/support/jest/seedProperties.cjs", ...testFiles()]
         .map((file) => `import "${file}";`)
         .join("\n"),
       resolveDir: process.cwd(),
     },
     plugins: [recordedSources, ...more],
     define: { WeakMap: "injectedFromOutside.Memory" },
-    alias: { "fast-check": "./test/support/jest/fastCheck.cjs" },
     bundle: true,
     write: false,
     platform: "node",

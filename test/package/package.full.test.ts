@@ -19,7 +19,7 @@ import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
-import { describeLong, itLong } from "../support/tier.ts";
+import { describeNightly, itNightly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, OFFLINE, offlineInstall, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
@@ -161,7 +161,7 @@ describe.each(["module", "commonjs"] as const)("riven/register, in a package of 
   });
 });
 
-itLong("completes every step that riven init prints, in a project made by npm init -y", () => {
+itNightly("completes every step that riven init prints, in a project made by npm init -y", () => {
   const cwd = join(scratch, "fresh");
   mkdirSync(cwd);
   const shell = (command: string): string => execSync(command, { cwd, env: OFFLINE, encoding: "utf8", stdio: "pipe" });
@@ -176,7 +176,7 @@ itLong("completes every step that riven init prints, in a project made by npm in
   expect(JSON.parse(readFileSync(join(cwd, "package.json"), "utf8"))).not.toMatchObject({ type: "module" });
 });
 
-describeLong("the installed package", () => {
+describeNightly("the installed package", () => {
   test("reports diagnostics from the language server, with a cold and a warm code cache", async () => {
     const workspace = new Workspace();
     try {

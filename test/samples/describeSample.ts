@@ -7,7 +7,7 @@ import { verifySystem } from "../../tools/verify/index.ts";
 import { builtPage, type BuiltPage } from "../../tools/viz/builtPage.ts";
 import { computeLayout } from "../../tools/viz/layout/computeLayout.ts";
 import { describePicture } from "../../tools/viz/picture/describePicture.ts";
-import { itLong } from "../support/tier.ts";
+import { itNightly } from "../support/tier.ts";
 import { folderOfSample, loadSample } from "./sampleNames.ts";
 
 /** These few seeds exercise all rewritten code; `riven verify` can run more. Runs with faults are longer. */
@@ -38,7 +38,7 @@ export function describeSample(name: string): void {
       expect(compiled(name).diagnostics.map(({ code, message }) => `${code}: ${message}`)).toEqual([]);
     });
 
-    (LARGE.has(name) ? itLong : it)("has the same diagnostics in the editor", () => {
+    (LARGE.has(name) ? itNightly : it)("has the same diagnostics in the editor", () => {
       const { folder, diagnostics } = compiled(name);
       expect(editor.analyse(folder).diagnostics).toEqual(diagnostics);
     });

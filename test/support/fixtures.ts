@@ -157,14 +157,16 @@ async function importDefault<T>(path: string): Promise<T> {
 /** Lies inside the repository so that `riven` resolves there. */
 const SCRATCH_FOLDER = join(process.cwd(), "test/.tmp", `fixtures-${String(process.pid)}`);
 
-/** Writes a fixture and its emitted files where they can be imported, and returns the folder. */
+let written = 0;
+
+/** Writes a fixture and its emitted files into a new folder, so that importing them gives new modules. Returns it. */
 export function writeToScratchFolder(
   { name, files }: Pick<Fixture, "name" | "files">,
   { files: emitted }: Pick<CheckedFixture, "files">,
 ): string {
-  const folder = join(SCRATCH_FOLDER, name);
+  written += 1;
+  const folder = join(SCRATCH_FOLDER, String(written), name);
   const all = [...Object.entries(files), ...emitted.map(({ path, text }) => [path, text] as const)];
-  rmSync(folder, { recursive: true, force: true });
   const modules = all.filter(([path]) => path !== "riven.plan.ts" && !path.endsWith(".map"));
   // The callers run under several loaders, so the modules are bound here. The runtime reads the schema as text.
   const bind = (path: string, text: string): string =>

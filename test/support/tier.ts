@@ -1,22 +1,32 @@
-/** Lets a test do less in `npm test` and `npm run test:full` than in `npm run test:long -- broad`. */
+/** The tiers of tests: `standard` for `npm test`, `full` for `npm run test:full`, and `nightly`. */
 
-const isLong = process.env["RIVEN_TIER"] === "long";
+const tier = process.env["RIVEN_TIER"];
 
-export function byTier<S, L>(values: { readonly standard: S; readonly long: L }): S | L {
-  return isLong ? values.long : values.standard;
+export const isNightly = tier === "nightly";
+
+/** The name of a test file states its tier. The nightly tier also repeats the others, with their larger sizes. */
+export function belongsToTier(file: string): boolean {
+  if (isNightly) return true;
+  if (tier === "full") return file.endsWith(".full.test.ts");
+  return !/\.(full|nightly)\.test\.ts$/.test(file);
 }
 
-/** Declares tests that run only in the long tier. */
-export function describeLong(title: string, declare: () => void): void {
-  if (isLong) describe(title, declare);
+/** Lets a test do more in the nightly tier than on each push. */
+export function byTier<S, N>(values: { readonly standard: S; readonly nightly: N }): S | N {
+  return isNightly ? values.nightly : values.standard;
 }
 
-/** Declares a test that runs only in the long tier. */
-export function itLong(title: string, run: () => void | Promise<void>): void {
-  if (isLong) it(title, async () => run());
+/** Declares tests that run only in the nightly tier. */
+export function describeNightly(title: string, declare: () => void): void {
+  if (isNightly) describe(title, declare);
 }
 
-/** Returns `cases` in the long tier, and no cases otherwise. Spread the result into a table of cases. */
-export function longOnly<const T>(...cases: readonly T[]): readonly T[] {
-  return isLong ? cases : [];
+/** Declares a test that runs only in the nightly tier. */
+export function itNightly(title: string, run: () => void | Promise<void>): void {
+  if (isNightly) it(title, async () => run());
+}
+
+/** Returns `cases` in the nightly tier, and no cases otherwise. Spread the result into a table of cases. */
+export function nightlyOnly<const T>(...cases: readonly T[]): readonly T[] {
+  return isNightly ? cases : [];
 }

@@ -11,7 +11,7 @@ import { printProgram } from "../fuzz/grammar/printProgram.ts";
 import { optionsOf, printPlan, samplePlans } from "../fuzz/plans.ts";
 import { printProtocol } from "../fuzz/printProtocol.ts";
 import { hasSystem, readFixture, readFixtures } from "../support/fixtures.ts";
-import { byTier, longOnly } from "../support/tier.ts";
+import { byTier, nightlyOnly } from "../support/tier.ts";
 import { compare, programSubject, protocolSubject, type Subject } from "./differential.ts";
 
 const range = (count: number, first = 0): number[] => Array.from({ length: count }, (_, index) => first + index);
@@ -42,21 +42,21 @@ beforeAll(() => {
 const fixtures = readFixtures()
   .filter(hasSystem)
   .map(({ name }) => name)
-  .filter((_, index) => index % byTier({ standard: 40, long: 1 }) === 0);
+  .filter((_, index) => index % byTier({ standard: 40, nightly: 1 }) === 0);
 
 it.each(inBatches(fixtures, 50))("agrees on the fixtures, as written and rewritten (batch %i)", (_, names) => {
   expectAgreement(names, (name) => protocolSubject(readFixture(name).files, 80), 0.3);
 });
 
-it.each(["voting", ...longOnly("paxos", "twopc", "kvs", "lock-server")])("agrees on the sample %s", (name) => {
+it.each(["voting", ...nightlyOnly("paxos", "twopc", "kvs", "lock-server")])("agrees on the sample %s", (name) => {
   expectAgreement(
     [name],
-    () => protocolSubject(readFolder(join("samples", name)), byTier({ standard: 100, long: 1000 })),
+    () => protocolSubject(readFolder(join("samples", name)), byTier({ standard: 100, nightly: 1000 })),
     1,
   );
 });
 
-it.each(inBatches(range(byTier({ standard: 2, long: 200 }), 20), 25))(
+it.each(inBatches(range(byTier({ standard: 2, nightly: 200 }), 20), 25))(
   "agrees on fuzzed protocols (batch %i)",
   (_, seeds) => {
     const subjectOf = (seed: number): Subject => {
@@ -76,7 +76,7 @@ it.each(inBatches(range(byTier({ standard: 2, long: 200 }), 20), 25))(
   },
 );
 
-it.each(inBatches(range(byTier({ standard: 72, long: 4000 })), 250))(
+it.each(inBatches(range(byTier({ standard: 72, nightly: 4000 })), 250))(
   "agrees on roles from the grammar (batch %i)",
   (_, seeds) => {
     expectAgreement(seeds, (seed) => programSubject(printProgram(sketchOf(seed))), 0.8);

@@ -1,11 +1,12 @@
 /** Compiles fixtures in the cheapest way that gives their verdicts. */
 import { rmSync } from "node:fs";
-import { compile, compileProject, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
-import { sourcesOf, toChecked, type CheckedFixture, type Fixture } from "../support/fixtures.ts";
+import type { OpenProject } from "../../plugin/frontend/project/project.ts";
+import { compile, type CompileOptions, type CompileResult } from "../../plugin/pipeline.ts";
+import { sourcesOf, type Fixture } from "../support/fixtures.ts";
 import { MAX_OPEN, openInMemory } from "../support/openInMemory.ts";
 import { writeTemporaryProject } from "../support/temporaryProject.ts";
 
-/** Checking the output would discard the type checker that a batch shares. describeRewrites.ts checks it. */
+/** Checking the output takes a type checker of its own, whereas a batch shares one for its verdicts. */
 export const VERDICT_ONLY: CompileOptions = { typeCheckOutput: false };
 
 /** Divides fixtures into batches that can be open at once. */
@@ -14,16 +15,10 @@ export function inBatches(fixtures: readonly Fixture[]): readonly (readonly Fixt
   return Array.from({ length }, (_, i) => fixtures.slice(i * MAX_OPEN, (i + 1) * MAX_OPEN));
 }
 
-/** Opens a batch as one TypeScript program, and returns a function that compiles one of its fixtures. */
-export function openBatch(batch: readonly Fixture[]): (fixture: Fixture) => CheckedFixture {
+/** Opens a batch as one TypeScript program. The result omits the fixtures that need {@link compileOnDisk}. */
+export function openBatch(batch: readonly Fixture[]): Map<Fixture, OpenProject> {
   const inMemory = batch.filter(({ needsDisk }) => needsDisk !== true);
-  const projects = new Map(inMemory.map((fixture) => [fixture, openInMemory(sourcesOf(fixture))]));
-  return (fixture) => {
-    const project = projects.get(fixture);
-    return project === undefined
-      ? compileOnDisk(fixture, VERDICT_ONLY, toChecked)
-      : toChecked(compileProject(project, VERDICT_ONLY));
-  };
+  return new Map(inMemory.map((fixture) => [fixture, openInMemory(sourcesOf(fixture))]));
 }
 
 /** Compiles a fixture in a temporary project, which exists until `use` returns. */

@@ -3,6 +3,7 @@ import { readdirSync } from "node:fs";
 import { catalog, isCode } from "../../plugin/diagnostics/catalog.ts";
 import { fixturePath } from "../support/fixtureFolders.ts";
 import { REFUSAL_CLASSES, type Expectation } from "../support/fixtures.ts";
+import { needsSeed, readSeeds } from "./seeds.ts";
 import { ALL, SHARDS } from "./selections.ts";
 
 const MIN_FIXTURES_PER_CLASS = 3;
@@ -31,6 +32,10 @@ it.each(REFUSAL_CLASSES)("has several fixtures of the class: %s", (reason) => {
   expect(refusals.filter((one) => one.reason === reason).length).toBeGreaterThanOrEqual(MIN_FIXTURES_PER_CLASS);
 });
 
-it.each(["static", "simulated"])("has a test file for each shard in %s", (folder) => {
-  expect(readdirSync(`test/verdicts/${folder}`).filter((file) => file.startsWith("shard"))).toHaveLength(SHARDS);
+it.each(Object.entries(SHARDS))("has a test file for each shard in %s", (folder, count) => {
+  expect(readdirSync(`test/verdicts/${folder}`)).toHaveLength(count);
+});
+
+it("records a seed for exactly the fixtures that need one (npm run generate -- seeds)", () => {
+  expect(Object.keys(readSeeds())).toEqual(ALL.filter(needsSeed).map(({ name }) => name));
 });

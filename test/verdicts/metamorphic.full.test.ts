@@ -11,7 +11,7 @@ import {
 } from "../support/fixtures.ts";
 import { byTier } from "../support/tier.ts";
 
-const STRIDE = byTier({ standard: 60, long: 1 });
+const STRIDE = byTier({ standard: 60, nightly: 1 });
 const SEEDS = [1, 2, 3];
 
 const sample = readFixtures()

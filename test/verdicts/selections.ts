@@ -2,24 +2,25 @@
 import { fixturePath } from "../support/fixtureFolders.ts";
 import { hasSystem, readFixtures, type Fixture } from "../support/fixtures.ts";
 
-/** Each of the folders `static` and `simulated` has this many test files, which Jest runs in parallel. */
-export const SHARDS = 4;
+/** The number of test files in each of the folders `standard` and `full`. Jest runs them in parallel. */
+export const SHARDS = { standard: 2, full: 4 } as const;
 
 export const ALL = readFixtures();
 
-/** The fixtures with a rewrite to simulate. Only a fixture's own clients are aimed at the fault of a refused plan. */
-const SIMULATED = ALL.filter((fixture) => fixture.expectation.kind === "accepted" || hasSystem(fixture));
-
 /** For each rule, the shortest fixture of each kind that has its own clients: accepted, and exposed when forced. */
-export const REPRESENTATIVES = SIMULATED.filter((fixture) => isOrdinary(fixture) && hasSystem(fixture))
+const REPRESENTATIVES = ALL.filter((fixture) => isOrdinary(fixture) && hasSystem(fixture))
   .toSorted((a, b) => lengthOf(a) - lengthOf(b))
   .filter((fixture, i, sorted) => sorted.findIndex((other) => kindOf(other) === kindOf(fixture)) === i);
 
-export const OTHER_SIMULATED = SIMULATED.filter((fixture) => !REPRESENTATIVES.includes(fixture));
+/** @param shard A number from 1 to the tier's entry in {@link SHARDS}. */
+export function shardOf(tier: keyof typeof SHARDS, shard: number): readonly Fixture[] {
+  return ALL.filter((fixture) => tierOf(fixture) === tier).filter((_, i) => i % SHARDS[tier] === shard - 1);
+}
 
-/** @param shard A number from 1 to {@link SHARDS}. */
-export function shardOf(fixtures: readonly Fixture[], shard: number): readonly Fixture[] {
-  return fixtures.filter((_, i) => i % SHARDS === shard - 1);
+/** `npm test` has the fixtures with nothing to simulate, and the representatives of the others. */
+function tierOf(fixture: Fixture): keyof typeof SHARDS {
+  const isSimulated = fixture.expectation.kind === "accepted" || hasSystem(fixture);
+  return isSimulated && !REPRESENTATIVES.includes(fixture) ? "full" : "standard";
 }
 
 function isOrdinary({ expectation, needsDisk }: Fixture): boolean {

@@ -5,9 +5,10 @@
  *     npm run generate -- snapshots co-hashing plan      the named rule folders
  */
 import { writeFileSync } from "node:fs";
+import { compileProject } from "../../plugin/pipeline.ts";
 import { fixturePath, PROTOCOLS } from "../support/fixtureFolders.ts";
-import { findMismatches, readFixtures, type Fixture } from "../support/fixtures.ts";
-import { inBatches, openBatch } from "./compileFixtures.ts";
+import { findMismatches, readFixtures, toChecked, type Fixture } from "../support/fixtures.ts";
+import { compileOnDisk, inBatches, openBatch, VERDICT_ONLY } from "./compileFixtures.ts";
 import { findStyleViolations, renderSnapshot, snapshotFile } from "./snapshots.ts";
 
 const rules = process.argv.slice(2);
@@ -19,10 +20,12 @@ function isSelected({ name, expectation }: Fixture): boolean {
 }
 
 for (const batch of inBatches(readFixtures().filter(isSelected))) {
-  const compile = openBatch(batch);
+  const projects = openBatch(batch);
   for (const fixture of batch) {
     const { name, expectation } = fixture;
-    const [file, checked] = [snapshotFile(name), compile(fixture)];
+    const file = snapshotFile(name);
+    const project = projects.get(fixture);
+    const checked = project === undefined ? compileOnDisk(fixture, VERDICT_ONLY, toChecked) : toChecked(compileProject(project, VERDICT_ONLY));
     sections.set(file, [...(sections.get(file) ?? []), renderSnapshot(fixture, checked.errors)]);
     const expected = expectation.kind === "refused" ? expectation.diagnostics : [];
     for (const problem of [...findMismatches(checked, expected), ...findStyleViolations(checked.errors)]) {

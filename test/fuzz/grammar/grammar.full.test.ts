@@ -8,7 +8,7 @@ import { CHECKS, openPrograms, shrink, type Options } from "./examine.ts";
 import { printProgram } from "./printProgram.ts";
 
 const FIRST_SEED = Number(process.env["RIVEN_SEED"] ?? 1);
-const programs = Array.from({ length: byTier({ standard: 100, long: 1000 }) }, (_, i) =>
+const programs = Array.from({ length: byTier({ standard: 100, nightly: 1000 }) }, (_, i) =>
   printProgram(sketchOf(FIRST_SEED + i), String(FIRST_SEED + i)),
 );
 const { examine } = openPrograms(programs);

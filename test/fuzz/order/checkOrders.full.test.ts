@@ -1,9 +1,9 @@
 /** A short run of `npm run test:long -- fuzz-order`. */
-import { longOnly } from "../../support/tier.ts";
+import { nightlyOnly } from "../../support/tier.ts";
 import { checkComponents, checkOrders } from "./checkOrders.ts";
 import { BOUNDARY_CASES } from "./boundaryCases.ts";
 
-it.each([1, ...longOnly(2, 3)])("accepted components send the same messages in every order (seed %d)", (seed) => {
+it.each([1, ...nightlyOnly(2, 3)])("accepted components send the same messages in every order (seed %d)", (seed) => {
   const { accepted, sending, wrong } = checkOrders(seed, 200);
   expect(wrong).toEqual([]);
   expect(accepted).toBeGreaterThan(3);

@@ -14,7 +14,7 @@ import { extend, openInMemory } from "../../support/openInMemory.ts";
 import type { KeySegment } from "../../../plugin/model/component.ts";
 import { readProtocol } from "../../../plugin/frontend/read/readProtocol.ts";
 import { rewriteByHand, type ComponentByHand } from "./rewriteByHand.ts";
-import { itLong } from "../../support/tier.ts";
+import { itNightly } from "../../support/tier.ts";
 
 const root = join(__dirname, "..", "..", "..");
 const fixtures = join(root, "test", "fixtures", "emit");
@@ -301,7 +301,7 @@ describe.each(Object.keys(plans))("%s", (fixture) => {
   });
 
   // In the standard tier, test/verdicts type-checks the output of every accepted fixture.
-  (fixture === "voting" ? it : itLong)("type-checks without unused names", () => {
+  (fixture === "voting" ? it : itNightly)("type-checks without unused names", () => {
     const project = new Project({
       tsConfigFilePath: join(root, "tsconfig.json"),
       skipAddingFilesFromTsConfig: true,

@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build, transform, type BuildFailure } from "esbuild";
 import { rollup, type Plugin, type RollupError } from "rollup";
-import riven, { type RivenOptions } from "../../../plugin/transformer/unplugin.ts";
+import riven, { type RivenOptions } from "../../../tools/build/unplugin.ts";
 
 const [folder = ""] = process.argv.slice(2);
 const input = join(folder, "main.ts");

@@ -5,7 +5,7 @@ import { repository } from "./project.ts";
 
 const SCRIPT = `import { rollup } from "rollup";
 import ts from "typescript";
-import riven from "./plugin/transformer/unplugin.ts";
+import riven from "./tools/build/unplugin.ts";
 const source = "const mark = (..._: unknown[]) => {}; @mark class Store {} export default Store.name;";
 const code = ts.transpileModule(source, { compilerOptions: { target: "es2022", module: "esnext" } }).outputText;
 const plugins = [riven.rollup(), { name: "tsc", resolveId: (id) => id, load: () => code }];
@@ -20,7 +20,7 @@ it("keeps the name of a class that `tsc` has decorated in a bundle of Rollup", (
 const WITH_ESBUILD = `import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { build } from "esbuild";
-import riven from "./plugin/transformer/unplugin.ts";
+import riven from "./tools/build/unplugin.ts";
 const folder = mkdtempSync(tmpdir() + "/riven-names-");
 writeFileSync(folder + "/a.js", "export class Item { view = () => <a />; }");
 writeFileSync(folder + "/b.ts", "export class Item {}");

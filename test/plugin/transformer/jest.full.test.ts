@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import transformer from "../../../plugin/transformer/transformer.ts";
+import transformer from "../../../tools/build/transformer.ts";
 import { lineAt, makeProject, OWN_SYSTEMS, repository } from "./project.ts";
 
 let folder: string;
@@ -34,7 +34,7 @@ test("runs the rewritten protocol in CommonJS and ES modules, and maps failures 
     testEnvironmentOptions: { globalsCleanup: "on" },
     transform: {
       // Jest uses the first matching transform.
-      [`^${folder}/.*\\.ts$`]: join(repository, "plugin", "transformer", "transformer.ts"),
+      [`^${folder}/.*\\.ts$`]: join(repository, "tools", "build", "transformer.ts"),
       "\\.ts$": ["@swc/jest", { jsc: { target: "es2022", parser: { syntax: "typescript", decorators: true } } }],
     },
     moduleNameMapper: {
@@ -66,7 +66,7 @@ test("lets coverage report the lines of the source", () => {
     "export async function sign(n: number) {\n  if (n < 0)\n    return -1;\n  return 1;\n}\n",
   );
   writeFileSync(join(folder, "sign.test.ts"), 'import { sign } from "./sign.ts"; test("sign", () => sign(1));');
-  const transform = { "\\.ts$": join(repository, "plugin", "transformer", "transformer.ts") };
+  const transform = { "\\.ts$": join(repository, "tools", "build", "transformer.ts") };
   const config = { rootDir: folder, transform, cacheDirectory: join(folder, "cache"), coverageReporters: ["lcovonly"] };
   const jest = join(repository, "node_modules", "jest", "bin", "jest.js");
   const argv = ["--import", "tsx", jest, "sign.test", "--runInBand", "--coverage", "--config", JSON.stringify(config)];

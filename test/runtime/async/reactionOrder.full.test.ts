@@ -103,7 +103,7 @@ function start(program: Program | undefined): readonly string[] {
 }
 
 it(`runs reactions in the order of V8 (seed ${String(SEED)})`, async () => {
-  const numRuns = byTier({ standard: 300, long: 10_000 });
+  const numRuns = byTier({ standard: 300, nightly: 10_000 });
   const texts = fc
     .sample(fc.array(statements, { minLength: 2, maxLength: 4 }), { seed: SEED, numRuns })
     .map(printProgram);

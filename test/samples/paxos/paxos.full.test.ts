@@ -14,7 +14,7 @@ const VERIFIED_RUNS = 12;
 /** The average per run. Most commands never complete when leaders crash constantly. */
 const COMPLETED = 0.5;
 
-const SYSTEMS = byTier({ standard: [3], long: [3, 5] }).flatMap((acceptors) =>
+const SYSTEMS = byTier({ standard: [3], nightly: [3, 5] }).flatMap((acceptors) =>
   [false, true].map(
     (faults) => [acceptors, faults, paxos({ proposers: 3, acceptors, replicas: 3, retained: 1 })] as const,
   ),

@@ -10,7 +10,7 @@ import { pbft, SECRET } from "../../../samples/pbft/run.ts";
 import { sign } from "../../../samples/pbft/signatures.ts";
 import { Station } from "../../../tools/performance/measure/station.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
-import { itLong } from "../../support/tier.ts";
+import { itNightly } from "../../support/tier.ts";
 
 const PATIENCE = 1000;
 const PRIMARY = "replica-1";
@@ -155,13 +155,13 @@ it("has the plan that the optimizer wrote, which partitions the prepare and comm
   expect([prepare?.by, commit?.by]).toEqual(["m.slot", "m.slot"]);
 });
 
-itLong("matches its committed output", () => {
+itNightly("matches its committed output", () => {
   const { diagnostics, files, root } = compile("samples/pbft");
   expect(diagnostics).toEqual([]);
   for (const { path, text } of files) expect([path, readFileSync(join(root, path), "utf8")]).toEqual([path, text]);
 });
 
-itLong("refines the original under faults", () => {
+itNightly("refines the original under faults", () => {
   expect(
     verifySystem({ system: pbft(PATIENCE, 2), rewritten, faults: true, seeds: 15, partitions: 2 }).violations,
   ).toEqual([]);

@@ -5,7 +5,7 @@ import { openCacheEntry, type CacheEntry } from "../../../tools/build/verificati
 import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
 import { BuiltProtocols } from "../../../plugin/transformer/builtProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
-import { describeLong, itLong } from "../../support/tier.ts";
+import { describeNightly, itNightly } from "../../support/tier.ts";
 import { riven, type CommandResult } from "../cli/riven.ts";
 
 /** The rewrite is unsafe if the function in `key.ts` is not injective, which the static checker assumes. */
@@ -168,7 +168,7 @@ it("verifies and runs without a run.ts", async () => {
   }
 });
 
-describeLong("a role that is not rewritten", () => {
+describeNightly("a role that is not rewritten", () => {
   async function buildBeside(other: string, files: { readonly [path: string]: string } = {}): Promise<CommandResult> {
     const { root, run } = project(RIGHT);
     const imports = 'import { On, Role, type Ref } from "riven";\nimport { Visitor } from "./protocol.ts";\n';
@@ -226,7 +226,7 @@ describeLong("a role that is not rewritten", () => {
   });
 });
 
-itLong("refuses a key that an installed package salts when it loads", async () => {
+itNightly("refuses a key that an installed package salts when it loads", async () => {
   const plan = `import { plan } from "riven";
     import { SALT } from "salt";
     import { Pages } from "./protocol.ts";

@@ -19,7 +19,7 @@ import { UNORDERED } from "../../../plugin/model/requestedPlan.ts";
 import { compile } from "../../../plugin/pipeline.ts";
 import { repository, riven, type CommandResult } from "./riven.ts";
 import { fixtureFolder } from "../../support/fixtureFolders.ts";
-import { longOnly } from "../../support/tier.ts";
+import { nightlyOnly } from "../../support/tier.ts";
 
 const folders: string[] = [];
 
@@ -119,7 +119,7 @@ test("applyFixes changes source files only, never generated ones", () => {
   expect(result.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
 });
 
-test.each(["acks-without-key", ...longOnly("ballot-not-forwarded", "likes-as-a-sum", "quorum-answers-every-time")])(
+test.each(["acks-without-key", ...nightlyOnly("ballot-not-forwarded", "likes-as-a-sum", "quorum-answers-every-time")])(
   "check --fix and build treat %s the same with CRLF and a byte order mark",
   async (name) => {
     const windows = (text: string): string => `\uFEFF${text.replaceAll("\n", "\r\n")}`;

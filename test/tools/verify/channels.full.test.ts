@@ -114,7 +114,7 @@ describe("accepts a correct decoupling with state in both components", () => {
 
   // Only the long tier injects faults into more than one rewrite of each system.
   const onePerSystem = right.filter(({ system }, i) => right.findIndex((other) => other.system === system) === i);
-  it.each(byTier({ standard: onePerSystem, long: right }))("$title, under all faults", ({ system, rewritten }) => {
+  it.each(byTier({ standard: onePerSystem, nightly: right }))("$title, under all faults", ({ system, rewritten }) => {
     const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, faults: true });
     expectRefinement(result);
     const { crashes, losses, restarts } = result.coverage;

@@ -16,7 +16,7 @@ import { shipping } from "../../fixtures/verify/shipping.ts";
 import * as vaults from "../../fixtures/verify/vault.ts";
 import * as voters from "../../fixtures/verify/voter.ts";
 import { rewrittenVoting, voting, votingByVoter } from "../../fixtures/verify/voting.ts";
-import { longOnly } from "../../support/tier.ts";
+import { nightlyOnly } from "../../support/tier.ts";
 
 const { vault } = vaults;
 const { voter } = voters;
@@ -37,11 +37,11 @@ function expectRefinement(result: Verification): void {
 
 describe("under loss and delay", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem | undefined])[] = [
-    ...longOnly(["voting", voting, rewrittenVoting]),
+    ...nightlyOnly(["voting", voting, rewrittenVoting]),
     ["a lock server by lock", lockServer, locksByLock],
     ["an inventory by article", inventory, stockBySku],
     ["a broker by topic", broker, topicsByTopic],
-    ...longOnly(["shipping as its own rewrite", shipping, undefined], ["a gate as its own rewrite", gate, undefined]),
+    ...nightlyOnly(["shipping as its own rewrite", shipping, undefined], ["a gate as its own rewrite", gate, undefined]),
     ["a replica that relies on order, as its own rewrite", replica, undefined],
     ["timers and start handlers as their own rewrite", heartbeat, undefined],
     ["a batcher as its own rewrite", batcher, undefined],

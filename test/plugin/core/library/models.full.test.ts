@@ -165,7 +165,7 @@ describe("the models", () => {
         const given = texts.slice(0, count);
         expect(observe(name, models[name] as Member, given)).toBe(observe(name, native, given));
       }),
-      { numRuns: byTier({ standard: 100, long: 3000 }) },
+      { numRuns: byTier({ standard: 100, nightly: 3000 }) },
     );
   });
 

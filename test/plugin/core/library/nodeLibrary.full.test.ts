@@ -8,7 +8,7 @@ import { analysed, bodyOf } from "../analysed.ts";
 import { nativeOf, rowsOf, type Member } from "./natives.ts";
 import { evaluate, isOfKind, operandOf, VALUES } from "./values.ts";
 
-const numRuns = byTier({ standard: 150, long: 3000 });
+const numRuns = byTier({ standard: 150, nightly: 3000 });
 const texts = fc.array(fc.constantFrom(...VALUES), { maxLength: 3 });
 
 function outcomeOf(call: () => unknown): { readonly result?: unknown; readonly error?: unknown } {
@@ -94,7 +94,7 @@ describe("the rows of buffers", () => {
         returned += 1;
         expect(row.result === "receiver" ? result === receiver : typeof result === row.result).toBe(true);
       }),
-      { examples, numRuns: examples.length + byTier({ standard: 10, long: 500 }) },
+      { examples, numRuns: examples.length + byTier({ standard: 10, nightly: 500 }) },
     );
     expect(returned).toBeGreaterThan(0);
   });

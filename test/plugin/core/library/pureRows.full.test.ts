@@ -124,7 +124,7 @@ describe("the pure rows", () => {
     );
     fc.assert(
       fc.property(self, args, (receiver, texts) => void outcomes.add(check(name, row, receiver, texts))),
-      { examples, numRuns: examples.length + byTier({ standard: 40, long: 3000 }) },
+      { examples, numRuns: examples.length + byTier({ standard: 40, nightly: 3000 }) },
     );
     expect(outcomes).toContain(row.total === undefined ? "returned" : "total");
   });

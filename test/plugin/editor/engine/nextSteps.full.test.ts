@@ -6,9 +6,9 @@ import { compile } from "../../../../plugin/pipeline.ts";
 import { tryNextSteps } from "../../../../plugin/editor/engine/nextSteps.ts";
 import type { Step } from "../../../../plugin/planner/steps.ts";
 import { codeOf, toRequestedPlan, tryPlan, type ComponentRequest } from "../../../../plugin/planner/trial.ts";
-import { longOnly } from "../../../support/tier.ts";
+import { nightlyOnly } from "../../../support/tier.ts";
 
-const SAMPLES = ["voting", "twopc", ...longOnly("crdt-cart", "kvs", "lock-server", "paxos", "pbft", "raft", "saga")];
+const SAMPLES = ["voting", "twopc", ...nightlyOnly("crdt-cart", "kvs", "lock-server", "paxos", "pbft", "raft", "saga")];
 
 it.each(SAMPLES)("steps lead from no plan to the components of %s", (sample) => {
   const { protocol, plans, rewrite } = compile(join(process.cwd(), "samples", sample), { emit: false });

@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { Editor, Workspace } from "./editor.ts";
-import { longOnly } from "../../../support/tier.ts";
+import { nightlyOnly } from "../../../support/tier.ts";
 
 const BANK = `import { Durable, On, Role, peers, type Ref } from "riven";
 @Role({ external: true })
@@ -56,7 +56,7 @@ describe("riven lsp", () => {
     expect(workspace.read("fixed/protocol.ts")).toContain("private audits = 0;");
     await editor.type("fixed/protocol.ts");
     await editor.until(() => editor.codes("fixed/protocol.ts").length === 0);
-    for (const typescript of [...longOnly("typescript-5.9", "typescript"), "typescript-7"]) {
+    for (const typescript of [...nightlyOnly("typescript-5.9", "typescript"), "typescript-7"]) {
       const tsc = join(process.cwd(), "node_modules", typescript, "bin/tsc");
       const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", workspace.folder], { encoding: "utf8" });
       expect({ typescript, status, stdout }).toEqual({ typescript, status: 0, stdout: "" });

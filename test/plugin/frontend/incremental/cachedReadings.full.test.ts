@@ -16,7 +16,7 @@ const names = byTier({
     "accounts-partitioned-behind-a-deduplicator",
     "acceptor-with-a-durable-sorted-log",
   ],
-  long: fixtureNames(),
+  nightly: fixtureNames(),
 });
 
 /** Typical edits, each applied to the original text. Some leave the file invalid. */

@@ -8,7 +8,7 @@ import { instanceDirectory } from "../../../../runtime/durable/storage/instanceD
 import { findLog } from "../../../../runtime/durable/storage/storedLog.ts";
 import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { register, rewrittenRegister } from "./register.ts";
-import { longOnly } from "../../../support/tier.ts";
+import { nightlyOnly } from "../../../support/tier.ts";
 import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
 import {
   checkFixture,
@@ -62,7 +62,7 @@ describe("partitions and their coordinator, as processes", () => {
     expect(clients?.fragmentsDropped).toBeUndefined();
   }
 
-  it.each(["Register/register#coordinator.0", ...longOnly("Register/register#main.1")])(
+  it.each(["Register/register#coordinator.0", ...nightlyOnly("Register/register#main.1")])(
     "restart as one node and make progress after %s is killed during rounds",
     async (name) => {
       expect(running.processes).toEqual(processNames);

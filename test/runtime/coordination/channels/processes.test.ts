@@ -3,7 +3,7 @@ import { printRunResult } from "../../../../tools/cluster/load/printRunResult.ts
 import { runInMemory } from "../../../../tools/cluster/load/runInMemory.ts";
 import { RunningSystem, type LaunchOptions } from "../../../../tools/cluster/supervisor/runningSystem.ts";
 import { hub, rewrittenHub } from "./hub.ts";
-import { longOnly } from "../../../support/tier.ts";
+import { nightlyOnly } from "../../../support/tier.ts";
 import { measureProgress, progressOf } from "../../../support/cluster/measureProgress.ts";
 
 const log: string[] = [];
@@ -31,7 +31,7 @@ describe("processes with channels between them", () => {
     expect(result.processes.find(({ name }) => name === "Hub/hub#main.0")?.held).toBeGreaterThan(0);
   }
 
-  it.each([...longOnly("Hub/hub#main.0"), "Hub/hub#shelf.0"])(
+  it.each([...nightlyOnly("Hub/hub#main.0"), "Hub/hub#shelf.0"])(
     "restarts the whole node when %s crashes, and continues",
     async (name) => {
       await expectProgress();

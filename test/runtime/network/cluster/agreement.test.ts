@@ -6,7 +6,7 @@ import {
   type NodeShape,
   type Report,
 } from "../../../../runtime/network/cluster/agreement.ts";
-import { longOnly } from "../../../support/tier.ts";
+import { nightlyOnly } from "../../../support/tier.ts";
 import { search, type Invariants, type Model, type Sibling } from "./siblingModel.ts";
 
 function runningIn(siblings: readonly Sibling[]): readonly Agreement[] {
@@ -49,7 +49,7 @@ describe("the restart agreement", () => {
     ["two volatile processes", { node: shape("ab", "ab", false), crashes: 2 }],
     ["a volatile and a stateless process", { node: shape("ab", "a", false), crashes: 3 }],
     ["two processes that stop together", { node: shape("ab", "a", true), crashes: 2, suspects: "b" }],
-    ...longOnly<readonly [string, Model]>([
+    ...nightlyOnly<readonly [string, Model]>([
       "three processes of which one is volatile",
       { node: shape("abc", "a", false), crashes: 1, isAgreed: true },
     ]),

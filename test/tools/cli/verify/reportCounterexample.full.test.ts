@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { dirname, join } from "node:path";
 import { checkFixture, readFixture } from "../../../support/fixtures.ts";
 import { repository, riven, type CommandResult } from "../riven.ts";
-import { itLong } from "../../../support/tier.ts";
+import { itNightly } from "../../../support/tier.ts";
 
 let scratch: string;
 
@@ -127,7 +127,7 @@ test("fails if the declared clients never finish, although generated ones do", a
   expect(exitCode).toBe(1);
 });
 
-itLong("fails a replay that no longer reaches quiescence", async () => {
+itNightly("fails a replay that no longer reaches quiescence", async () => {
   await verify("acks", "--save", "old.json");
   const answer = "if (client !== undefined) this.clients.at(client).stored({ op: m.op });";
   const endless = read("acks/protocol.ts").replace(answer, "for (const disk of this.disks) disk.save(m);");

@@ -6,7 +6,7 @@ import { launch } from "../../../../tools/cluster/supervisor/launch.ts";
 import { banking, rewrittenBanking } from "../../../runtime/kernel/host/banking.ts";
 import { until } from "../../../runtime/network/transport/network.ts";
 import crashing from "./crashing.run.ts";
-import { itLong, longOnly } from "../../../support/tier.ts";
+import { itNightly, nightlyOnly } from "../../../support/tier.ts";
 import { measureProgress } from "../../../support/cluster/measureProgress.ts";
 
 const modulePath = join(__dirname, "banking.run.ts");
@@ -141,7 +141,7 @@ describe("when the launching program", () => {
     return new Promise((resolve) => program.once("exit", (code, signal) => resolve({ code, signal })));
   }
 
-  it.each(["SIGINT", ...longOnly("SIGTERM")] as const)(
+  it.each(["SIGINT", ...nightlyOnly("SIGTERM")] as const)(
     "receives %s, it stops every process and exits with that signal",
     async (signal) => {
       const { program, children } = await started();
@@ -152,7 +152,7 @@ describe("when the launching program", () => {
     },
   );
 
-  itLong("throws, no process is left", async () => {
+  itNightly("throws, no process is left", async () => {
     const { program, children } = await started("throw");
     expect((await ended(program)).code).not.toBe(0);
     await until(() => !children.some(isAlive));

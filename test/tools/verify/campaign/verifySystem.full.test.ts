@@ -10,7 +10,7 @@ import * as numbered from "../../../fixtures/verify/numberedVoting.ts";
 import { replica, throughProxies } from "../../../fixtures/verify/replica.ts";
 import { checkedOnlyWhenPaid, shipping } from "../../../fixtures/verify/shipping.ts";
 import * as votings from "../../../fixtures/verify/voting.ts";
-import { byTier, longOnly } from "../../../support/tier.ts";
+import { byTier, nightlyOnly } from "../../../support/tier.ts";
 
 const { numberedVoting } = numbered;
 const { voting, rewrittenVoting } = votings;
@@ -30,7 +30,7 @@ function expectRefinement(result: Verification): void {
 
 describe("accepts a correct rewrite", () => {
   const right: readonly (readonly [string, SystemDefinition, RewrittenSystem])[] = [
-    ...longOnly(["voting: broadcaster, collector and participants by ballot", voting, rewrittenVoting]),
+    ...nightlyOnly(["voting: broadcaster, collector and participants by ballot", voting, rewrittenVoting]),
     ["a lock server by lock", lockServer, locksByLock],
     ["an inventory by article", inventory, stockBySku],
     ["a broker by topic", broker, topicsByTopic],
@@ -57,7 +57,7 @@ describe("accepts a correct rewrite", () => {
     batcher,
   };
   it.each(Object.entries(systems))("%s against itself", (_name, system) => {
-    expectRefinement(verifySystem({ system, seeds: byTier({ standard: 30, long: 150 }) }));
+    expectRefinement(verifySystem({ system, seeds: byTier({ standard: 30, nightly: 150 }) }));
   });
 });
 

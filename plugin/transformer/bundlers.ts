@@ -1,0 +1,115 @@
+/** Adapts the transform to the bundlers that unplugin supports. Each of its two steps is a plugin. */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, extname, join } from "node:path";
+import { buildSync, type BuildOptions, type Loader } from "esbuild";
+import type {
+  SourceMapCompact,
+  UnpluginContextMeta,
+  UnpluginOptions,
+  UnpluginMessage,
+} from "unplugin";
+import type { Diagnostic } from "../diagnostics/index.ts";
+import { messageOf } from "../editor/index.ts";
+import { TYPESCRIPT } from "./adaptationOf.ts";
+import type { RivenOptions } from "./adaptModule.ts";
+import type { BuiltProtocols } from "./builtProtocols.ts";
+import { lowerDecorators } from "./lowerDecorators.ts";
+import { prepareSource } from "./transform.ts";
+import { transpile } from "./transpile.ts";
+import { nearestConfig } from "../internal.ts";
+import { bindModule, isProjectModule } from "../loader/bindModule.ts";
+
+type Framework = UnpluginContextMeta["framework"];
+
+export function createBundlerPlugins(options: RivenOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions[] {
+  return [attachRewrites(options, framework, protocols), bindModules()];
+}
+
+function attachRewrites(options: RivenOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions {
+  const omitsLocation = framework === "webpack" || framework === "rspack";
+  /** The protocols whose diagnostics this build has reported. Several modules may import the same protocol. */
+  const reported = new Set<string>();
+  /** The text that `load` has returned for each module. */
+  const sources = new Map<string, string>();
+  const loaded = (file: string, code: string, map?: string): { code: string; map: SourceMapCompact | null } => {
+    sources.set(file, code);
+    return { code, map: map === undefined ? null : (JSON.parse(map) as SourceMapCompact) };
+  };
+  return {
+    name: "riven",
+    enforce: "pre",
+    buildStart() {
+      reported.clear();
+    },
+    ...((framework === "vite" || framework === "rolldown") && {
+      transform: { filter: { id: TYPESCRIPT, code: "@" }, handler: lowerDecorators },
+    }),
+    rollup: {
+      transform: {
+        order: "post",
+        handler(code, file) {
+          // `@rollup/plugin-typescript` compiles a module when it loads it, and so misses those that this plugin loads.
+          if (sources.get(file) === code) return transpile(code, file);
+          // Rollup would remove the unused variable that names a decorated class in the output of `tsc`.
+          return code.includes("__esDecorate") && isProjectModule(file) ? { moduleSideEffects: "no-treeshake" } : null;
+        },
+      },
+    },
+    // Use `load` rather than `transform`: only there do bundlers accept a source map to a different file, and preserve
+    // an error's location.
+    load: {
+      filter: { id: TYPESCRIPT },
+      handler(file) {
+        if (!existsSync(file)) return undefined; // a virtual module of another plugin
+        const prepared = prepareSource(readFileSync(file, "utf8"), file, options, protocols);
+        if (prepared === undefined) return undefined;
+        const { code, map, built } = prepared;
+        for (const { folder, root, diagnostics, inputs } of built) {
+          for (const input of inputs) this.addWatchFile(input);
+          if (reported.has(folder)) continue;
+          // Only esbuild reloads every module in every build. Other bundlers cache modules, so each module must report
+          // its own errors.
+          if (framework === "esbuild") reported.add(folder);
+          for (const diagnostic of diagnostics)
+            if (diagnostic.severity === "warning") this.warn(messageAt(diagnostic, root, omitsLocation));
+          const errors = diagnostics.filter(({ severity }) => severity === "error");
+          // Rollup stops at the first error. esbuild collects all errors, but only if the hook returns a module.
+          for (const error of errors) this.error(messageAt(error, root, omitsLocation));
+        }
+        return loaded(file, code, map);
+      },
+    },
+  };
+}
+
+/**
+ * Binds promises, timers and inputs to the hosts, and keeps the names of classes. It runs last, so that the project's
+ * own compiler sees the source.
+ */
+function bindModules(): UnpluginOptions {
+  let loaders: BuildOptions["loader"];
+  const handler = (code: string, file: string): { code: string; map: string | null } | undefined => {
+    if (!isProjectModule(file) || !existsSync(file)) return undefined;
+    return bindModule(code, file, { buildSync, tsconfig: nearestConfig(dirname(file)) });
+  };
+  const config = (build: BuildOptions): void => {
+    // esbuild gives a module that another plugin has loaded to no further plugin, so its classes could lose their
+    // names.
+    if ((build.plugins?.length ?? 0) > 1) build.keepNames = true;
+    loaders = build.loader;
+  };
+  const loader = (_: string, file: string): Loader =>
+    loaders?.[extname(file)] ?? (extname(file).replace(/^\.[cm]?/, "") as Loader);
+  const last = { transform: { order: "post", handler } } as const;
+  const transform = { filter: { id: /\.[cm]?[jt]sx?$/ }, handler };
+  return { name: "riven:bind", enforce: "post", transform, esbuild: { config, loader }, rollup: last, rolldown: last };
+}
+
+/** @param omitsLocation True if the bundler ignores `loc`, so that the location must be part of the text. */
+function messageAt(diagnostic: Diagnostic, root: string, omitsLocation: boolean): UnpluginMessage {
+  const { file, line, column } = diagnostic.span;
+  const path = join(root, file);
+  const place = omitsLocation ? `${path}:${String(line)}:${String(column)}: ` : "";
+  const message = `${place}${diagnostic.code} ${messageOf(diagnostic)}`;
+  return { message, id: path, loc: { file: path, line, column: column - 1 } };
+}

@@ -1,0 +1,50 @@
+/**
+ * Jest loads and warms up the compiler again for each file that it runs, which takes longer than most files' tests.
+ * A tier therefore runs a few suites, each of which imports the test files of some folders, in alphabetical order.
+ */
+import { readdirSync } from "node:fs";
+import { join, sep } from "node:path";
+import { belongsToTier } from "../support/tier.ts";
+
+/** A file belongs to the first suite with a prefix of its path. The last suite takes all that remain. */
+const PREFIXES = {
+  core: ["plugin/core/"],
+  analysis: ["plugin/analysis/"],
+  rules: ["plugin/rules/", "plugin/planner/"],
+  plugin: ["plugin/"],
+  kernel: ["runtime/kernel/"],
+  runtime: ["runtime/", "untracked/"],
+  verifier: ["tools/simulator/", "tools/verify/", "tools/testing/"],
+  cli: ["tools/cli/"],
+  tools: ["tools/"],
+  samples: ["samples/", "bench/"],
+  others: [""],
+} as const;
+
+type Suite = keyof typeof PREFIXES;
+
+const TESTS = join(__dirname, "..");
+/** Jest runs an isolated file by itself. The other folders hold inputs and the output of earlier tests. */
+const OUTSIDE_SUITES = /\.isolated\.|^fixtures\/|^\.tmp\/|\/node_modules\//;
+
+/** Declares the tests of the suite's files in the current tier, each file under its path. */
+export function importSuite(suite: Suite): void {
+  const files = testFiles().filter((file) => suiteOf(file) === suite && belongsToTier(file));
+  for (const file of files) {
+    describe(`test/${file}`, () => {
+      jest.requireActual(join(TESTS, file));
+    });
+  }
+}
+
+function testFiles(): readonly string[] {
+  return readdirSync(TESTS, { recursive: true, encoding: "utf8" })
+    .map((file) => file.replaceAll(sep, "/"))
+    .filter((file) => file.endsWith(".test.ts") && !OUTSIDE_SUITES.test(file))
+    .sort();
+}
+
+function suiteOf(file: string): string | undefined {
+  const found = Object.entries(PREFIXES).find(([, prefixes]) => prefixes.some((prefix) => file.startsWith(prefix)));
+  return found?.[0];
+}

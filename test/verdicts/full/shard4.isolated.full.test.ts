@@ -1,0 +1,4 @@
+import { describeFixtures } from "../describeFixtures.ts";
+import { shardOf } from "../selections.ts";
+
+describeFixtures(shardOf("full", 4));

@@ -1,4 +1,0 @@
-import { describeRewrites } from "../describeRewrites.ts";
-import { REPRESENTATIVES } from "../selections.ts";
-
-describeRewrites(REPRESENTATIVES);

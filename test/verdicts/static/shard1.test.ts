@@ -1,4 +1,0 @@
-import { describeVerdicts } from "../describeVerdicts.ts";
-import { ALL, shardOf } from "../selections.ts";
-
-describeVerdicts(shardOf(ALL, 1));

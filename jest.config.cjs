@@ -1,12 +1,5 @@
 const { paths } = require("./tsconfig.json").compilerOptions;
 
-/** A tier runs its files through test/suites. Without one, as in `npx jest <path>`, each file runs by itself. */
-const FILES_OF_TIER = {
-  standard: ["**/*.suite.ts", "**/*.isolated.test.ts"],
-  full: ["**/*.suite.ts", "**/*.isolated.full.test.ts"],
-  nightly: ["**/*.suite.ts", "**/*.isolated?(.*).test.ts"],
-};
-
 /** These packages are ES modules only, which Jest's `require` cannot load as they are. */
 const ES_MODULES = [
   ...["@hpcc-js", "@noble", "@peculiar", "asn1js", "chokidar", "magic-string", "pvtsutils", "pvutils"],
@@ -26,7 +19,8 @@ const FREQUENT_GLOBALS = [
 /** @type {import('jest').Config} */
 module.exports = {
   roots: ["<rootDir>/test"],
-  testMatch: FILES_OF_TIER[process.env.RIVEN_TIER] ?? ["**/*.test.ts"],
+  // scripts/test.mjs runs a whole tier through test/suites instead, which is faster.
+  testMatch: ["**/*.test.ts"],
   testPathIgnorePatterns: ["/node_modules/", "/test/fixtures/"],
   maxWorkers: "100%",
   // Ends tests that hang. Machines differ in speed by a factor of four, so no test has a tighter limit.

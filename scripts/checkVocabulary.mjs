@@ -45,7 +45,7 @@ const ALLOWED = [
   },
   { files: /./, text: /color-scheme: ?(light )?dark/g },
   // Some fixtures model the door of a building.
-  { files: /^test\/(fixtures\/|verdicts\/caught\.json)/, text: /doors?/gi },
+  { files: /^test\/(fixtures\/|verdicts\/seeds\.json)/, text: /doors?/gi },
   // A key in generated protocols. Changing it would change what a recorded seed generates.
   { files: /^test\/fuzz\/generate\/body\.ts$/, text: /"nobody"/g },
 ];

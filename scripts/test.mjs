@@ -1,9 +1,9 @@
 /**
- * `node scripts/test.mjs TIER [argument...]` runs a tier of tests: `standard` for `npm test`, and `full` for
- * `npm run test:full`. Further arguments go to Jest, and leave out the static checks. The last line counts each test and
- * each static check.
+ * `node scripts/test.mjs TIER [argument...]` runs a tier of tests: `standard` for `npm test`, `full` for
+ * `npm run test:full`, or `nightly`. Arguments go to Jest, and leave out the static checks. The last line counts each
+ * test and each static check.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { JEST, root, run } from "./lib/commands.mjs";
@@ -14,7 +14,27 @@ import { runStaticChecks, STATIC_CHECKS } from "./lib/staticChecks.mjs";
 const CHECKS_OF_TIER = {
   standard: ["types"],
   full: Object.keys(STATIC_CHECKS).filter((name) => name !== "types"),
+  nightly: [],
 };
+
+/** Returns the arguments with which Jest runs a whole tier. */
+function selectionOf(tier) {
+  switch (tier) {
+    case "standard":
+      return ["--testMatch", "**/*.suite.ts", "**/*.isolated.test.ts"];
+    case "full":
+      return ["--testMatch", "**/*.suite.ts", "**/*.isolated.full.test.ts"];
+    case "nightly":
+      // The tests that import tier.ts do more in this tier.
+      return ["--findRelatedTests", "test/support/tier.ts", ...nightlyFiles()];
+  }
+  throw new Error(`There is no tier ${tier}.`);
+}
+
+function nightlyFiles() {
+  const files = readdirSync(join(root, "test"), { recursive: true });
+  return files.filter((file) => file.endsWith(".nightly.test.ts")).map((file) => join("test", file));
+}
 
 /** Returns the counts of each file. */
 function runJest(args, env) {
@@ -42,7 +62,7 @@ const isWhole = args.length === 0;
 // The tests that need dist would build it too, but other workers might have to wait for them.
 const results = isWhole && !ensureBuilt() ? [{ passed: 0, failed: 1 }] : [];
 if (isWhole) results.push(await runStaticChecks(CHECKS_OF_TIER[tier]));
-results.push(...runJest(args, { RIVEN_TIER: tier }));
+results.push(...runJest(isWhole ? selectionOf(tier) : args, { RIVEN_TIER: tier }));
 const total = (key) => results.reduce((sum, counts) => sum + counts[key], 0);
 console.log(`\n${total("passed")} passed, ${total("failed")} failed`);
 process.exitCode = total("failed") === 0 ? 0 : 1;

@@ -2,12 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, extname, join } from "node:path";
 import { buildSync, type BuildOptions, type Loader } from "esbuild";
-import type {
-  SourceMapCompact,
-  UnpluginContextMeta,
-  UnpluginOptions,
-  UnpluginMessage,
-} from "unplugin";
+import type { SourceMapCompact, UnpluginContextMeta, UnpluginOptions, UnpluginMessage } from "unplugin";
 import type { Diagnostic } from "../diagnostics/index.ts";
 import { messageOf } from "../editor/index.ts";
 import { TYPESCRIPT } from "./adaptationOf.ts";
@@ -21,7 +16,11 @@ import { bindModule, isProjectModule } from "../loader/bindModule.ts";
 
 type Framework = UnpluginContextMeta["framework"];
 
-export function createBundlerPlugins(options: RivenOptions, framework: Framework, protocols: BuiltProtocols): UnpluginOptions[] {
+export function createBundlerPlugins(
+  options: RivenOptions,
+  framework: Framework,
+  protocols: BuiltProtocols,
+): UnpluginOptions[] {
   return [attachRewrites(options, framework, protocols), bindModules()];
 }
 

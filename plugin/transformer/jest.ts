@@ -55,32 +55,37 @@ export function createJestTransformer(protocols: BuiltProtocols): JestTransforme
   return { process: (text, file, options) => transformModule(text, file, options, protocols), getCacheKey };
 }
 
-function transformModule(text: string, file: string, options: JestOptions, protocols: BuiltProtocols): ReturnType<JestTransformer["process"]> {
-    const source = prepareSource(text, file, options.transformerConfig ?? {}, protocols) ?? { code: text, built: [] };
-    const errors = renderAll(source.built, "error");
-    if (errors !== "") throw new Error(errors);
-    const compiler = compilerOf(options);
-    const { code, map } =
-      compiler === undefined ? compileWithEsbuild(source, file, options) : compileWith(compiler, source, file, options);
-    // Istanbul would ignore a source map that is text.
-    return { code: `${code}\n${PROTECT_AMBIENT}\n`, map: map === undefined ? null : (JSON.parse(map) as object) };
+function transformModule(
+  text: string,
+  file: string,
+  options: JestOptions,
+  protocols: BuiltProtocols,
+): ReturnType<JestTransformer["process"]> {
+  const source = prepareSource(text, file, options.transformerConfig ?? {}, protocols) ?? { code: text, built: [] };
+  const errors = renderAll(source.built, "error");
+  if (errors !== "") throw new Error(errors);
+  const compiler = compilerOf(options);
+  const { code, map } =
+    compiler === undefined ? compileWithEsbuild(source, file, options) : compileWith(compiler, source, file, options);
+  // Istanbul would ignore a source map that is text.
+  return { code: `${code}\n${PROTECT_AMBIENT}\n`, map: map === undefined ? null : (JSON.parse(map) as object) };
 }
 
 function getCacheKey(text: string, file: string, options: JestOptions): string {
-    const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
-    const others = dependencies(text, file, transformerConfig);
-    const parts = [
-      version,
-      text,
-      file,
-      configString,
-      instrument,
-      options.collectCoverage,
-      supportsStaticESM,
-      compilerOf(options)?.getCacheKey(text, file, options),
-      ...others,
-    ];
-    return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
+  const { configString, instrument, supportsStaticESM, transformerConfig = {} } = options;
+  const others = dependencies(text, file, transformerConfig);
+  const parts = [
+    version,
+    text,
+    file,
+    configString,
+    instrument,
+    options.collectCoverage,
+    supportsStaticESM,
+    compilerOf(options)?.getCacheKey(text, file, options),
+    ...others,
+  ];
+  return createHash("sha256").update(JSON.stringify(parts)).digest("hex");
 }
 
 /**

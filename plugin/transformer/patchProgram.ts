@@ -10,14 +10,7 @@ import { messageOf } from "../editor/index.ts";
 import { isNamed, PLAN_FILE } from "../internal.ts";
 import type { RivenOptions } from "./adaptModule.ts";
 import type { BuiltProtocol, BuiltProtocols } from "./builtProtocols.ts";
-import {
-  finishCompiled,
-  prepareSource,
-  renderAll,
-  splitInlineMap,
-  textOf,
-  type PreparedSource,
-} from "./transform.ts";
+import { finishCompiled, prepareSource, renderAll, splitInlineMap, textOf, type PreparedSource } from "./transform.ts";
 
 /** The project's compiler. Under ts-patch, `createProgram` would apply every other plugin a second time. */
 export type TypeScript = typeof ts & { readonly originalCreateProgram?: typeof ts.createProgram };
@@ -28,7 +21,12 @@ export type Program = ts.Program & { getBindAndCheckDiagnostics: ts.Program["get
 /** The modules whose text the first step has supplied, by absolute path. */
 type Sources = ReadonlyMap<string, PreparedSource>;
 
-export function patchProgram(typescript: TypeScript, program: Program, options: RivenOptions, protocols: BuiltProtocols): void {
+export function patchProgram(
+  typescript: TypeScript,
+  program: Program,
+  options: RivenOptions,
+  protocols: BuiltProtocols,
+): void {
   const { sources, built } = prepareProgram(program, options, protocols);
   const prepared = createPrepared(typescript, program, sources);
   redirectChecks(program, prepared);

@@ -22,7 +22,12 @@ export interface PreparedSource extends AdaptedModule {
 }
 
 /** Returns the TypeScript to compile in place of a module's text, or undefined if that needs no change. */
-export function prepareSource(text: string, file: string, options: AdaptOptions, protocols: BuiltProtocols): PreparedSource | undefined {
+export function prepareSource(
+  text: string,
+  file: string,
+  options: AdaptOptions,
+  protocols: BuiltProtocols,
+): PreparedSource | undefined {
   const adaptation = adaptationOf(text, file, options);
   if (adaptation === undefined) return undefined;
   const built = adaptation.folders.map((folder) => protocols.build(folder));

@@ -123,7 +123,7 @@ describe.each([
     expect(JSON.parse(output)).toEqual(expected);
   });
 
-  // Each run of tsc takes seconds, so only the long tier runs it on every program.
+  // Each run of tsc takes seconds, so only the nightly tier runs it on every program.
   for (const mode of modes)
     (name === "marked" ? it : itNightly)(`checked and compiled by tsc, ${mode} decorators`, () => {
       const folder = mkdtempSync(join(tmpdir(), "riven-markers-"));

@@ -1,5 +1,5 @@
 /**
- * `npm run test:faults`: runs the original and the rewrite of each sample as real processes in network namespaces, under
+ * `npm run test:nightly -- faults`: runs the original and the rewrite of each sample as real processes in network namespaces, under
  * the same faults, and then checks that the same tests catch planted bugs. It needs root, iproute2 and nftables, and
  * leaves nothing behind but the logs of a failed run.
  */
@@ -11,15 +11,15 @@ import { parseArgs } from "node:util";
 import { runCampaign, Violation, type CampaignOptions } from "./campaign.ts";
 import { WORKLOADS, type SampleName } from "./workloads.ts";
 
-const USAGE = `Usage: npm run test:faults -- [paxos] [twopc] [lock-server] [ledger] [leases] [planted]
+const USAGE = `Usage: npm run test:nightly -- faults [paxos] [twopc] [lock-server] [ledger] [leases] [planted]
          [--bug <part of a name>] [--rounds <n>] [--seed <n>] [--verbose]
 
 Without names, runs everything. Each round injects one or two faults; the default is 90 rounds for each sample.
 The original and the rewritten system suffer the same faults, and must keep the same invariants.
 
 Examples:
-  npm run test:faults -- leases --rounds 13
-  npm run test:faults -- planted --bug "silence discards"`;
+  npm run test:nightly -- faults leases --rounds 13
+  npm run test:nightly -- faults planted --bug "silence discards"`;
 
 /** Replaces text that must occur in the bundle. */
 const replacing = (pattern: RegExp, replacement: string) => (bundle: string) => {

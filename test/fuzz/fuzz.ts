@@ -1,4 +1,4 @@
-/** `npm run test:long -- fuzz`: see HELP. */
+/** `npm run test:nightly -- fuzz`: see HELP. */
 import { parseArgs } from "node:util";
 import { runCampaign, type Campaign } from "./campaign.ts";
 import { FIXTURES, writeFixture } from "./fixtures.ts";
@@ -6,7 +6,7 @@ import type { Tally } from "./tally.ts";
 
 const HELP = `Generates protocols, compiles them, and verifies the rewrites that the compiler accepts.
 
-  npm run test:long -- fuzz --seconds 120 --seed 7
+  npm run test:nightly -- fuzz --seconds 120 --seed 7
 
   --seconds <n>    time limit (default: 60)
   --seed <n>       seed of the first protocol; later protocols use consecutive seeds (default: random)

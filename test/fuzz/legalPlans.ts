@@ -1,4 +1,4 @@
-/** `npm run test:long -- fuzz-plans`: see HELP. */
+/** `npm run test:nightly -- fuzz-plans`: see HELP. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
@@ -11,15 +11,17 @@ import { Random } from "./generate/random.ts";
 import { ModulesInMemory } from "./inMemory.ts";
 import { optionsOf, printPlan, samplePlans } from "./plans.ts";
 
+const DEFAULT_FOLDERS = ["samples/voting", "samples/twopc"];
+
 const HELP = `Verifies random legal rewrites of existing protocols, ignoring their own plans.
 
-  npm run test:long -- fuzz-plans samples/voting samples/twopc --plans 20
+  npm run test:nightly -- fuzz-plans samples/voting samples/twopc --plans 20
 
   --plans <n>  plans per protocol, each with one or more legal steps (default: 10)
   --runs <n>   runs per plan without faults, and as many with faults (default: 20)
   --seed <n>   seed for choosing plans (default: 1)
 
-Each folder must contain protocol.ts, its local imports, and run.ts.
+Each folder must contain protocol.ts, its local imports, and run.ts. The default is ${DEFAULT_FOLDERS.join(" and ")}.
 
 Exit code: 0 if every run refines the original, 1 after a violation or a compile error, 2 after a usage error.
 `;
@@ -97,11 +99,12 @@ function main(): number {
     },
   });
   const [plans = NaN, runs = NaN, seed = NaN] = [values.plans, values.runs, values.seed].map(Number);
-  if (values.help || positionals.length === 0 || ![plans, runs, seed].every(Number.isSafeInteger)) {
+  if (values.help || ![plans, runs, seed].every(Number.isSafeInteger)) {
     print(HELP);
     return values.help ? 0 : 2;
   }
-  return positionals.map((folder) => tryFolder(folder, plans, runs, seed)).every((isFine) => isFine) ? 0 : 1;
+  const folders = positionals.length === 0 ? DEFAULT_FOLDERS : positionals;
+  return folders.map((folder) => tryFolder(folder, plans, runs, seed)).every((isFine) => isFine) ? 0 : 1;
 }
 
 process.exitCode = main();

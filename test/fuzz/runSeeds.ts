@@ -14,7 +14,7 @@ export async function runSeeds(
   if (values.help === true) {
     process.stdout.write(`${about}
 
-  npm run test:long -- ${name} --count 1000 --seed 7
+  npm run test:nightly -- ${name} --count 1000 --seed 7
 
   --count <n>      number of programs (default: 500)
   --seed <n>       seed of the first program; later programs use consecutive seeds (default: random)

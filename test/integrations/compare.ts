@@ -1,9 +1,9 @@
 /**
  * Runs every integration on every protocol in test/fixtures, and reports any difference from `riven check`:
  *
- *     npm run test:long -- integrations                      all protocols (slow)
- *     npm run test:long -- integrations --only NAME       protocols whose name contains NAME
- *     npm run test:long -- integrations --part 3/10       the third of ten shards
+ *     npm run test:nightly -- integrations                      all protocols (slow)
+ *     npm run test:nightly -- integrations --only NAME       protocols whose name contains NAME
+ *     npm run test:nightly -- integrations --part 3/10       the third of ten shards
  */
 import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** `npm run test:long -- mutation`: see HELP, and docs/internals/testing.md. */
+/** `npm run test:mutation`: see HELP, and docs/internals/testing.md. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -12,7 +12,7 @@ import { hashOf, LIST, readOutcomes } from "./survivors.ts";
 
 const HELP = `Mutates the rules and analyses, and checks that a test fails for each mutant.
 
-    npm run test:long -- mutation plugin/rules/decoupling/functional.ts plugin/analysis/keys
+    npm run test:mutation -- plugin/rules/decoupling/functional.ts plugin/analysis/keys
 
 The default is all of plugin/rules, then all of plugin/analysis.
 

@@ -54,7 +54,7 @@ export function writeRecordings({ fixtures, samples, sources, tests, examples }:
   writeFileSync(FILE, serialize([pack(fixtures), pack(samples), pack(sources), tests, pack(examples)]));
 }
 
-/** @throws Error if there are no recordings. `npm run test:long -- mutation` writes them. */
+/** @throws Error if there are no recordings. `npm run test:mutation` writes them. */
 export function readRecordings(): Recordings {
   const [fixtures, samples, sources, tests, examples = new Map()] = deserialize(readFileSync(FILE)) as readonly [
     Packed,

@@ -19,7 +19,7 @@ import { buildSync } from "esbuild";
 import { findDeadLinks } from "../../scripts/docs/links.ts";
 import { Editor, Workspace } from "../plugin/editor/lsp/editor.ts";
 import { ALWAYS_LOADED, loadedFolders } from "../runtime/loading/loadedFolders.ts";
-import { describeNightly, itNightly } from "../support/tier.ts";
+import { describeNightly, isNightly, itNightly } from "../support/tier.ts";
 import { writeFiles } from "../support/writeFiles.ts";
 import { installPackage, linkPackage, OFFLINE, offlineInstall, packageJson, root } from "./installPackage.ts";
 import { loadedProgram } from "./loadedProgram.ts";
@@ -146,11 +146,12 @@ describe.each(["module", "commonjs"] as const)("riven/register, in a package of 
   it.each([
     ["after tsx", ["--import", "tsx", ...REGISTER, "service.ts"]],
     ["after tsc", [...REGISTER, "dist/service.js"]],
-  ])("binds a program %s, on every supported Node", (_, args) => {
-    for (const executable of NODE_VERSIONS.map(nodeOf)) expect(run(executable, ...args)).toBe("3\n");
+  ])("binds a program %s", (_, args) => {
+    const executables = isNightly ? NODE_VERSIONS.map(nodeOf) : [process.execPath];
+    for (const executable of executables) expect(run(executable, ...args)).toBe("3\n");
   });
 
-  it("binds the modules whose types Node 24 removes itself", () => {
+  itNightly("binds the modules whose types Node 24 removes itself", () => {
     // Node cannot parse decorators, so only the helpers remain TypeScript.
     const compiled = (file: string): string => readFileSync(join(cwd, "dist", file), "utf8");
     writeFiles(cwd, {

@@ -16,7 +16,7 @@ const SEEDS_WITH_FAULTS = 15;
 /** Under faults, few runs of this sample keep a leader for long enough to reach every instance. */
 const MORE_SEEDS_WITH_FAULTS: ReadonlyMap<string, number> = new Map([["paxos-textbook", 80]]);
 
-/** The editor would analyse these large samples a second time, so only the long tier compares its diagnostics. */
+/** The editor would analyse these large samples a second time, so only the nightly tier compares its diagnostics. */
 const LARGE: ReadonlySet<string> = new Set(["paxos", "raft"]);
 
 /** These samples keep no durable state, so a crash breaks their invariants in the original too. They must still refine it. */

@@ -4,7 +4,6 @@
  */
 import { readdirSync } from "node:fs";
 import { join, sep } from "node:path";
-import { belongsToTier } from "../support/tier.ts";
 
 /** A file belongs to the first suite with a prefix of its path. The last suite takes all that remain. */
 const PREFIXES = {
@@ -35,6 +34,12 @@ export function importSuite(suite: Suite): void {
       jest.requireActual(join(TESTS, file));
     });
   }
+}
+
+/** The name of a test file states its tier. */
+function belongsToTier(file: string): boolean {
+  if (process.env["RIVEN_TIER"] === "full") return file.endsWith(".full.test.ts");
+  return !/\.(full|nightly)\.test\.ts$/.test(file);
 }
 
 function testFiles(): readonly string[] {

@@ -1,17 +1,7 @@
-/** The tiers of tests: `standard` for `npm test`, `full` for `npm run test:full`, and `nightly`. */
+/** Lets a test do more at night than on each push. `npm run test:nightly` repeats every test that depends on this file. */
 
-const tier = process.env["RIVEN_TIER"];
+export const isNightly = process.env["RIVEN_TIER"] === "nightly";
 
-export const isNightly = tier === "nightly";
-
-/** The name of a test file states its tier. The nightly tier also repeats the others, with their larger sizes. */
-export function belongsToTier(file: string): boolean {
-  if (isNightly) return true;
-  if (tier === "full") return file.endsWith(".full.test.ts");
-  return !/\.(full|nightly)\.test\.ts$/.test(file);
-}
-
-/** Lets a test do more in the nightly tier than on each push. */
 export function byTier<S, N>(values: { readonly standard: S; readonly nightly: N }): S | N {
   return isNightly ? values.nightly : values.standard;
 }

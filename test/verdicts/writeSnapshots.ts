@@ -25,7 +25,10 @@ for (const batch of inBatches(readFixtures().filter(isSelected))) {
     const { name, expectation } = fixture;
     const file = snapshotFile(name);
     const project = projects.get(fixture);
-    const checked = project === undefined ? compileOnDisk(fixture, VERDICT_ONLY, toChecked) : toChecked(compileProject(project, VERDICT_ONLY));
+    const checked =
+      project === undefined
+        ? compileOnDisk(fixture, VERDICT_ONLY, toChecked)
+        : toChecked(compileProject(project, VERDICT_ONLY));
     sections.set(file, [...(sections.get(file) ?? []), renderSnapshot(fixture, checked.errors)]);
     const expected = expectation.kind === "refused" ? expectation.diagnostics : [];
     for (const problem of [...findMismatches(checked, expected), ...findStyleViolations(checked.errors)]) {

@@ -5,7 +5,13 @@
  */
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import { createJestTransformer, patchProgram, type Program, type RivenOptions, type TypeScript } from "../../plugin/transformer/index.ts";
+import {
+  createJestTransformer,
+  patchProgram,
+  type Program,
+  type RivenOptions,
+  type TypeScript,
+} from "../../plugin/transformer/index.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
 /**

@@ -1,4 +1,4 @@
-/** `npm run test:long -- grammar`: see HELP. */
+/** `npm run test:nightly -- grammar`: see HELP. */
 import { parseArgs } from "node:util";
 import { createContext, runInContext } from "node:vm";
 import { sketchOf } from "./derivation.ts";
@@ -8,7 +8,7 @@ import type { Fault } from "./report.ts";
 
 const HELP = `Derives role classes from a typed grammar, and tests the compiler's core against V8.
 
-  npm run test:long -- grammar --count 100000 --seed 1
+  npm run test:nightly -- grammar --count 100000 --seed 1
 
   --count <n>     number of programs (default: 5000)
   --seed <n>      seed of the first program; later programs use consecutive seeds (default: random)

@@ -1,6 +1,6 @@
 /**
  * Components at the boundary of what the analysis accepts, each of which kills a mutant of the analysis that no other
- * test detects (`npm run test:long -- mutation`). The accepted ones also run in different orders.
+ * test detects (`npm run test:mutation`). The accepted ones also run in different orders.
  */
 import type { GeneratedComponent } from "./components.ts";
 

@@ -1,10 +1,10 @@
-/** `npm run test:long -- fuzz-order`: see HELP. */
+/** `npm run test:nightly -- fuzz-order`: see HELP. */
 import { parseArgs } from "node:util";
 import { checkOrders } from "./checkOrders.ts";
 
 const HELP = `Generates components, and runs those that the monotonicity analysis accepts on reordered inputs.
 
-  npm run test:long -- fuzz-order --seconds 120 --seed 7
+  npm run test:nightly -- fuzz-order --seconds 120 --seed 7
 
   --seconds <n>    time limit (default: 60)
   --seed <n>       seed of the first batch; later batches use consecutive seeds (default: random)

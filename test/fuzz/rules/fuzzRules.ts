@@ -1,4 +1,4 @@
-/** `npm run test:long -- fuzz-rules`: see HELP. */
+/** `npm run test:nightly -- fuzz-rules`: see HELP. */
 import { parseArgs } from "node:util";
 import { removeScratchFolder } from "../../support/fixtures.ts";
 import { Random } from "../generate/random.ts";
@@ -7,7 +7,7 @@ import { SHAPES } from "./shapes.ts";
 
 const HELP = `Varies the code that each extension of a rule accepts, and verifies the variants that the compiler still accepts.
 
-  npm run test:long -- fuzz-rules --seconds 120 --seed 7
+  npm run test:nightly -- fuzz-rules --seconds 120 --seed 7
 
   --seconds <n>    time limit (default: 60)
   --seed <n>       seed of the first program; later programs use consecutive seeds (default: random)

@@ -1,4 +1,4 @@
-/** `npm run test:long -- vscode`: see HELP. */
+/** `npm run test:nightly -- vscode`: see HELP. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,7 +10,7 @@ import { startCodeServer } from "./codeServer.ts";
 
 const HELP = `Packages the extension, installs it in VS Code, uses each feature in Chromium, and saves a screenshot of each step.
 
-  npm run test:long -- vscode --screenshots /tmp/riven-vscode
+  npm run test:nightly -- vscode --screenshots /tmp/riven-vscode
 
   --screenshots <folder>  where to save them (default: plugin/editor/vscode/dist/screenshots)
   --picture <file>        also save the picture of a refusal, as for docs/refusal.png

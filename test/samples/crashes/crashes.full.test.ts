@@ -1,6 +1,6 @@
 /**
  * Kills and restarts the samples' processes, and checks that invariants hold, acknowledged data survives, and the
- * system makes progress. `npm run test:long -- crashes` runs a longer version on every sample.
+ * system makes progress. `npm run test:nightly -- crashes` runs a longer version on every sample.
  */
 import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";

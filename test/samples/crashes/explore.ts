@@ -1,7 +1,7 @@
 /**
  * Runs a longer version of the crash tests:
  *
- *     npm run test:long -- crashes --kills 200 --seed 7 --sample kvs
+ *     npm run test:nightly -- crashes --kills 200 --seed 7 --sample kvs
  *
  * By default it runs the original and the rewrite of every sample, with a random seed that it prints. It exits with
  * code 1 at the first failure and prints the seed that reproduces it.

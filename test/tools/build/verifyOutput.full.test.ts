@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } 
 import { dirname, join } from "node:path";
 import { openCacheEntry, type CacheEntry } from "../../../tools/build/verificationCache.ts";
 import type { VerificationJob, VerificationReport } from "../../../tools/verify/worker/job.ts";
-import { BuiltProtocols } from "../../../plugin/transformer/builtProtocols.ts";
+import { verifiedProtocols } from "../../../tools/build/verifiedProtocols.ts";
 import { writeTemporaryProject } from "../../support/temporaryProject.ts";
 import { describeNightly, itNightly } from "../../support/tier.ts";
 import { riven, type CommandResult } from "../cli/riven.ts";
@@ -72,11 +72,11 @@ it("caches a pass for builds and bundlers, until a file that the protocol loads 
   expect((await run("build")).out).toMatch(/^verified: \d+ runs with generated clients matched the original\.\n/);
   const { result } = JSON.parse((await run("build", "--json")).out) as { readonly result: object };
   expect(result).toMatchObject({ written: [], verification: { verdict: "verified", cached: true } });
-  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: true, diagnostics: [] });
+  expect(verifiedProtocols.build(root)).toMatchObject({ isWritten: true, diagnostics: [] });
 
   // The output is the same as before, so only the cache's list of inputs can notice this.
   writeFileSync(join(root, "key.ts"), WRONG);
-  expect(new BuiltProtocols().build(root)).toMatchObject({ isWritten: false, diagnostics: [{ code: "RVN432" }] });
+  expect(verifiedProtocols.build(root)).toMatchObject({ isWritten: false, diagnostics: [{ code: "RVN432" }] });
 });
 
 it("does not reuse a pass for a file that was saved during verification, or for an import that now resolves elsewhere", () => {

@@ -112,7 +112,7 @@ describe("accepts a correct decoupling with state in both components", () => {
     expect(witnessRuns > 0).toBe(needsWitness === true);
   });
 
-  // Only the long tier injects faults into more than one rewrite of each system.
+  // Only the nightly tier injects faults into more than one rewrite of each system.
   const onePerSystem = right.filter(({ system }, i) => right.findIndex((other) => other.system === system) === i);
   it.each(byTier({ standard: onePerSystem, nightly: right }))("$title, under all faults", ({ system, rewritten }) => {
     const result = verifySystem({ system, rewritten, seeds: 60, clients: 3, faults: true });

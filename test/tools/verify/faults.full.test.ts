@@ -41,7 +41,10 @@ describe("under loss and delay", () => {
     ["a lock server by lock", lockServer, locksByLock],
     ["an inventory by article", inventory, stockBySku],
     ["a broker by topic", broker, topicsByTopic],
-    ...nightlyOnly(["shipping as its own rewrite", shipping, undefined], ["a gate as its own rewrite", gate, undefined]),
+    ...nightlyOnly(
+      ["shipping as its own rewrite", shipping, undefined],
+      ["a gate as its own rewrite", gate, undefined],
+    ),
     ["a replica that relies on order, as its own rewrite", replica, undefined],
     ["timers and start handlers as their own rewrite", heartbeat, undefined],
     ["a batcher as its own rewrite", batcher, undefined],

@@ -1,4 +1,4 @@
-/** Runs clusters over TLS on loopback. `npm run test:faults` does the same with real processes and network faults. */
+/** Runs clusters over TLS on loopback. `npm run test:nightly -- faults` does the same with real processes and network faults. */
 import { once } from "node:events";
 import { createConnection } from "node:net";
 import { Gauge } from "prom-client";

@@ -1,10 +1,24 @@
-import { dispatch, JEST, TSC, tsx } from "./lib/commands.mjs";
+/** `npm run test:nightly` runs the searches and matrices that are too slow for each push. */
+import { dispatch, root, tsx } from "./lib/commands.mjs";
+import { ensureInstalled } from "./lib/ensureInstalled.mjs";
 
-const campaigns = {
-  broad: {
-    about: "all Jest tests, including the slow ones, with more seeds and inputs; takes file patterns",
-    command: [JEST],
-    env: { RIVEN_TIER: "long" },
+/** Each night compares another part of the corpus, so that all fixtures have their turn. */
+const INTEGRATION_PARTS = 30;
+const day = Math.floor(Date.now() / 86_400_000);
+const tonight = `${String((day % INTEGRATION_PARTS) + 1)}/${String(INTEGRATION_PARTS)}`;
+
+const parts = {
+  tests: {
+    about: "the files *.nightly.test.ts, and other tests with more seeds and cases; takes paths",
+    command: ["scripts/test.mjs", "nightly"],
+  },
+  "node-versions": {
+    about: "npm test on the other supported versions of Node; needs micromamba",
+    command: tsx("test/package/otherNodes.ts"),
+  },
+  integrations: {
+    about: "fixtures through the command line, editors, bundlers and Jest",
+    command: tsx("test/integrations/compare.ts", "--part", tonight),
   },
   vscode: {
     about: "the packaged extension in VS Code; needs micromamba and Chromium",
@@ -45,24 +59,17 @@ const campaigns = {
     about: "the samples as real processes, killed at random",
     command: tsx("test/samples/crashes/explore.ts"),
   },
-  integrations: {
-    about: "every fixture through the command line, editors, bundlers and Jest",
-    command: tsx("test/integrations/compare.ts"),
-  },
-  mutation: {
-    about: "mutation testing of the rules and analyses; updates test/mutation/survivors.json",
-    before: [
-      ["scripts/install.mjs", "test/mutation/stryker"],
-      [TSC, "-p", "test/mutation/stryker"],
-    ],
-    command: tsx("test/mutation/mutate.ts"),
+  faults: {
+    about: "clusters in network namespaces, under crashes, pauses, cuts and skewed clocks; needs root",
+    command: tsx("test/faults/main.ts"),
   },
 };
 
+if (!ensureInstalled(root)) process.exit(1);
 dispatch(
-  `Usage: npm run test:long -- [campaign...] [options]
+  `Usage: npm run test:nightly -- [part...] [options]
 
-Without arguments, runs every campaign, which takes hours. Options go to the named campaigns.`,
-  campaigns,
-  Object.keys(campaigns),
+Without arguments, runs every part. Options go to the named parts, as in: npm run test:nightly -- fuzz --help`,
+  parts,
+  Object.keys(parts),
 );

@@ -79,7 +79,6 @@ export { BackPressure } from "./network/relay/backPressure.ts";
 export { Relay } from "./network/relay/relay.ts";
 export { clone } from "./kernel/state/plainView.ts";
 export { mergeShares, shareOf } from "./kernel/routing/shares.ts";
-export { ORDER_PREFIX } from "./kernel/state/runtimeState.ts";
 export { ownerOf } from "./kernel/routing/ownerOf.ts";
 export { partitionOf } from "./kernel/routing/partitionOf.ts";
 export { ISSUE_OPERATION, roleOf, triggersOf } from "./kernel/routing/roleHandlers.ts";

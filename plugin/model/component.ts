@@ -179,8 +179,6 @@ export interface Borrowing {
   readonly lent: readonly string[];
   /** The numbers of which each partition has a share. */
   readonly merges: { readonly [field: string]: Merge };
-  /** The partitioned fields into which only loans insert, so that the coordinator knows the order of their keys. */
-  readonly ordered: readonly string[];
 }
 
 export type Merge = "sum" | "max" | "min";

@@ -3,13 +3,9 @@ import { memberOf, partOf, type ComponentHost, type Deployment } from "../../run
 import type { KeyOrders } from "./trace/run.ts";
 
 export function permutableOrders({ table }: Deployment, host: ComponentHost): KeyOrders | undefined {
-  const {
-    order,
-    state = {},
-    ordered = [],
-  } = table.roles[host.instance.role]?.components[host.instance.component] ?? {};
+  const { order, state = {} } = table.roles[host.instance.role]?.components[host.instance.component] ?? {};
   if (order === undefined) return undefined;
-  const fields = Object.keys(state).filter((field) => typeof state[field] === "object" && !ordered.includes(field));
+  const fields = Object.keys(state).filter((field) => typeof state[field] === "object");
   return new Map(fields.map((field) => [field, [...(collectionAt(host, field)?.keys() ?? [])]]));
 }
 

@@ -25,14 +25,6 @@ export function alwaysEscalates({ effects, sequence }: HandlerBody, strays: read
   return work.length > 0 && work.every(escalates);
 }
 
-/** Estimates whether an insertion lies on a path that escalates anyway, as it does behind a limit on the size. */
-export function escalatesAnyway({ effects }: HandlerBody, write: WriteEffect, strays: readonly StateAccess[]): boolean {
-  return (
-    write.reads.some(({ cell }) => isAmong(cell, strays)) ||
-    strayWrites(effects, strays).some((stray) => !mayKeepValue(stray) && accompanies(stray, write))
-  );
-}
-
 /**
  * Tests whether the ownership check stops a handler before it has changed anything.
  *

@@ -13,16 +13,14 @@ export function printLending(
   names: RoutingNames,
 ): readonly string[] {
   if (partitioning?.replication?.borrowing === undefined) return [];
-  const { handlers, lent, ordered, merges } = partitioning.replication.borrowing;
+  const { handlers, lent, merges } = partitioning.replication.borrowing;
   const classes = Object.values(handlers)
     .flatMap(({ loan }) => Object.keys(loan))
     .flatMap((field) => findStateField(role, field)?.copying?.classes ?? [])
     .flatMap(({ name, file }) => (file === undefined ? [] : names.declared(file, name)));
   const merged = Object.entries(merges).map(([field, merge]) => `${printTableKey(field)}: "${merge}"`);
   return [
-    ...Object.entries({ lent, ordered })
-      .filter(([, fields]) => fields.length > 0)
-      .map(([name, fields]) => `${name}: ${printList(fields.map((field) => JSON.stringify(field)))}`),
+    ...(lent.length === 0 ? [] : [`lent: ${printList(lent.map((field) => JSON.stringify(field)))}`]),
     ...(merged.length === 0 ? [] : [`merges: ${printObject(merged)}`]),
     ...(classes.length === 0 ? [] : [`classes: () => [${[...new Set(classes)].join(", ")}]`]),
     "copiesShared: true",

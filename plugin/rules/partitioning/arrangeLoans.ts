@@ -2,7 +2,7 @@
 import { isOwn } from "../../analysis/borrowing/assignRoutes.ts";
 import type { Classification } from "../../analysis/borrowing/classifyState.ts";
 import { deriveLoan, loanKeyOf } from "../../analysis/borrowing/deriveLoan.ts";
-import { escalatesAnyway, escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
+import { escalatesBeforeWriting } from "../../analysis/borrowing/escalation.ts";
 import { isScan, observesOrder } from "../../analysis/borrowing/observedOrder.ts";
 import {
   inferFootprint,
@@ -11,12 +11,11 @@ import {
   type StateAccess,
 } from "../../analysis/footprints/inferFootprints.ts";
 import type { Division } from "../../analysis/replication/divideState.ts";
-import { isEmpty, type PartitionedState } from "../../analysis/replication/partitionedState.ts";
+import type { PartitionedState } from "../../analysis/replication/partitionedState.ts";
 import { checkReplicated } from "../../analysis/replication/replicatedHandler.ts";
 import { findSealAround } from "../../analysis/replication/seals.ts";
 import type { Borrowing, RoutingKey } from "../../model/component.ts";
-import type { WriteEffect } from "../../model/effect.ts";
-import { findStateField, writesTo, type Handler } from "../../model/protocol.ts";
+import { findStateField, type Handler } from "../../model/protocol.ts";
 import type { PartitioningStep } from "../rule.ts";
 import { checkSealing } from "./sealing.ts";
 
@@ -28,7 +27,7 @@ export interface Borrower {
   readonly route: RoutingKey | undefined;
 }
 
-export interface Arrangement extends Classification, Pick<Borrowing, "lent" | "ordered"> {
+export interface Arrangement extends Classification, Pick<Borrowing, "lent"> {
   readonly borrowers: readonly Borrower[];
   /** The component without its borrowers. */
   readonly division: Division;
@@ -54,25 +53,13 @@ export function arrangeLoans(step: PartitioningStep, classified: Classification)
       return found.length > 0 && observesOrder(handler, scanned) ? found : [];
     }),
   );
-  const insertsInLoans = (handler: Handler, field: string): boolean => {
-    const own = borrowers.find((one) => one.handler === handler)?.strays;
-    return insertions(handler, field).every((one) => own && handler.body && escalatesAnyway(handler.body, one, own));
-  };
-  const ordered = [...partitioned].filter(
-    (field) =>
-      step.order === undefined &&
-      scans.some(({ cell }) => cell.field === field) &&
-      findStateField(role, field)?.copying?.isMapOrSet === true &&
-      onPartitions.every((handler) => insertsInLoans(handler, field)),
-  );
   const replicas = new Set([...undivided].filter((field) => used.includes(field)));
   return {
     ...classified,
     borrowers,
     division: { replicas, state, replicated, others: all.filter((handler) => !strays.has(handler)) },
     lent: [...undivided].filter((field) => !replicas.has(field)),
-    ordered,
-    scans: scans.filter(({ cell }) => !ordered.includes(cell.field)),
+    scans,
   };
 }
 
@@ -123,21 +110,11 @@ function routeByList(
   return findSealAround(protocol, handler, path) === undefined ? [{ kind: "column", path }] : undefined;
 }
 
-function insertions(handler: Handler, field: string): readonly WriteEffect[] {
-  return writesTo(handler, field).filter(({ cell: { keys }, operation, value }) =>
-    keys.length === 0
-      ? value !== undefined && !isEmpty(value)
-      : keys.length === 1 && operation !== "delete" && operation !== "clear",
-  );
-}
-
 export function describeBorrowers(arranged: Arrangement): Borrowing["handlers"] {
-  const { problem, borrowers, ordered, partitioned } = arranged;
+  const { borrowers, partitioned } = arranged;
   return Object.fromEntries(
     borrowers.map(({ handler, strays, escalates }) => {
-      const inserted = ordered.flatMap((field) => insertions(handler, field)).map(({ cell }) => cell);
-      const inserting = inferFootprint(problem.role, handler).accesses.filter(({ cell }) => inserted.includes(cell));
-      const isEarly = escalatesBeforeWriting(handler, [...strays, ...inserting], partitioned);
+      const isEarly = escalatesBeforeWriting(handler, strays, partitioned);
       const described = { loan: deriveLoan(arranged, handler), cause: strays[0]?.span ?? handler.nameSpan };
       return [
         handler.name,

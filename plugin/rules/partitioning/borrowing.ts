@@ -14,8 +14,8 @@
  * - No code can tell a lent object from its copy (core/interpreter/lending.ts). No loan gives a mutable object to a
  *   second key, or replaces a partitioned collection that a continuation may hold. Changes return as edits of the
  *   partition's own objects, so the other aliases and continuations see them.
- * - No loan observes the order of partitioned entries (observedOrder.ts), unless only loans insert them, or the plan
- *   gives that order up. The borrowed partitioned fields start empty.
+ * - No loan observes the order of partitioned entries (observedOrder.ts), unless the plan gives that order up. The
+ *   borrowed partitioned fields start empty.
  * - Either all state is durable or none is.
  *
  * Mechanism. A loan is a round of the barrier that overlaps no other. Each partition freezes and votes with its copies.
@@ -86,7 +86,7 @@ function attempt(step: PartitioningStep): Attempt | undefined {
   const classified = classify(step);
   const arranged = classified && arrangeLoans(step, classified);
   if (arranged === undefined || arranged.borrowers.length === 0) return undefined;
-  const { division, borrowers, indexes, merges, lent, ordered } = arranged;
+  const { division, borrowers, indexes, merges, lent } = arranged;
   const rest = partitionAround(step, division, keyedPart(step, arranged));
   const replication = rest?.outcome.replication;
   if (rest === undefined || replication === undefined || !keepsRoutes(arranged, rest.outcome)) return undefined;
@@ -101,7 +101,7 @@ function attempt(step: PartitioningStep): Attempt | undefined {
     ...refuseUseless(step, arranged),
   ];
   const merged = [...merges.values()].flatMap((paths) => Object.entries(paths));
-  const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merged), ordered };
+  const loans = { handlers: describeBorrowers(arranged), lent, merges: Object.fromEntries(merged) };
   const startsEmpty = [...new Set([...(replication.startsEmpty ?? []), ...starting.injected])];
   const anyOrder = [...(replication.anyOrder ?? []), ...arranged.scans.map(({ span }) => span)];
   const byLists = borrowers.flatMap(({ handler, route }) => (route ? [[handler.name, route] as const] : []));
@@ -194,7 +194,7 @@ function keepsRoutes(arranged: Arrangement, { keys, positions }: Partitioning): 
 const MERGED = { sum: "add integers to", max: "raise", min: "lower" } as const;
 
 function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, rest: Proof): Proof {
-  const { indexes, ordered, lent } = arranged;
+  const { indexes, lent } = arranged;
   return {
     rule: borrowing.name,
     statement: `The partitions of \`${step.component}\` lend their state to a coordinator where ${names(Object.keys(loans.handlers), "or")} needs more than one of them.`,
@@ -210,7 +210,6 @@ function prove(step: PartitioningStep, arranged: Arrangement, loans: Borrowing, 
       ...[...indexes].map(
         (field) => `The inner key of \`${field}\` is the routing key, so each partition indexes its own entries.`,
       ),
-      ...ordered.map((field) => `Only loans insert into \`${field}\`, so the coordinator knows the order of its keys.`),
       ...lent.map((field) => `Only loans use \`${field}\`, which the first partition stores.`),
       ...rest.facts,
     ],

@@ -71,7 +71,7 @@ export class CoordinatorParticipant implements Participant {
       [release, () => this.#release(release)],
     ]);
     const isDurable = durable.length > 0;
-    this.own = isDurable ? [...this.#written.states, ...(this.#borrower?.orders.values() ?? [])] : [];
+    this.own = isDurable ? this.#written.states : [];
     this.startHandlers = isDurable ? [release] : [];
   }
 

@@ -4,8 +4,6 @@ import type { ComponentRoute } from "../../kernel/routing/routingTable.ts";
 import type { Place } from "../../kernel/state/membrane.ts";
 import { StateTracker } from "../../kernel/state/membraneTracker.ts";
 import { isMutable, walkReferences } from "../../kernel/state/walkReferences.ts";
-import { keysOf } from "./containers.ts";
-import type { KeyOrder } from "./keyOrder.ts";
 import { depthOf, type Extent, type Lent } from "./messages.ts";
 import { Copy, Withheld, type Graph, type Names } from "./objectGraph.ts";
 import { divide, unite } from "./partitionedField.ts";
@@ -15,7 +13,6 @@ import { isCollection, isObject } from "../../kernel/wire/codec/plainData.ts";
 export interface Lending {
   readonly route: ComponentRoute;
   readonly names: Names;
-  readonly orders: ReadonlyMap<string, KeyOrder>;
 }
 
 /** The part of a field that the handler lacked. */
@@ -40,15 +37,13 @@ export class BorrowedState {
   readonly #replicas: Copy;
   readonly #fields = new Map<string, BorrowedField>();
   readonly #tracker = Object.assign(new StateTracker(undefined, undefined), { isTracked: false });
-  /** The keys that the handler has inserted into each incomplete collection. */
-  readonly #inserted = new Map<string, Set<unknown>>();
 
   constructor(lending: Lending, extents: readonly Extent[], lent: readonly Lent[]) {
     this.#lending = lending;
     this.#partitions = lent.map(({ own }) => new Copy(own, lending.names));
     this.#replicas = new Copy(lent[0]?.replicas ?? [], lending.names);
     for (const extent of extents) {
-      const value = this.#unite(extent);
+      const value = this.#unite(extent.field);
       const place = extent.others === "all" ? undefined : this.#placeFor(extent, value);
       const shown = this.#tracker.lend(value, this, undefined, place);
       this.#fields.set(extent.field, { extent, lent: value, shown, value: shown });
@@ -85,25 +80,13 @@ export class BorrowedState {
     return this.#partitions.map((copy) => [copy.packChanges(onNew), replicas]);
   }
 
-  /** Must be called once the loan can no longer fail. */
-  recordOrders(): void {
-    for (const [field, order] of this.#lending.orders) {
-      const borrowed = this.#fields.get(field);
-      if (borrowed === undefined) continue;
-      const keys = keysOf(finalValueOf(borrowed) as object);
-      if (borrowed.extent.others !== "nothing") order.replace(keys);
-      else order.append(keys.filter((key) => this.#inserted.get(field)?.has(key)));
-    }
-  }
-
-  #unite({ field, others }: Extent): unknown {
-    const { route, orders } = this.#lending;
+  #unite(field: string): unknown {
+    const { route } = this.#lending;
     const parts = this.#partitions.map(({ root }) => root[field]);
     const [depth, merge] = [depthOf(route, field), route.merges?.[field]];
     if (merge !== undefined) return mergeShares(merge, parts);
     if (depth === 0) return this.#holderOf(field)[field];
-    const united = unite(field, parts, depth);
-    return others === "nothing" ? united : (orders.get(field)?.arrange(united) ?? united);
+    return unite(field, parts, depth);
   }
 
   #divide(borrowed: BorrowedField, onDivided: (container: object) => void): void {
@@ -152,12 +135,9 @@ export class BorrowedState {
 
   #placeFor({ field, keys, others }: Extent, container: unknown): Place {
     const lent = new Set(isCollection(container) ? keys : keys.map(String));
-    const inserted = new Set<unknown>();
-    this.#inserted.set(field, inserted);
     const place: Place = {
       write: () => undefined,
       holds: () => true,
-      insert: (key) => void inserted.add(key),
       whole: () => (others === "nothing" ? this.#lack({ field, others: "keys" }) : undefined),
       entry: (key) => {
         if (lent.has(key)) return undefined;

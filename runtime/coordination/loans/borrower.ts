@@ -19,8 +19,6 @@ import { printLogical } from "../../kernel/wire/address.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import { BorrowedState, type Lending, type Need } from "./borrowedState.ts";
-import { keysOf } from "./containers.ts";
-import { KeyOrder } from "./keyOrder.ts";
 import { depthOf, namesOf, requireWithinLimit } from "./messages.ts";
 import type { Extent, Lent, LoanCommit, LoanRequest, LoanVote } from "./messages.ts";
 import type { Graph } from "./objectGraph.ts";
@@ -49,7 +47,6 @@ interface Loan {
 }
 
 export class Borrower {
-  readonly orders: ReadonlyMap<string, KeyOrder>;
   readonly #context: CoordinationContext;
   readonly #component: DeployedComponent;
   readonly #rounds: Rounds;
@@ -65,8 +62,7 @@ export class Borrower {
     this.#context = context;
     this.#component = component;
     this.#rounds = rounds;
-    this.orders = new Map(route.ordered?.map((field) => [field, new KeyOrder(field)]));
-    this.#lending = { route, names: namesOf(context, component), orders: this.orders };
+    this.#lending = { route, names: namesOf(context, component) };
   }
 
   /** Redirects the mutable fields of the host's object to the running loan. */
@@ -78,7 +74,6 @@ export class Borrower {
     );
     for (const [field, holder, name] of located) {
       let local: unknown = Reflect.get(holder, name);
-      this.orders.get(field)?.replace(keysOf(local as object));
       Object.defineProperty(holder, name, {
         get: () => (this.#unchecked.includes(field) ? local : this.#state?.read(field)),
         set: (value: unknown) => {
@@ -117,7 +112,6 @@ export class Borrower {
         this.#explaining(input, () => {
           lent = decodeVotes(votes);
           this.#state = new BorrowedState(this.#lending, loan.extents, lent);
-          this.#state.need = this.#findOutdatedOrder(loan, lent);
         }),
       isAbandoned: () => this.#state?.need !== undefined,
       conclude: (isSuspended) => this.#explaining(input, () => this.#conclude(loan, isSuspended)),
@@ -138,7 +132,6 @@ export class Borrower {
     if (isSuspended) throw new TypeError("it waits for a promise, a reply or a timer");
     const commits = this.#encodeCommits(loan, state.packChanges());
     requireWithinLimit(commits);
-    state.recordOrders();
     this.#decide(loan, commits);
   }
 
@@ -166,15 +159,6 @@ export class Borrower {
     loan.extents = loan.extents.map((extent) => (extent.field === need.field ? widen(extent) : extent));
     loan.trips++;
     this.#rounds.ask("widen", { round: loan.round, extents: loan.extents });
-  }
-
-  /** Finds an order of which most keys were deleted. It would grow for ever if no handler listed the keys. */
-  #findOutdatedOrder({ extents }: Loan, lent: readonly Lent[]): Need | undefined {
-    const outdated = extents.find(
-      ({ field, others }) =>
-        others === "nothing" && (this.orders.get(field)?.keys.size ?? 0) > 2 * sizeOf(lent, field) + ENTRIES_PER_TRIP,
-    );
-    return outdated && { field: outdated.field, others: "keys" };
   }
 
   #explaining({ handler }: LoanInput, step: () => void): void {

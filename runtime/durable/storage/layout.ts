@@ -62,7 +62,7 @@ export interface ComponentLayout {
   /** The component that orders replicated inputs and logs its decisions, if there is one. */
   readonly coordinator?: string | undefined;
   /** The state that only a loan sees whole. */
-  readonly lending?: Pick<ComponentRoute, "lent" | "merges" | "ordered"> | undefined;
+  readonly lending?: Pick<ComponentRoute, "lent" | "merges"> | undefined;
   /** The component is the sender of a logged channel. */
   readonly logsForwards?: true | undefined;
 }
@@ -135,12 +135,12 @@ function componentLayout(
   const codes = Object.entries(route.messageKeyCode ?? {});
   const codeOf = (key: string): string =>
     [...new Set(codes.flatMap(([handler, code]) => (routes?.handlers[handler]?.by === key ? code : [])))].sort().join();
-  const { lent = [], merges = {}, ordered = [] } = route;
+  const { lent = [], merges = {} } = route;
   const shares = Object.entries(merges).sort(([a], [b]) => (a < b ? -1 : 1));
-  const lending = { lent: lent.toSorted(), merges: Object.fromEntries(shares), ordered: ordered.toSorted() };
+  const lending = { lent: lent.toSorted(), merges: Object.fromEntries(shares) };
   return {
     partitions,
-    ...(lent.length + shares.length + ordered.length > 0 && { lending }),
+    ...(lent.length + shares.length > 0 && { lending }),
     keys: [...new Set(keys)].sort(),
     ...(keyCode !== undefined && { keyCode }),
     ...(codes.length > 0 && { codeByKey: Object.fromEntries(keys.toSorted().map((key) => [key, codeOf(key)])) }),
@@ -222,8 +222,7 @@ export function compareComponents(name: string, before: ComponentLayout, now: Co
   if (before.coordinator !== now.coordinator) {
     return `${name} had ${coordinated(before)}, and now has ${coordinated(now)}`;
   }
-  if (JSON.stringify(before.lending) !== JSON.stringify(now.lending))
-    return `${name} now lends, shares or orders other fields`;
+  if (JSON.stringify(before.lending) !== JSON.stringify(now.lending)) return `${name} now lends or shares other fields`;
   if (now.partitions === 1) return undefined; // one partition holds every key
   if (before.keys.join() !== now.keys.join() && !onlyAddsOrRemovesKeys(before, now)) {
     return `${name} was partitioned by ${list(before.keys)}, and is now partitioned by ${list(now.keys)}`;

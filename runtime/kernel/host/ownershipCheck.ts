@@ -271,7 +271,7 @@ export class OwnershipCheck implements StateGuard {
   }
 
   #placeFor(path: string, rule: Rule): Place | undefined {
-    const { flat = [], ordered = [] } = this.#routes.components[this.instance.component] ?? {};
+    const { flat = [] } = this.#routes.components[this.instance.component] ?? {};
     switch (rule) {
       case "whole":
         return undefined;
@@ -285,7 +285,7 @@ export class OwnershipCheck implements StateGuard {
         return new ConstantPlace(this, path);
       default:
         if (!("at" in rule)) return new ForeignPlace(this, path, rule.component);
-        return ordered.includes(path) ? new OrderedPlace(this, path, rule) : new KeyedPlace(this, path, rule);
+        return new KeyedPlace(this, path, rule);
     }
   }
 
@@ -475,7 +475,7 @@ class KeyedPlace implements Place {
    * @param areNames Says for each of those keys whether it is a property name.
    */
   constructor(
-    protected readonly check: OwnershipCheck,
+    private readonly check: OwnershipCheck,
     readonly field: string,
     private readonly share: KeyedState,
     private readonly outer: readonly unknown[] = [],
@@ -561,13 +561,6 @@ class KeyedPlace implements Place {
     } catch {
       return this.check.ownsKeyless && !keys.some((key) => typeof key === "object" && key !== null);
     }
-  }
-}
-
-/** A partitioned collection whose order the coordinator records. */
-class OrderedPlace extends KeyedPlace {
-  insert(key: unknown): void {
-    this.check.refuse(this.field, [key], `inserted ${printEntry(this.field, [key])}, which only a loan may do`);
   }
 }
 

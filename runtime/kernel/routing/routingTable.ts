@@ -83,8 +83,8 @@ export interface HandlerRoute {
   readonly borrows?: LoanRoute;
   /**
    * The message first goes to the partition of its `key`. If the handler's synchronous start is about to make an access
-   * that the ownership check refuses, or to insert into an `ordered` field, the partition abandons the activation, and
-   * the message `borrows`. The partition handles no other message meanwhile.
+   * that the ownership check refuses, the partition abandons the activation, and the message `borrows`. The partition
+   * handles no other message meanwhile.
    *
    * - `before writing`: no write of state precedes such an access, and no `catch`, `finally` or nested `async` function
    *   encloses it. Nor is it a write inside a replica. The state may then stay untracked, which is faster.
@@ -211,11 +211,6 @@ export interface ComponentRoute {
   readonly replicates?: readonly string[];
   /** The replicated Maps and Sets of primitives. One view sees all writes to each, so they need no tracked instance. */
   readonly flat?: readonly string[];
-  /**
-   * The partitioned Maps and Sets, keyed at position 0, into which only loans insert. The coordinator records the order
-   * of their keys, so a loan sees the original's. It sees any other field by partition, and then by insertion.
-   */
-  readonly ordered?: readonly string[];
   /** Weakens the specification: between activations, the original may permute the partitioned Maps and Sets. */
   readonly order?: "any";
   /** The protocol tolerates reordering, so senders place no fences around the messages that may escalate. */

@@ -49,8 +49,6 @@ export interface Place {
   read?(value?: unknown): void;
   /** Checks an assignment or, without `next`, a deletion. */
   write(previous?: unknown, next?: unknown): void;
-  /** Checks the insertion of a key that a Map or Set lacks. */
-  insert?(key: unknown): void;
   /** Announces the container at this place, and returns whether its view must report to the methods below. */
   holds(container: object): boolean;
   /** Checks an access to the container's size, its order or all of its entries. */

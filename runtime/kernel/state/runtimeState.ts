@@ -20,9 +20,6 @@ export interface RuntimeState {
  */
 export const LOGGED = { forwards: "#outbox", sent: "#sent", applied: "#applied" } as const;
 
-/** Precedes the name of a field in the entry under which a coordinator logs the order of its keys. */
-export const ORDER_PREFIX = "#order ";
-
 /** A forward in the form in which the log stores it. `type` is the digest that its route had. */
 export type WrittenForward = readonly [handler: string, role: string, id: string, payload: Uint8Array, type: string];
 

@@ -43,7 +43,6 @@ export class TrackedMap extends TrackedCollection<RawMap> {
     const key =
       typeof given === "object" || typeof given === "function" ? keyOf(tracker.adopt(given, raw, undefined)) : given;
     this.place?.entry(key, false)?.write(this.peek(key), value);
-    if (this.place?.insert !== undefined && !this.contains(key)) this.place.insert(key);
     this.refuseIfReceived();
     const next =
       typeof value === "object" || typeof value === "function" ? tracker.adopt(value, raw, key as CellStep) : value;

@@ -17,7 +17,6 @@ export class TrackedSet extends TrackedCollection<RawSet> {
       if (tracker.observer !== undefined) tracker.noteWrite(this.raw, member as CellStep, true);
       return this;
     }
-    this.place?.insert?.(member);
     const stored =
       typeof member === "object" || typeof member === "function"
         ? keyOf(tracker.adopt(given, this.raw, undefined))

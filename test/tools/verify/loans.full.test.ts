@@ -1,10 +1,11 @@
 import type { InterceptorFactory } from "../../../tools/simulator/index.ts";
 import { verifySystem } from "../../../tools/verify/index.ts";
-import { bank, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
+import { bank, OPERATIONS, type Sketch } from "../../fixtures/verify/lendingBank.bound.ts";
 import * as mutants from "../../support/runtimeMutants.ts";
 
 const SIZE = { clients: 3, operations: 5 };
-const ANY_ORDER = { ordered: [], order: "any" } as const;
+const LISTING: Sketch = { operations: [...OPERATIONS, "list"] };
+const ANY_ORDER: Sketch = { ...LISTING, component: { order: "any" } };
 const WRITERS: Sketch = { operations: ["charge", "charge", "transfer"], ids: "ab" };
 const ON_DISK: Sketch = { ...WRITERS, isDurable: true };
 
@@ -12,8 +13,8 @@ describe.each([false, true])("accepts loans, escalation and shares (faults: %s)"
   it.each<[string, Sketch]>([
     ["in memory", {}],
     ["on disk", { isDurable: true }],
-    ["in any order", { component: ANY_ORDER }],
-    ["in any order, on disk", { component: ANY_ORDER, isDurable: true }],
+    ["in any order", ANY_ORDER],
+    ["in any order, on disk", { ...ANY_ORDER, isDurable: true }],
     ["the workload of the mutants", ON_DISK],
   ])("%s", (_name, sketch) => {
     const { verdict, violations, coverage } = verifySystem({ ...bank(sketch), ...SIZE, seeds: 25, faults });
@@ -35,7 +36,7 @@ describe("catches", () => {
   const EARLY = /had already been sent|on stable storage/;
   const DISAGREEING = /but its coordinator has decided/;
   it.each<[string, Sketch, InterceptorFactory | undefined, RegExp]>([
-    ["an order that is neither recorded nor given up", { component: { ordered: [] } }, undefined, STALE],
+    ["an order that is not given up", LISTING, undefined, STALE],
     [
       "a sum that is merged as a maximum",
       { component: { merges: { "stats.deposits": "max", "stats.largest": "max" } } },

@@ -11,7 +11,7 @@ import {
   removeEntry,
 } from "../../../runtime/index.ts";
 import { encodePartitionState, readPartitionState, type PartitionState } from "./partitionState.ts";
-import { coordinatorStateOf, gatherLent, withShares } from "./lentState.ts";
+import { gatherLent, withShares } from "./lentState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
 import { isSameValue, mergeField, splitField, withPart } from "./partitionField.ts";
 
@@ -70,7 +70,7 @@ export function resolveDuplicates(
 
 /**
  * Stages the logs of a component's partitions, and reads them back as a check. The coordinator gets a log that records
- * only that it has started, and the orders of keys.
+ * only that it has started.
  *
  * @param own The runtime's fields, which every partition gets.
  * @returns the number of entries of partitioned fields on each partition.
@@ -101,18 +101,14 @@ export function stageComponent(
     );
     return exchange.stage({ ...component, partition }, records);
   });
-  const coordinator = coordinatorStateOf(route, state);
   if (route.coordinator !== undefined) {
     const address = { ...component, component: route.coordinator, partition: 0 };
-    exchange.stage(address, encodePartitionState(coordinator));
+    exchange.stage(address, encodePartitionState({ fields: new Map(), journals: [] }));
   }
   const read = written
     .flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])))
     .map((one) => ({ ...one, fields: new Map([...one.fields].filter(([name]) => !own.has(name))) }));
-  if (
-    !exchange.isDryRun &&
-    !isSameValue(state, mergeComponent(route.replicates ?? [], gatherLent(route, read, coordinator)))
-  ) {
+  if (!exchange.isDryRun && !isSameValue(state, mergeComponent(route.replicates ?? [], gatherLent(route, read)))) {
     throw new Error(
       "The new logs do not reproduce the stored state. Nothing was changed. Please report this as a bug in Riven.",
     );

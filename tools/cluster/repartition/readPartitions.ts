@@ -34,7 +34,7 @@ export function takePartitions(
     .sort((a, b) => a.partition - b.partition)
     .flatMap((instance) => take(instance) ?? []);
   const decided = coordinator === undefined ? undefined : take({ ...component, component: coordinator, partition: 0 });
-  return gatherLent(lending, endCoordination(partitions, decided), decided);
+  return gatherLent(lending, endCoordination(partitions, decided));
 }
 
 /** The name under which runtime/coordination logs the round. */

@@ -172,8 +172,8 @@ export interface HandlerProfile {
   readonly records: number;
   /**
    * How often each combination of effects occurs in one activation: `send Role.message`, `read field`, `write field`.
-   * An activation may also `use`, `change`, `count`, `scan` or `scan inside` a field, or `insert` into it. `key field 2`
-   * is an access under its second distinct key.
+   * An activation may also `use`, `change`, `count`, `scan` or `scan inside` a field. `key field 2` is an access under
+   * its second distinct key.
    */
   readonly paths: readonly { readonly effects: readonly string[]; readonly activations: number }[];
   /** The hot values of each column of the payload, and of `from.id`. The hottest comes first. */

@@ -42,7 +42,6 @@ export class StateHistory {
       const before = this.#latest.get(cell);
       if (!isObject) this.#latest.set(cell, value);
       if (isWrite && (isObject || before !== value)) effects.push(`change ${field}`);
-      if (isWrite && aspect === "size" && Number(value) > Number(before ?? 0)) effects.push(`insert ${field}`);
       const replacesAll = aspect === "order" ? value === undefined : isObject;
       if (isWrite ? replacesAll : aspect === "order") effects.push(`scan ${field}`);
       if (!isWrite && aspect === "size") effects.push(`count ${field}`);

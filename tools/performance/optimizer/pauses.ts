@@ -90,7 +90,6 @@ function leavesPartition(
   return (
     has("change", fields) ||
     has("use", borrowing?.lent) ||
-    has("insert", borrowing?.ordered) ||
     has("scan", partitioned) ||
     has("count", partitioned) ||
     has("scan inside", indexes) ||

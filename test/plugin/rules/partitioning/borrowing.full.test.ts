@@ -184,7 +184,7 @@ it.each<[title: string, fixture: string, route: string, ...edits: Edit[]]>([
     ),
     ["main: {", 'rows: { moves: ["get", "put", "prepare", "decide", "inDoubt", "any"],'],
   ],
-  ["a durable broker", BROKER, 'ordered: ["topics"]', ...DURABLE],
+  ["a durable broker", BROKER, "escalates", ...DURABLE],
   [
     "topics of a class",
     BROKER,
@@ -358,6 +358,7 @@ it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
 
 it.each<[title: string, fixture: string, error: string, ...edits: Edit[]]>([
   ["the oldest entry", ROWS, "RVN335", member("@Ask() oldest(): string { return [...this.rows.keys()].join(); }")],
+  ["the order of entries that only loans insert", BROKER, "RVN335", [".sort()", ""]],
   [
     "one object under two keys",
     BROKER,

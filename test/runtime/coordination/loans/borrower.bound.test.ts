@@ -172,16 +172,6 @@ it("lends references to nodes, and instances of the listed classes", async () =>
   expect([await at(A, use), await borrow(use), await at(A, use)]).toEqual([1, 2, 3].map((count) => [count, true]));
 });
 
-it("keeps the order of the keys while it forgets those that partitions have deleted", async () => {
-  const { at, put, borrow } = await open({ ordered: ["rows"] });
-  for (let n = 0; n < 100; n++) {
-    await put(String(n), {});
-    if (n % 20 !== 0) await at(String(n), ({ rows }) => rows.delete(String(n)));
-  }
-  await put("1", {});
-  expect(await borrow(({ rows }) => [...rows.keys()].join())).toBe("0,20,40,60,80,1");
-});
-
 it.each<[string, Step]>([
   ["one object in several partitions", (store) => store.rows.set(B, store.row(A))],
   ["one object in several partitions", (store) => store.rows.set(B, (store.row(A)["new"] = {}))],

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { GrowMap, GrowSet } from "riven";
-import { KeyOrder } from "../../../../runtime/coordination/loans/keyOrder.ts";
+import { FieldSlot } from "../../../../runtime/kernel/state/changes.ts";
+import type { RuntimeState } from "../../../../runtime/kernel/state/runtimeState.ts";
 import { Durability } from "../../../../runtime/durable/durability/durability.ts";
 import { replayFields } from "../../../../runtime/durable/durability/durableReplay.ts";
 import { SIZE_LIMITS } from "../../../../runtime/durable/durability/durableState.ts";
@@ -173,9 +174,14 @@ describe("a restart", () => {
   it("does not apply the runtime's initial entries to the stored ones", () => {
     const log = new MemoryLog();
     for (const initial of ["stored", "initial"]) {
-      const order = new KeyOrder("rows");
-      order.replace([initial]);
-      new Durability([], log, new Journals(), () => undefined, [order]).recover();
+      const entries = new Set([initial]);
+      const unwritten = new Set(entries);
+      const own: RuntimeState = {
+        slot: new FieldSlot("#entries", entries),
+        report: (to) => unwritten.forEach((key) => to.entry(entries, key)),
+        written: () => unwritten.clear(),
+      };
+      new Durability([], log, new Journals(), () => undefined, [own]).recover();
     }
     expect(stored(log)).toBe(print([new Set(["stored"])]));
   });

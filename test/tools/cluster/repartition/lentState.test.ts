@@ -4,7 +4,7 @@ import { start } from "../../../../runtime/loading/start.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { bank, Customer, DurableBank } from "../../../fixtures/verify/lendingBank.bound.ts";
 
-it("keeps shares, lent fields and the order of keys when the number of partitions changes", async () => {
+it("keeps shares and lent fields when the number of partitions changes", async () => {
   const program = bank({ isDurable: true });
   const directory = temporaryDirectory("riven-lent-");
   const data = directory.path;
@@ -20,8 +20,11 @@ it("keeps shares, lent fields and the order of keys when the number of partition
   try {
     const before = await audit(3, "zcydxzcydx".split(""));
     expect(before).toEqual([expect.anything(), 12, 9, expect.arrayContaining(["x a"])]);
-    const unordered = bank({ isDurable: true, component: { ordered: [] } });
-    await expect(start({ ...unordered, data })).rejects.toThrow("lends, shares or orders other fields");
+    const changed = bank({
+      isDurable: true,
+      component: { merges: { "stats.deposits": "sum", "stats.largest": "min" } },
+    });
+    await expect(start({ ...changed, data })).rejects.toThrow("lends or shares other fields");
     for (const partitions of [2, 1, 4]) {
       await repartition({
         data,

@@ -22,7 +22,6 @@ export { siblingDigest } from "./network/cluster/siblings.ts";
 export { type Contract, contractOf } from "./network/cluster/contract.ts";
 export { findConflicts, findLayoutDifference } from "./network/cluster/compatibility.ts";
 export { resetAmbient } from "./kernel/scope/hostScope.ts";
-export { LOGGED, senderName } from "./kernel/state/runtimeState.ts";
 export {
   declaredMembership,
   deployMembership,
@@ -42,7 +41,6 @@ export {
   describeLostLogs,
   describeProblems,
   inspectData,
-  listPendingForwards,
   quote,
   readRecords,
 } from "./durable/durability/inspectData.ts";

@@ -66,8 +66,6 @@ export interface Forward {
    * of every earlier forward. If absent, every forward may have an effect.
    */
   readonly above?: { readonly name: string; readonly path: readonly string[] };
-  /** On an acknowledged channel, the sender logs the forward with its own writes, and repeats it after a crash. */
-  readonly logged?: true;
   /** The entries that this forward writes and that parked messages may await. @defaultValue none */
   readonly wakes?: readonly AwaitedEntry[];
   /** Present if the code moves with its continuations. All reads of state then stay upstream. */

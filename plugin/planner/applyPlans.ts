@@ -18,7 +18,6 @@ import { headline } from "../rules/wording.ts";
 import { decoupleComponent } from "./decoupleComponent.ts";
 import { validateComponent } from "./validatePlan.ts";
 import { nameSharedForwards } from "../rules/composition/sharedForwards.ts";
-import { markLoggedForwards } from "../rules/composition/loggedForwards.ts";
 import { addFronts, asFront, withoutFront } from "./addFronts.ts";
 
 export interface ApplyOptions {
@@ -151,7 +150,7 @@ function applyPlan(
       ? unrewritten(role)
       : {
           role: role.name,
-          components: planOrder(plan, nameSharedForwards(role, markLoggedForwards(role, components))),
+          components: planOrder(plan, nameSharedForwards(role, components)),
         },
     diagnostics,
   };

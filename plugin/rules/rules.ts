@@ -21,7 +21,7 @@ import { handOff } from "./decoupling/handOff.ts";
 import { handOver } from "./decoupling/handOver.ts";
 import { sharedForwards } from "./composition/sharedForwards.ts";
 import { separateRestarts } from "./composition/separateRestarts.ts";
-import { loggedForwards } from "./composition/loggedForwards.ts";
+import { oneLog } from "./composition/oneLog.ts";
 
 /** Rules for the same obligation are tried in this order, and the first proof is used. */
 export const decouplingRules: readonly DecouplingRule[] = [
@@ -51,7 +51,7 @@ export const compositionRules: readonly CompositionRule[] = [
   durableHelpers,
   channelShapes,
   sharedForwards,
-  loggedForwards,
+  oneLog,
   forwardedRecords,
   forwardedReads,
   separateRestarts,

@@ -43,13 +43,10 @@ function mayContinue({ components, configurations }: DeployedRole): boolean {
 }
 
 function hasLog({ components }: DeployedRole): boolean {
-  return components.some(
-    ({ durable, route, logsForwardsTo }) =>
-      durable.length > 0 || route.remembersStart === true || logsForwardsTo !== undefined,
-  );
+  return components.some(({ durable, route }) => durable.length > 0 || route.remembersStart === true);
 }
 
-/** Barriers and logged forwards count too, because their handlers have channels. */
+/** Barriers count too, because their handlers have channels. */
 function holdsMessages({ handlers }: DeployedRole): boolean {
   return [...handlers.values()].some(
     ({ channel, parks, wakes, sealedBy, onward }) => (channel ?? parks ?? wakes ?? sealedBy ?? onward) !== undefined,

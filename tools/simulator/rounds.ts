@@ -10,8 +10,6 @@ interface CoordinatorRounds {
   decided: number | undefined;
   /** The activation of each decided round. */
   readonly activations: Map<number, Activation>;
-  /** The instance is the sender of a logged channel. Its rounds are its forwards, and are not counted. */
-  readonly isOutbox: boolean;
 }
 
 export class Rounds {
@@ -22,10 +20,9 @@ export class Rounds {
   constructor({ instances, table }: Deployment, cluster: SimulatedCluster<unknown>) {
     this.#cluster = cluster;
     for (const instance of instances) {
-      const { coordinates, logsForwardsTo } = table.roles[instance.role]?.components[instance.component] ?? {};
-      const isOutbox = logsForwardsTo !== undefined;
-      if (coordinates === undefined && !isOutbox) continue;
-      this.#coordinators.set(instance, { inFlight: 0, decided: undefined, activations: new Map(), isOutbox });
+      const { coordinates } = table.roles[instance.role]?.components[instance.component] ?? {};
+      if (coordinates === undefined) continue;
+      this.#coordinators.set(instance, { inFlight: 0, decided: undefined, activations: new Map() });
     }
   }
 
@@ -38,7 +35,6 @@ export class Rounds {
     rounds.decided = decided;
     if (before === undefined || decided <= before) return;
     for (let round = before + 1; round <= decided; round++) rounds.activations.set(round, activation);
-    if (rounds.isOutbox) return;
     rounds.inFlight--;
     this.counts.decided++;
   }
@@ -46,7 +42,7 @@ export class Rounds {
   /** Counts a new round if `instance` is a coordinator. */
   noteBegun(instance: DeployedInstance): void {
     const rounds = this.#coordinators.get(instance);
-    if (rounds === undefined || rounds.isOutbox) return;
+    if (rounds === undefined) return;
     this.counts.begun++;
     if (rounds.inFlight++ > 0) this.counts.overlapping++;
   }

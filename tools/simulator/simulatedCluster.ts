@@ -11,7 +11,6 @@ import {
   type Outgoing,
   type OwnershipError,
   resumptionOf,
-  senderName,
   ALL_PARTS,
 } from "../../runtime/index.ts";
 import { changesOf, withoutIdleWrites, type Access } from "./trace/access.ts";
@@ -153,7 +152,7 @@ export class SimulatedCluster<Owner> {
     const sent = this.#released.flatMap((release) => release.sent);
     const wroteRecord = storage.length > before;
     const records = storage.recordsFrom(before).map(decodeRecord);
-    const hasChanges = records.some((record) => changesFields(record, this.#deployment));
+    const hasChanges = records.some(changesFields);
     // A replicated round that is rolled back still logs its number, but none of its writes.
     const kept = failure?.isRolledBack !== true ? accesses : accesses.filter(({ kind }) => kind === "read");
     return {
@@ -337,13 +336,12 @@ function positionOf(
 }
 
 /**
- * A round or a logged forward records its number even if its writes change nothing, as when it clears an empty map. The
- * runtime's fields begin with `#`, and the number of a forward is stored under the name of its sender.
+ * A round records its number even if its writes change nothing, as when it clears an empty map. The runtime's fields
+ * begin with `#`.
  */
-function changesFields(record: ReturnType<typeof decodeRecord>, { instances }: Deployment): boolean {
-  const isOwn = (container: number, name: unknown): boolean =>
-    container === 0 ? String(name).startsWith("#") : instances.some((one) => senderName(one) === name);
-  return record.kind === "snapshot" || record.changes.some(([container, , name]) => !isOwn(container, name));
+function changesFields(record: ReturnType<typeof decodeRecord>): boolean {
+  if (record.kind === "snapshot") return true;
+  return record.changes.some(([container, , name]) => container !== 0 || !String(name).startsWith("#"));
 }
 
 function handlerOf(command: Command): string {

@@ -109,14 +109,6 @@ export function isCoordinator(deployment: Deployment, instance: DeployedInstance
   return routeOf(deployment, instance)?.coordinates !== undefined;
 }
 
-/**
- * Tests whether a role repeats logged forwards after a restart. Its activations may then span several incarnations, in
- * any order. Such a role claims to have only durable state, so the place of a restart in the replay should not matter.
- */
-export function logsForwards({ table }: Deployment, role: string): boolean {
-  return Object.values(table.roles[role]?.components ?? {}).some(({ logsForwardsTo }) => logsForwardsTo !== undefined);
-}
-
 /** Returns the fragments that run original code, which excludes those of coordinators. */
 export function ownFragments(deployment: Deployment, fragments: readonly Fragment[]): readonly Fragment[] {
   return fragments.filter(({ instance }) => !isCoordinator(deployment, instance));

@@ -1,4 +1,3 @@
-import { createHash } from "node:crypto";
 import { ts } from "ts-morph";
 import { runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
 import { usesScheduler } from "../../model/effect.ts";
@@ -24,7 +23,7 @@ import { lookUp } from "../../model/lookUp.ts";
 import { parseType } from "../text/typeSyntax.ts";
 import { LINE_WIDTH, printHeader, type EmittedFile } from "../text/emittedFile.ts";
 import { filesOf, outputExtension, type OutputContext } from "../outputClasses.ts";
-import { type ForwardShape, shapesOf, printForwardProperties } from "../forwardShape.ts";
+import { type ForwardShape, shapesOf } from "../forwardShape.ts";
 import { printImports } from "../text/imports.ts";
 import {
   FORWARD,
@@ -103,9 +102,6 @@ function printRole(
       ? printShares(role, component, components, names, membersIn)
       : []),
     ...printSinks(role, component, components),
-    ...components
-      .filter(({ forwards }) => forwards.some(({ from, logged }) => from === component.name && logged === true))
-      .map(({ name }) => `logsForwardsTo: ${JSON.stringify(name)}`),
   ];
   return [
     `    ${printTableKey(role.name)}: {`,
@@ -275,15 +271,13 @@ function printVariant({ message, path, value }: Variant): string {
  * Prints the properties that only forwards have: the channel, the suppression bound and the parked messages to wake.
  */
 function printInternal(shape: ForwardShape, reader: KeyReader): readonly string[] {
-  const { above, logged } = shape.forward;
-  const type = createHash("sha256").update(printForwardProperties(shape).join()).digest("hex").slice(0, 8);
+  const { above } = shape.forward;
   const channel = shape.forward.channel === "reliable" ? "ordered" : shape.forward.channel;
   const waiting = shape.wakes.map((entry) => printAwaitedEntry(entry, reader));
   return [
     "internal: true",
     ...(channel === undefined || channel === "once" ? [] : [`channel: ${JSON.stringify(channel)}`]),
     ...(shape.forward.yields === undefined ? [] : ["yields: true"]),
-    ...(logged === true ? [`logged: "${type}"`] : []),
     ...(above === undefined ? [] : [`above: ${printBound(shape, above, reader)}`]),
     ...(waiting.length === 0 ? [] : [`wakes: [${waiting.join(", ")}]`]),
   ];

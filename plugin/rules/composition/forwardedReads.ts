@@ -14,9 +14,8 @@
  *   such a handler, so it must be able to lose a instead.
  * - No dependant writes durable state in S. That record would survive d's, which precedes it in the original's log.
  *
- * Two kinds of forwards need no condition. A logged one is repeated after the crash, and takes effect then
- * (`loggedForwards.ts`). One that hands an entry over is the first access under its key in the incarnation, so all that
- * it reads is stable (`decoupling/handOver.ts`).
+ * A forward that hands an entry over needs no condition. It is the first access under its key in the incarnation, so
+ * all that it reads is stable (`decoupling/handOver.ts`).
  */
 import type { StateAccess } from "../../analysis/footprints/inferFootprints.ts";
 import { findUnstableReads, runsAtStartup } from "../../analysis/footprints/unstableReads.ts";
@@ -27,19 +26,16 @@ import type { Composition, CompositionRule } from "../rule.ts";
 import { addHold, cannotMove } from "../wording.ts";
 import { edgesOf, type Edge } from "./channelGraph.ts";
 import { dependantsOf, findOutput } from "./forwardedRecords.ts";
-import { markLoggedForwards } from "./loggedForwards.ts";
 import { durableWritesOf } from "./startupDurability.ts";
 
 export const forwardedReads: CompositionRule = {
   name: "forwarded reads",
   needsValidPlan: true,
-  check: (unmarked) => {
-    const composition = { ...unmarked, components: markLoggedForwards(unmarked.role, unmarked.components) };
-    return edgesOf(composition.components)
-      .filter(({ forward }) => forward.logged !== true && forward.channel !== "reliable")
+  check: (composition) =>
+    edgesOf(composition.components)
+      .filter(({ forward }) => forward.channel !== "reliable")
       .flatMap((edge) => check(composition, edge))
-      .slice(0, 1);
-  },
+      .slice(0, 1),
 };
 
 function check(composition: Composition, edge: Edge): readonly Diagnostic[] {

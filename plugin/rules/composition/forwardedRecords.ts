@@ -4,12 +4,10 @@
  * code in S that may follow it there. The log of R knows nothing of that dependency.
  *
  * Precondition:
- * - S forwards durable writes to no other component.
+ * - S has no log of its own (`oneLog.ts`), and forwards durable writes to no other component.
  * - S waits for R, or else no dependant has an output: a send, a reply, a rejection or a forward to a third component.
  * - If a changes state in S, then each effect that a dependant forwards to R is durable, or happens only together with
  *   a write to each field that a may store. An append will do too, because it always makes a record.
- * - If S has a log too, the forward is logged with a's record, and `loggedForwards.ts` replaces the last two
- *   conditions.
  *
  * Suppose that a crash loses a's record. R has then acknowledged no forward since a's, so S has released no output of a
  * dependant: it waits for R alone (`channelShapes.ts`), or there is none. A later record of R is lost too, because the
@@ -30,7 +28,6 @@ import { followersOf } from "../decoupling/causes.ts";
 import type { Composition, CompositionRule } from "../rule.ts";
 import { addHold, cannotMove } from "../wording.ts";
 import { edgesOf, isStateful, type Edge } from "./channelGraph.ts";
-import { durableWritesOf } from "./startupDurability.ts";
 
 export const forwardedRecords: CompositionRule = {
   name: "forwarded records",
@@ -46,7 +43,7 @@ export const forwardedRecords: CompositionRule = {
 };
 
 function check(composition: Composition, edges: readonly Edge[], edge: Edge, write: Effect): readonly Diagnostic[] {
-  const { role, components, codeOf } = composition;
+  const { role, codeOf } = composition;
   const { from, to, forward } = edge;
   const refuse = (summary: string, related: Related, note: string, help: string): readonly Diagnostic[] => [
     createDiagnostic("RVN213", cannotMove(forward.handler, to.name, summary), write.span, {
@@ -64,7 +61,6 @@ function check(composition: Composition, edges: readonly Edge[], edge: Edge, wri
       `a crash could lose this write and keep a later one in \`${second.to.name}\`.`,
       `merge \`${to.name}\` and \`${second.to.name}\`.`,
     );
-  if (durableWritesOf(role, from, components).length > 0) return [];
 
   const code = codeOf(from.name);
   const { dependants, changesState } = dependantsOf(code, forward);

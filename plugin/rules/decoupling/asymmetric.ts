@@ -9,8 +9,7 @@
  * - No output of C2 leads to a message for a component that follows C1's order, unless C1 waits for that component
  *   before it acknowledges. `composition/channelShapes.ts` checks this once all components are known.
  * - A returned fragment cannot throw, unless it is its whole handler.
- * - A durable write is not separated from the messages or the other durable state of its activation, unless the forward
- *   is logged (`composition/loggedForwards.ts`).
+ * - A durable write is not separated from the messages or the other durable state of its activation.
  * - No `@Fifo` order spans the two components, and neither contains opaque code.
  *
  * The paper also requires C2 to be monotone or functional, because its C1 accepts forwards in any order. Here C1

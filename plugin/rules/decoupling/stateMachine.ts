@@ -14,9 +14,8 @@
  *   order. `composition/channelShapes.ts` checks the conditions on other components once all are known.
  * - If C2 has direct inputs or timers, each activation forwards at most one fragment.
  * - A forwarded fragment cannot throw, unless it is its whole handler.
- * - A durable write is not separated from the messages or the other durable state of its activation, unless C1 holds
- *   its outputs and logs the forward (`composition/loggedForwards.ts`). Nor is it separated from them by being in
- *   another forward.
+ * - A durable write is not separated from the other durable state of its node, nor from the messages of its activation
+ *   unless C1 holds them. Nor is it separated from those messages by being in another forward.
  * - No `@Fifo` order spans the components, and neither contains opaque code.
  *
  * Without `hold`, τ(a) is the instant at which a ran in C1. For a direct input or timer d of C2, τ(d) lies between the

@@ -2,7 +2,7 @@
 import { encodePayload } from "../../kernel/wire/codec/payloadEncoder.ts";
 import type { Method } from "../../kernel/system/componentObject.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message.ts";
-import type { RuntimeState, WrittenInput } from "../../kernel/state/runtimeState.ts";
+import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
 import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
 import type { BorrowingHost, CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
@@ -35,7 +35,7 @@ export class CoordinatorParticipant implements Participant {
   readonly voters: readonly DeployedInstance[];
   /** The name of the coordinated component. */
   readonly #component: string;
-  readonly #written = new WrittenEntries<WrittenInput>("#decisions", "#round");
+  readonly #written = new WrittenEntries();
   readonly #borrower: Borrower | undefined;
   #coordinator: Coordinator<Input>;
   /** The last round that each partition has stored. A decision stays in the log until all have. */

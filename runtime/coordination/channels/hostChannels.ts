@@ -13,7 +13,6 @@ import { ChannelSender } from "./channelSender.ts";
 import { Parking } from "./parking.ts";
 import { Watermarks } from "./watermarks.ts";
 import type { Acknowledgement } from "../../kernel/wire/stamp.ts";
-import type { Outbox } from "../barriers/outbox.ts";
 
 /**
  * The bytes at which an instance that waits for a failed sibling sheds its input, which is equivalent to network
@@ -24,8 +23,6 @@ export const BACKLOG_LIMIT = 256 * 1024 * 1024;
 interface HostChannelsOptions extends ChannelsOptions {
   /** Queues messages during a barrier. Present on partitions that have a coordinator. */
   readonly gate?: PartitionGate<Incoming> | undefined;
-  /** Present on the sender of a logged channel. */
-  readonly outbox?: Outbox | undefined;
   /** Called when a forward has been applied downstream. */
   readonly onAcknowledged?: ((forward: Outgoing) => void) | undefined;
 }
@@ -196,24 +193,18 @@ export class HostChannels implements Channels {
 
   stamp(
     message: Outgoing,
-    { channel, above, logged }: Pick<DeployedHandler, "channel" | "above" | "logged">,
+    { channel, above }: Pick<DeployedHandler, "channel" | "above">,
     payload: unknown,
   ): Outgoing | undefined {
-    if (channel === undefined) return message;
-    if (logged === undefined) return this.#sender.stamp(message, { channel, above }, payload);
-    const { outbox, instance } = this.#options;
-    if (outbox === undefined) throw new Error(`${printInstance(instance)} has no outbox for ${message.handler}.`);
-    return outbox.log(message, logged, (numbered) => this.#sender.stamp(numbered, { channel, above }, payload));
+    return channel === undefined ? message : this.#sender.stamp(message, { channel, above }, payload);
   }
 
   rollback(): void {
     this.#sender.rollback();
-    this.#options.outbox?.rollback();
   }
 
   commit(activation: number): void {
     this.#sender.commit(activation);
-    this.#options.outbox?.commit();
   }
 
   readonly pass: Emit = (messages, activation) => {

@@ -1,7 +1,7 @@
 /** Reads a data directory without changing it, and finds every reason why a deployment must not start on it. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { LOGGED, senderName, type WrittenForward, type WrittenInput } from "../../kernel/state/runtimeState.ts";
+import type { WrittenInput } from "../../kernel/state/runtimeState.ts";
 import type { DeployedRole, Deployment } from "../../kernel/system/deployment.ts";
 import { thawsPayloads } from "../../kernel/host/instanceRoutes.ts";
 import { ContainerNumbers } from "./containerNumbers.ts";
@@ -73,7 +73,7 @@ export function inspectData(
     }
   }
   problems.push(...compareEach(compareKeyCode)); // after the stray entries, which say more
-  problems.push(...inspectDecisions(deployment, stored, fieldsByLog), ...inspectOutboxes(deployment, fieldsByLog));
+  problems.push(...inspectDecisions(deployment, stored, fieldsByLog));
   return problems.toSorted((a, b) => URGENCY.indexOf(a.kind) - URGENCY.indexOf(b.kind));
 }
 
@@ -112,39 +112,8 @@ function inspectDecisions(deployment: Deployment, stored: Layout, fieldsByLog: F
   });
 }
 
-/** Finds the logged forwards that their receiver has not applied, and that this version could not deliver. */
-function inspectOutboxes({ roles }: Deployment, fieldsByLog: FieldsByLog): readonly DataProblem[] {
-  return listPendingForwards(fieldsByLog).flatMap(([instance, [name, senderRole, senderId, , type]]) => {
-    const [role, sender] = [roles.get(instance.role), roles.get(senderRole)];
-    const hasOutbox = role?.components.some(
-      (one) => one.name === instance.component && one.logsForwardsTo !== undefined,
-    );
-    const reason =
-      hasOutbox !== true || role?.handlers.get(name)?.logged !== type
-        ? "this version has no such forward"
-        : sender === undefined || !(sender.isOpen || sender.instances.has(senderId))
-          ? `its sender ${senderRole}/${senderId} is not part of this run`
-          : undefined;
-    const text = `${printInstance(instance)} has yet to deliver the forward ${name}, but ${reason ?? ""}`;
-    return reason === undefined ? [] : [{ kind: "pending", text } as const];
-  });
-}
-
 /** The runtime's own fields in each log, by its path. */
 type FieldsByLog = ReadonlyMap<string, ReadonlyMap<string, unknown>>;
-
-/** Lists the logged forwards that no log of their node records as applied, with their senders. */
-export function listPendingForwards(fieldsByLog: FieldsByLog): readonly (readonly [InstanceAddress, WrittenForward])[] {
-  const logs = [...fieldsByLog].map(([path, fields]) => ({ instance: addressOfLog(path), fields }));
-  return logs.flatMap(({ instance, fields }) => {
-    const applied = logs
-      .filter((other) => other.instance.role === instance.role && other.instance.id === instance.id)
-      .map((other) => ((other.fields.get(LOGGED.applied) ?? {}) as Record<string, number>)[senderName(instance)] ?? 0);
-    return Object.entries((fields.get(LOGGED.forwards) ?? {}) as Record<string, WrittenForward>)
-      .filter(([number]) => Number(number) > Math.max(...applied))
-      .map(([, forward]) => [instance, forward] as const);
-  });
-}
 
 function findDeliveryProblem(
   { roles }: Deployment,

@@ -5,15 +5,14 @@ import { printInstance, type InstanceAddress } from "../../kernel/wire/address.t
 /** The repair of a cluster. It needs the logs of all processes, so no command does it in the directory of one. */
 export const CLUSTER_REPAIR = "run riven cluster reshard --accept-data-loss";
 
-/** Tests whether a new log of an instance must take replicated fields, a round or a number from other logs. */
+/** Tests whether a new log of an instance must take replicated fields or a round from other logs. */
 export function dependsOnSiblings({ components, types }: Layout, instance: InstanceAddress): boolean {
   const { role, id, component } = instance;
-  const { coordinator, logsForwards, partitions = 1, replicates = [] } = components[componentName(instance)] ?? {};
+  const { coordinator, partitions = 1, replicates = [] } = components[componentName(instance)] ?? {};
   const durable = types[role]?.fields;
   const isStored = (field: string): boolean => durable === undefined || field.split(".", 1).join() in durable;
   return (
     coordinator !== undefined ||
-    logsForwards === true ||
     (partitions > 1 && replicates.some(isStored)) ||
     Object.entries(components).some(([name, one]) => name.startsWith(`${role}/${id}#`) && one.coordinator === component)
   );

@@ -63,8 +63,6 @@ export interface ComponentLayout {
   readonly coordinator?: string | undefined;
   /** The state that only a loan sees whole. */
   readonly lending?: Pick<ComponentRoute, "lent" | "merges"> | undefined;
-  /** The component is the sender of a logged channel. */
-  readonly logsForwards?: true | undefined;
 }
 
 /** Returns `Role/id#component`. */
@@ -112,9 +110,8 @@ export function layoutOf(deployment: Deployment, stored?: Layout): Layout {
  * state of a durable component's coordinator counts as that component's.
  */
 function storesState({ components, timers }: DeployedRole, component: DeployedComponent): boolean {
-  const { name, durable, coordinates, logsForwardsTo } = component;
-  const receives = components.some((other) => components[other.logsForwardsTo ?? -1] === component);
-  if (durable.length > 0 || logsForwardsTo !== undefined || receives) return true;
+  const { name, durable, coordinates } = component;
+  if (durable.length > 0) return true;
   if (coordinates !== undefined && components[coordinates]?.durable.length !== 0) return false;
   if (components.every((other) => other.durable.length === 0)) return false;
   return [...timers.values()].some(
@@ -131,7 +128,7 @@ function componentLayout(
   const keys = Object.values(routes?.handlers ?? {}).flatMap(({ component, by }) =>
     component === name && by !== undefined ? [by] : [],
   );
-  const { replicates = [], coordinator, logsForwardsTo, keyCode, owners } = routes?.components[name] ?? {};
+  const { replicates = [], coordinator, keyCode, owners } = routes?.components[name] ?? {};
   const codes = Object.entries(route.messageKeyCode ?? {});
   const codeOf = (key: string): string =>
     [...new Set(codes.flatMap(([handler, code]) => (routes?.handlers[handler]?.by === key ? code : [])))].sort().join();
@@ -147,7 +144,6 @@ function componentLayout(
     ...(owners !== undefined && { owners: sampleOwners({ owners }) }),
     replicates: [...replicates].sort(),
     ...(coordinator !== undefined && { coordinator }),
-    ...(logsForwardsTo !== undefined && { logsForwards: true }),
   };
 }
 

@@ -341,7 +341,7 @@ export class HostAssembly {
     if (role.external || deployed.isFront || deployed.coordinates !== undefined) return unwatched(object);
     const primitives = roleSchemaOf(deployment.schema, role.name)?.durablePrimitives ?? [];
     const own = this.coordination?.own ?? [];
-    // A restart would repeat the fault of a logged round or forward, so an instance with those must be able to undo it.
+    // A restart would repeat the fault of a logged round, so an instance with those must be able to undo it.
     const tracksAll = this.options.tracksAll === true || own.length > 0;
     const watchers = { guard: this.ownership, durable: this.durability, continuations: this.continuations };
     return createMembrane(object, { ...watchers, observer, primitives, tracksAll });
@@ -408,7 +408,7 @@ export class HostAssembly {
         const reference = this.references.find(address);
         return reference && NodeReference.targetOf(reference).node;
       },
-      forward: (message, channel) => this.outbox.forward(message, channel),
+      forward: (message) => this.outbox.forward(message),
       run: (name, method) =>
         this.activations.run({ name, message: name, decode: decodePayload, scope: undefined }, method),
       awaitLog: () => this.durability?.dependencies.touchAll(),

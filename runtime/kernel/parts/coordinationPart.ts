@@ -11,7 +11,7 @@ import type { CallPure } from "../../../decorators/ambient.ts";
 
 export interface CoordinationPart {
   /**
-   * Returns undefined unless the instance is a coordinator, a coordinated partition, or an end of a logged channel.
+   * Returns undefined unless the instance is a coordinator, a coordinated partition, or the receiver of a broadcast.
    *
    * @param component The index of the instance's component within the role.
    */
@@ -109,11 +109,7 @@ export interface Channels {
   /** Returns the streams that made no progress since the last call. Call it once per second. */
   takeOverdue(): readonly Overdue[];
   /** Stamps a message of the running activation if it uses a channel. Returns undefined if it is suppressed. */
-  stamp(
-    message: Outgoing,
-    route: Pick<DeployedHandler, "channel" | "above" | "logged">,
-    payload: unknown,
-  ): Outgoing | undefined;
+  stamp(message: Outgoing, route: Pick<DeployedHandler, "channel" | "above">, payload: unknown): Outgoing | undefined;
   rollback(): void;
   commit(activation: number): void;
   /** Sends or holds the messages of an activation whose records are on stable storage. */

@@ -6,7 +6,7 @@ import type { RuntimeState } from "../state/runtimeState.ts";
 import type { DeployedInstance, DeployedNode, LogicalAddress } from "../wire/address.ts";
 import type { NodeReference } from "../system/references.ts";
 import type { Fragment } from "../wire/fragment.ts";
-import type { ComponentRoute, InternalChannel } from "../routing/routingTable.ts";
+import type { ComponentRoute } from "../routing/routingTable.ts";
 
 /** The services that a host provides to its {@link Participant}. */
 export interface CoordinationContext {
@@ -20,8 +20,8 @@ export interface CoordinationContext {
   /** Returns undefined for an address outside the system. */
   readonly find: (address: LogicalAddress) => DeployedNode | undefined;
   readonly refer: (address: LogicalAddress) => NodeReference | undefined;
-  /** Sends a forward from the running activation, by default on an ordered channel. */
-  readonly forward: (message: Outgoing, channel?: InternalChannel) => void;
+  /** Sends a forward from the running activation, on an ordered channel. */
+  readonly forward: (message: Outgoing) => void;
   /** Runs `method` as an activation. */
   readonly run: (handler: string, method: Method) => void;
   /** Holds the messages of the running activation until all earlier writes of the instance are stable. */
@@ -85,9 +85,6 @@ export interface Sending {
  *
  * Prepare, vote and commit are internal forwards of the activation whose message or timer reached the coordinator. Each
  * carries its `round`.
- *
- * The ends of a logged channel need the same from their driver. The sender acts as a coordinator whose rounds are its
- * logged forwards, and the receiver starts frozen like a durable partition.
  */
 export interface HostCoordination {
   /** The partitions whose votes a coordinator needs. */

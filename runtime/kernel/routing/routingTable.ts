@@ -67,11 +67,6 @@ export interface HandlerRoute {
    * of all forwards applied before it, so the sender may suppress one that does not exceed the last acknowledged bound.
    */
   readonly above?: (payload: never) => Bound;
-  /**
-   * Marks a forward on an acknowledged channel that its sender logs, and repeats after a crash. The value is a digest
-   * of the forward's type, by which another version recognises a stored forward that it cannot deliver.
-   */
-  readonly logged?: string;
   /** Parks the message while the components `from` may have forwarded an entry of `field` for the key. */
   readonly parks?: { readonly field: string; readonly key: KeyFunction; readonly from: readonly string[] };
   /** Present when every partition handles the message, which then enters at the component's coordinator. */
@@ -205,8 +200,6 @@ export interface ComponentRoute {
    * key, each sender takes its partitions in turn.
    */
   readonly ahead?: { readonly [handler: string]: Pick<HandlerRoute, "key" | "by"> };
-  /** The component that receives this component's logged forwards. It has one instance. */
-  readonly logsForwardsTo?: string;
   /** The fields that are replicated on every partition. All other fields are partitioned by key. */
   readonly replicates?: readonly string[];
   /** The replicated Maps and Sets of primitives. One view sees all writes to each, so they need no tracked instance. */

@@ -35,7 +35,6 @@ function canonicalRole(routes: RoleRoutes): unknown {
       route.by ?? null,
       route.internal === true,
       ...(route.channel === undefined ? [] : [route.channel]),
-      ...(route.logged === undefined ? [] : ["logged", route.logged]),
       ...canonicalReplication(route.replicated),
       ...(route.replies === undefined ? [] : ["replies", route.replies]),
       ...(route.borrows === undefined ? [] : [route.escalates === undefined ? "borrows" : "escalates"]),

@@ -1,4 +1,3 @@
-import type { DeployedInstance } from "../wire/address.ts";
 import type { ChangeListener, FieldSlot } from "./changes.ts";
 
 /**
@@ -12,20 +11,6 @@ export interface RuntimeState {
   report(to: ChangeListener): void;
   /** Signals that the reported changes, or the whole value, are in a log record. */
   written(): void;
-}
-
-/**
- * The names of the runtime's entries in the logs: the sender's forwards, its last number, and the receiver's last
- * numbers.
- */
-export const LOGGED = { forwards: "#outbox", sent: "#sent", applied: "#applied" } as const;
-
-/** A forward in the form in which the log stores it. `type` is the digest that its route had. */
-export type WrittenForward = readonly [handler: string, role: string, id: string, payload: Uint8Array, type: string];
-
-/** Names a sender in the receiver's log. Instance numbers change with the layout. */
-export function senderName({ component, partition }: Pick<DeployedInstance, "component" | "partition">): string {
-  return `${component}.${String(partition)}`;
 }
 
 /** An input in the form in which the log stores it. */

@@ -33,11 +33,7 @@ export class CoordinatorOfPartitions {
 
 /** Describes the first inconsistency in the coordination of a role, if there is one. */
 export function findCoordinationProblem({ components, handlers, timers }: RoleRoutes): string | undefined {
-  for (const [name, { coordinates, coordinator, partitions, partitioned, logsForwardsTo }] of Object.entries(
-    components,
-  )) {
-    if (logsForwardsTo !== undefined && components[logsForwardsTo]?.partitioned !== false)
-      return `logs the forwards of ${name} to ${logsForwardsTo}, which is not an unpartitioned component`;
+  for (const [name, { coordinates, coordinator, partitions, partitioned }] of Object.entries(components)) {
     if (coordinates !== undefined) {
       if (components[coordinates]?.coordinator !== name) return `has a coordinator ${name} that no component uses`;
       if (partitions !== 1 || partitioned) return `has a coordinator ${name} in several partitions`;
@@ -117,8 +113,6 @@ export function coordinationHandlers(
     return replicated === undefined ? [] : [forward(name, replicated.coordinator, replicated)];
   });
   const own = components.flatMap(({ name, coordinator, loans }, index) => {
-    if (components.some(({ logsForwardsTo }) => logsForwardsTo === index))
-      return [{ ...forward(coordinationHandler("release", name), index, undefined), channel: "acknowledged" as const }];
     if (coordinator === undefined) return [];
     const to = (kind: CoordinationKind, component: number): DeployedHandler =>
       forward(coordinationHandler(kind, name), component, undefined);

@@ -102,8 +102,6 @@ export interface DeployedHandler {
   readonly above?: HandlerRoute["above"];
   readonly parks?: HandlerRoute["parks"];
   readonly wakes?: HandlerRoute["wakes"];
-  /** See {@link HandlerRoute.logged}. */
-  readonly logged?: string | undefined;
   readonly yields?: HandlerRoute["yields"];
   readonly broadcast?: HandlerRoute["broadcast"];
   /** Defined when every partition of a component runs the handler. */
@@ -142,8 +140,6 @@ export interface DeployedComponent {
   readonly coordinator: number | undefined;
   /** For a coordinator, the index of the coordinated component. */
   readonly coordinates: number | undefined;
-  /** The index of the component that receives this one's logged forwards. */
-  readonly logsForwardsTo?: number | undefined;
 }
 
 export interface DeployedRole {
@@ -440,7 +436,6 @@ function deployRole(
     isFront: route.ahead !== undefined,
     coordinator: indexOf(route.coordinator),
     coordinates: indexOf(route.coordinates),
-    logsForwardsTo: indexOf(route.logsForwardsTo),
   }));
   for (const component of components) checkDurableFields(name, component);
   // A subclass has its own constructor, which the schema does not describe, and its overrides may change any payload.
@@ -521,7 +516,6 @@ function deployHandlers(
       internal,
       channel,
       above,
-      logged: route.logged,
       yields: route.yields,
       broadcast: route.broadcast,
       parks,
@@ -566,14 +560,13 @@ function deployAsk(
 
 /** Finds a route that no channel can implement. For example, a parked forward would block those behind it. */
 function findChannelProblem(
-  { internal, channel, above, logged, parks, wakes, replies }: HandlerRoute,
+  { internal, channel, above, parks, wakes, replies }: HandlerRoute,
   sealedBy: SealedColumns | undefined,
 ): string | undefined {
   if (internal !== true && channel !== undefined) return "has a channel, and is not internal";
   if (internal !== true && wakes !== undefined) return "wakes messages, and is not internal";
   if (channel !== "acknowledged" && above !== undefined) return "has a bound, and its channel is not acknowledged";
-  if (channel !== "acknowledged" && logged !== undefined) return "is logged, and its channel is not acknowledged";
-  if (replies !== undefined && (logged ?? above) !== undefined) return "replies, and may be repeated or suppressed";
+  if (replies !== undefined && above !== undefined) return "replies, and may be suppressed";
   if (channel !== undefined && parks !== undefined) return "waits for an entry, and has a channel";
   if (channel !== undefined && sealedBy !== undefined) return "arrives as fragments, and has a channel";
   return undefined;

@@ -231,10 +231,7 @@ export async function startNode(options: StartNodeOptions, onHold?: OnHold): Pro
   };
 }
 
-/**
- * Lists the processes whose logs must agree with those of `own`: a durable coordinated component, or the ends of logged
- * channels.
- */
+/** Lists the processes whose logs must agree with those of `own`, because they share durable replicas or rounds. */
 function sharersOf(
   { roles, table }: Deployment,
   placements: readonly Placement[],
@@ -243,12 +240,6 @@ function sharersOf(
   const groupOf = ({ role, id, component }: DeployedInstance): string | undefined => {
     const components = roles.get(role)?.components ?? [];
     const deployed = components.find(({ name }) => name === component);
-    const receiver = components.find(
-      (one, i) =>
-        components.some(({ logsForwardsTo }) => logsForwardsTo === i) &&
-        (one === deployed || deployed?.logsForwardsTo === i),
-    );
-    if (receiver !== undefined) return printInstance({ role, id, component: receiver.name, partition: 0 });
     const partitioned = deployed?.coordinates === undefined ? deployed : components[deployed.coordinates];
     if (partitioned === undefined) return undefined;
     const { coordinator, durable, name } = partitioned;

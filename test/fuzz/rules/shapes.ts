@@ -315,11 +315,11 @@ export const SHAPES: { readonly [name: string]: Shape } = {
       }`,
     plan: `{ main: { by: "id", into: 2 } }`,
   },
-  "durable state on both sides": {
-    rule: "logged forwards",
+  "durable state on either side": {
+    rule: "asymmetric decoupling",
     members: `
       «@Durable()¦» private readonly seen = new Map<string, number>();
-      «@Durable()¦» private total = 0;
+      «¦@Durable()» private total = 0;
       «¦private recent = 0; @On() peek(_: object, from: Ref<Client>): void { from.told({ id: "", value: this.total + this.recent++ }); }¦@OnRecover() again(): void { this.total *= 2; }»
       @On() scan(m: { id: string; value: number }, from: Ref<Client>): void {
         const times = (this.seen.get(m.id) ?? 0) + 1;

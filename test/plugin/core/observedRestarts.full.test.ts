@@ -105,13 +105,4 @@ describe("an activation that a restart may finish", () => {
     const members = `private readonly tiers = [{ n: 0 }]; ${replicated("this.tiers[0]!", "v[0] === this.tiers[0]")}`;
     expect(codesOf(members, BY_KEY, TOP)).toEqual(["RVN336"]);
   });
-
-  it("has no logged forward if code compares received objects", () => {
-    const members = (stored: string): string => `${storing(stored, "v[0] === v[1]")}
-      @Durable() private readonly last = new Map<string, number>();
-      @On() note(m: Put): void { this.last.set(m.k, m.item.n); this.all.delete(m.k); }`;
-    const moved = '{ store: { moves: ["last"], hold: true } }';
-    expect(codesOf(members("m.item"), moved, TOP)).not.toEqual([]);
-    expect(codesOf(members("{ ...m.item }"), moved, TOP)).toEqual([]);
-  });
 });

@@ -24,29 +24,18 @@ it.each([
   expect((await violationsOf(name)).join("\n")).toMatch(report);
 });
 
-it.each([
-  [
-    "a forward that a crash discards while its sender holds it",
-    "private readonly copy = new Map<string, number>(); @On() get(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.copy.get(m.k)) }); }",
-    "this.copy.set(m.k, n);",
-    '{ copies: { moves: ["copy", "get"], hold: true } }',
-  ],
-  [
-    "logged forwards that write the same value",
-    '@Durable() private readonly copy = new Map<string, number>(); @On() get(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.copy.get("all")) }); }',
-    'this.copy.set("all", n);',
-    '{ copies: { moves: ["copy", "get"], hold: true }, main: { by: "k", into: 2 } }',
-  ],
-])("reports no counterexample for %s", async (_, members, write, plan) => {
+it("reports no counterexample for a forward that a crash discards while its sender holds it", async () => {
   const fixture = serverFixture(
-    `@Durable() private readonly counts = new Map<string, number>(); ${members}
+    `@Durable() private readonly counts = new Map<string, number>();
+    private readonly copy = new Map<string, number>();
+    @On() get(m: { k: string }, from: Ref<Client>): void { from.got({ text: String(this.copy.get(m.k)) }); }
     @On() put(m: { k: string }, from: Ref<Client>): void {
       const n = (this.counts.get(m.k) ?? 0) + 1;
       this.counts.set(m.k, n);
-      ${write}
+      this.copy.set(m.k, n);
       from.got({ text: String(n) });
     }`,
-    plan,
+    '{ copies: { moves: ["copy", "get"], hold: true } }',
   );
   const { workloads, rewritten } = await loadGenerated(fixture, checkFixture(fixture));
   for (const { system } of workloads)

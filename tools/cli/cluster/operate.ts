@@ -80,7 +80,7 @@ export function declareReconcile(cluster: RivenCommand): void {
     .command("reconcile")
     .summary("make the logs of each node agree again")
     .description(
-      "Gives all partitions the replicated fields of the most advanced one, and aligns coordinators and logged forwards. " +
+      "Gives all partitions the replicated fields of the most advanced one, and aligns their coordinator. " +
         "It works on a whole system that is stopped. For a cluster, riven cluster reshard --accept-data-loss does the same.",
     )
     .requiredOption("--data <dir>", "the data directory")

@@ -27,9 +27,6 @@ export function compareVersions(before: Release, after: Release): Upgrade {
       ? []
       : ["the cluster files describe different clusters"]),
     ...(incompatibility === undefined ? [] : [incompatibility]),
-    ...before.logged.flatMap(([name, type]) =>
-      new Map(after.logged).get(name) === type ? [] : `the logged forward ${name} has changed, so none may be pending`,
-    ),
     ...(partitions ? ["the partitioning differs, so durable state needs cluster reshard"] : []),
     ...(partitions ? [] : changedComponents(before, after)),
     ...changedFields(before, after).map(

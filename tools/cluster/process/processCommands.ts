@@ -131,8 +131,6 @@ export async function replace(
 export interface Version {
   readonly contract: Contract;
   readonly schema: ProtocolSchema | undefined;
-  /** The name of each logged forward, with a digest of its type. */
-  readonly logged: readonly (readonly [string, string])[];
   /** The components that store state. */
   readonly stored: Layout["components"];
 }
@@ -144,11 +142,6 @@ export function describeVersion(program: Program, file: ClusterFile, build: stri
   return {
     contract: contractOf(deployment, build),
     schema: deployment.schema,
-    logged: [...deployment.roles].flatMap(([role, { handlers }]) =>
-      [...handlers].flatMap(([name, { logged }]) =>
-        logged === undefined ? [] : [[`${role}.${name}`, logged] as const],
-      ),
-    ),
     stored: layoutOf(deployment).components,
   };
 }

@@ -72,7 +72,6 @@ export function resolveDuplicates(
  * Stages the logs of a component's partitions, and reads them back as a check. The coordinator gets a log that records
  * only that it has started.
  *
- * @param own The runtime's fields, which every partition gets.
  * @returns the number of entries of partitioned fields on each partition.
  * @throws MaintenanceRefusal when the state cannot be split.
  */
@@ -81,7 +80,6 @@ export function stageComponent(
   component: Omit<InstanceAddress, "partition">,
   route: ComponentRoute,
   state: PartitionState,
-  own: PartitionState["fields"] = new Map(),
 ): readonly number[] {
   const entries = Array.from({ length: route.partitions }, () => 0);
   const split = [...state.fields].map(([name, whole]) => {
@@ -95,7 +93,7 @@ export function stageComponent(
     return { name, shares };
   });
   const written = entries.map((_, partition) => {
-    const fields = new Map([...split.map(({ name, shares }) => [name, shares[partition]] as const), ...own]);
+    const fields = new Map(split.map(({ name, shares }) => [name, shares[partition]] as const));
     const records = encodePartitionState(
       withShares(route, { fields, journals: partition === 0 ? state.journals : [] }, partition),
     );
@@ -105,9 +103,7 @@ export function stageComponent(
     const address = { ...component, component: route.coordinator, partition: 0 };
     exchange.stage(address, encodePartitionState({ fields: new Map(), journals: [] }));
   }
-  const read = written
-    .flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])))
-    .map((one) => ({ ...one, fields: new Map([...one.fields].filter(([name]) => !own.has(name))) }));
+  const read = written.flatMap((path) => (path === undefined ? [] : (readPartitionState(path) ?? [])));
   if (!exchange.isDryRun && !isSameValue(state, mergeComponent(route.replicates ?? [], gatherLent(route, read)))) {
     throw new Error(
       "The new logs do not reproduce the stored state. Nothing was changed. Please report this as a bug in Riven.",

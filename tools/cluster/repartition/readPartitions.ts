@@ -8,7 +8,6 @@ import {
 import { type PartitionState, readPartitionState } from "./partitionState.ts";
 import { MaintenanceRefusal } from "./refusal.ts";
 import { gatherLent } from "./lentState.ts";
-import { requireDelivered } from "./loggedForwards.ts";
 
 /**
  * Reads the partitions of a component, and has the exchange remove their logs and that of their coordinator.
@@ -25,7 +24,6 @@ export function takePartitions(
     exchange.remove(instance);
     return readPartitionState(instanceDirectory(data, instance));
   };
-  requireDelivered(data, exchange.stored, component);
   const name = componentName(component);
   const { coordinator, lending = {} } = exchange.stored.components[name] ?? {};
   const partitions = exchange.stored.logs

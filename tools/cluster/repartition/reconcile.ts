@@ -1,7 +1,6 @@
 /**
  * Makes the logs of a node agree again after some were lost, or replaced by old copies. The partitions of a component
- * must share their replicated fields and their coordinator's round, and the sender of a logged channel must not reuse a
- * number.
+ * must share their replicated fields and their coordinator's round.
  */
 import {
   addressOfLog,
@@ -10,7 +9,6 @@ import {
   describeLostLogs,
   exchangeLogs,
   instanceDirectory,
-  LOGGED,
   logPath,
   memberOf,
   partOf,
@@ -18,7 +16,6 @@ import {
   quote,
   readRecords,
   requireWholeSystem,
-  senderName,
   type ComponentLayout,
   type ExchangeOptions,
   type ExchangeResult,
@@ -65,11 +62,9 @@ interface Member {
 export function planRepairs(logs: Logs): readonly Repair[] {
   const { layout, lost = [] } = logs;
   const emptied = lost.map((path) => repair(read(logs, addressOfLog(path)), "is lost", undefined));
-  const repairs = Object.entries(layout.components).flatMap(([name, component]) => {
-    const partitions = listPartitions(name, component);
-    const replicas = repairReplicas(logs, partitions, component);
-    return component.logsForwards === true ? [...replicas, ...repairSenders(logs, partitions, replicas)] : replicas;
-  });
+  const repairs = Object.entries(layout.components).flatMap(([name, component]) =>
+    repairReplicas(logs, listPartitions(name, component), component),
+  );
   return [...new Map([...emptied, ...repairs].map((one) => [logPath(one.instance), one])).values()];
 }
 
@@ -209,31 +204,4 @@ function withReplicas(
     }
   }
   return { fields, journals: own?.journals ?? [] };
-}
-
-/**
- * Raises the number of a sender to the last one that its receiver has applied. The receiver would otherwise skip new
- * forwards.
- */
-function repairSenders(
-  logs: Logs,
-  partitions: readonly InstanceAddress[],
-  earlier: readonly Repair[],
-): readonly Repair[] {
-  const [first] = partitions;
-  if (first === undefined) return [];
-  const receivers = logs.layout.logs
-    .map(addressOfLog)
-    .filter(({ role, id, partition }) => role === first.role && id === first.id && partition === 0)
-    .map((instance) => (read(logs, instance).state?.fields.get(LOGGED.applied) ?? {}) as Record<string, number>);
-  return partitions.flatMap((instance) => {
-    const sender = read(logs, instance);
-    const applied = Math.max(0, ...receivers.map((numbers) => numbers[senderName(instance)] ?? 0));
-    const sent = Number(sender.state?.fields.get(LOGGED.sent) ?? 0);
-    if (sent >= applied) return [];
-    const replicas = earlier.find((one) => one.instance === instance);
-    const { fields = [], journals = [] } = replicas?.state ?? sender.state ?? {};
-    const state = { fields: new Map([...fields, [LOGGED.forwards, {}], [LOGGED.sent, applied]]), journals };
-    return [repair(sender, `ends at forward ${String(sent)}, and its receiver has applied ${String(applied)}`, state)];
-  });
 }

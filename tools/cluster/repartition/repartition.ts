@@ -20,7 +20,6 @@ import { resolveDuplicates, separatesAliases, stageComponent, mergeComponent } f
 import { withSubject, MaintenanceRefusal } from "./refusal.ts";
 import { takePartitions } from "./readPartitions.ts";
 import { requireAgreement } from "./reconcile.ts";
-import { continueNumbering } from "./loggedForwards.ts";
 
 export interface RepartitionOptions extends ExchangeOptions {
   /** The deployment with the new partition counts. */
@@ -87,8 +86,7 @@ export function repartition(options: RepartitionOptions): Promise<RepartitionRes
           resolveDuplicates(route, partitions, options.acceptDataLoss === true);
         }
         const state = mergeComponent(before.replicates, partitions);
-        const own = route.logsForwardsTo === undefined ? undefined : continueNumbering(data, stored, address);
-        const entries = stageComponent(exchange, address, route, state, own);
+        const entries = stageComponent(exchange, address, route, state);
         const copies = separatesAliases(route, state) && { copiesSharedObjects: true };
         const journalRecords = state.journals.length;
         moves.push({

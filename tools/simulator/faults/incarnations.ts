@@ -78,10 +78,7 @@ export class Incarnations {
     return [...nodes];
   }
 
-  /**
-   * Tests whether an instance's log holds all effects of its fragments, so that losing a record undoes its fragment.
-   * The fields at the ends of a logged channel are all durable.
-   */
+  /** Tests whether an instance's log holds all effects of its fragments, so that losing a record undoes its fragment. */
   isFullyLogged(instance: DeployedInstance): boolean {
     return this.#fullyLogged.has(instance);
   }
@@ -125,9 +122,6 @@ function logsEverything(deployment: Deployment, instance: DeployedInstance): boo
   const setsTimers = timers.some(
     ({ component, trigger }) => component === instance.component && trigger.kind === "after",
   );
-  const isLogged = Object.entries(table.roles[instance.role]?.components ?? {}).some(
-    ([name, { logsForwardsTo }]) => logsForwardsTo !== undefined && [name, logsForwardsTo].includes(instance.component),
-  );
   const isMixed = Object.keys(state).some((path) => !durable.includes(path.replace(/\..*/s, "")));
-  return isLogged || (coordinator !== undefined && durable.length > 0 && !setsTimers && !isMixed);
+  return coordinator !== undefined && durable.length > 0 && !setsTimers && !isMixed;
 }

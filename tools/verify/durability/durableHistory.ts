@@ -13,8 +13,7 @@
  * dependencies do not propagate through the reads of a replicated activation.
  *    What only a forwarded fragment read binds its instance instead of its activation: nothing that runs there from then on may
  *    release a message before that is stable. A crash then leaves no more than if the forward and the writer's input had been
- *    lost. A start or recovery handler has no input, so its record binds the whole activation. A logged forward is
- *    repeated after a crash, and its sender has revealed nothing, so its read binds only its own messages.
+ *    lost. A start or recovery handler has no input, so its record binds the whole activation.
  * 2. A crash preserves all durable writes of an activation or none. The original has one write-ahead log, of which a
  *    crash preserves a prefix. Activations whose records were lost must therefore follow those whose records survived.
  *    If this order contradicts the other edges, the run has a cycle.
@@ -217,17 +216,13 @@ export class DurableHistory {
         const isStable = (at: number): boolean => this.#covers(stableBy(earlier, at), written);
         const isRevealed = forwarded
           .filter((reader) => accessed(reader, cell) && !isStable(reader.at))
-          .flatMap((reader) => (this.#isLogged(reader) ? [reader] : this.#fragmentsSince(reader)))
+          .flatMap((reader) => this.#fragmentsSince(reader))
           .some(({ sent }) => sent.some(({ sentAt }) => !isStable(sentAt)));
         if (isRevealed)
           return `and the instance that read ${cell.name} for it released a message before the log record of an earlier ${earlier.handler} was on stable storage`;
       }
     }
     return undefined;
-  }
-
-  #isLogged({ instance, handler }: Fragment): boolean {
-    return this.#rewritten.roles.get(instance.role)?.handlers.get(handler)?.logged !== undefined;
   }
 
   /** Returns a fragment, and those that its instance ran later in the same incarnation. */

@@ -1,10 +1,10 @@
 /** Keeps a durable write with the messages of its activation, and with the node's other durable state. */
-import { inferFootprint, type StateAccess, stateFields } from "../../../analysis/footprints/inferFootprints.ts";
+import { inferFootprint, type StateAccess } from "../../../analysis/footprints/inferFootprints.ts";
 import { isDurable } from "../../../analysis/footprints/unstableReads.ts";
 import { createDiagnostic } from "../../../diagnostics/createDiagnostic.ts";
 import type { Diagnostic, Related } from "../../../diagnostics/diagnostic.ts";
 import type { Effect } from "../../../model/effect.ts";
-import { effectsIn, findHandler, findStateField, findTimer, type Handler, type Role } from "../../../model/protocol.ts";
+import { effectsIn, findHandler, type Handler, type Role } from "../../../model/protocol.ts";
 import type { DecouplingStep, OtherComponent } from "../../rule.ts";
 import { causesOf } from "../causes.ts";
 import type { SplitComponent, Split, SplitSlice } from "../../split.ts";
@@ -13,8 +13,7 @@ import { mayBothRun, runsOnce } from "./splitRefusals.ts";
 
 /**
  * Refuses a durable write or append in a fragment if the rest of its handler sends a message, or if the upstream
- * component has durable state too. Two logs can become stable in an order that the node's single log could not, unless
- * the forward is logged. `composition/loggedForwards.ts` decides that once all components are known.
+ * component has durable state too. Two logs can become stable in an order that the node's single log could not.
  */
 export function refuseSeparatedDurability(step: DecouplingStep, split: Split): readonly Diagnostic[] {
   return split.slices.flatMap((slice) => {
@@ -24,9 +23,9 @@ export function refuseSeparatedDurability(step: DecouplingStep, split: Split): r
     const send = effects.find(({ id, kind }) => kind === "send" && !slice.slice.effects.includes(id));
     const sender = split.senders.find(({ role }) => role.handlers.some(({ name }) => name === slice.handler));
     const twoLogs =
-      sender === undefined || durableField(sender) === undefined || mayLogForwards(step, split)
+      sender === undefined || durableField(sender) === undefined
         ? []
-        : [refuseTwoLogs(step, split, slice, durable, sender, [])];
+        : [refuseTwoLogs(split, slice, durable, sender, [])];
     // A component that returns a fragment holds its messages, so its second log is the better reason.
     const isReturned = split.receiver.component !== step.component;
     if (
@@ -63,34 +62,11 @@ export function refuseDurableBehindState(step: DecouplingStep, split: Split): re
     const access = handler === undefined ? undefined : findUpstreamAccess(step.role, handler, step.owned, true);
     if (durable === undefined || access === undefined) return [];
     const elsewhere = split.senders.find((sender) => durableField(sender) !== undefined);
-    if (elsewhere !== undefined && !mayLogForwards(step, split))
-      return [refuseTwoLogs(step, split, slice, durable, elsewhere, [describeAccess(access)])];
+    if (elsewhere !== undefined) return [refuseTwoLogs(split, slice, durable, elsewhere, [describeAccess(access)])];
     return step.hold === undefined && isRevealed(step, split)
       ? [refuseRevealedWrite(split, slice, durable, access)]
       : [];
   });
-}
-
-function mayLogForwards(step: DecouplingStep, { receiver }: Split): boolean {
-  return (step.hold !== undefined || receiver.component !== step.component) && findVolatile(step.role) === undefined;
-}
-
-/** Returns a clause that names something which a restart discards or runs, if the role has any. */
-export function findVolatile(role: Role): string | undefined {
-  if (role.observesRestart !== undefined && role.observesRestart.isSuspected !== true)
-    return `\`${role.name}\` has ${role.observesRestart.why}`;
-  return role.handlers.flatMap((handler) => {
-    const { name, trigger, body } = handler;
-    const footprint = inferFootprint(role, handler);
-    const field = stateFields(footprint).find(
-      (one) => findTimer(role, one) !== undefined || findStateField(role, one)?.durable !== true,
-    );
-    if (field !== undefined) return [`\`${field}\` is not durable`];
-    if (trigger.kind === "start" || trigger.kind === "recover") return [`\`${name}\` runs when the node starts`];
-    return footprint.opaque.length > 0 || body?.continues !== undefined
-      ? [`\`${name}\` may leave a continuation behind`]
-      : [];
-  })[0];
 }
 
 /**
@@ -188,7 +164,6 @@ function refuseEarlySend(split: Split, slice: SplitSlice, write: Effect, send: E
 }
 
 function refuseTwoLogs(
-  { role, component }: DecouplingStep,
   split: Split,
   slice: SplitSlice,
   write: Effect,
@@ -196,11 +171,10 @@ function refuseTwoLogs(
   related: readonly Related[],
 ): Diagnostic {
   const field = durableField(other) ?? "";
-  const volatile = findVolatile(role);
   return refuse(split, slice, write, {
     summary: "the node would have two logs",
     related,
-    note: `\`${other.component}\` logs \`${field}\` separately, so a crash could lose this write and keep a later write to \`${field}\`. A logged forward would prevent that, but ${volatile ?? `\`${component}\` lacks \`hold\``}.`,
+    note: `\`${other.component}\` logs \`${field}\` separately, so a crash could lose this write and keep a later write to \`${field}\`.`,
     help: `keep all durable state in one component: also move the code that uses \`${field}\`, or do not move this write.`,
   });
 }

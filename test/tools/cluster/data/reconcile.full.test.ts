@@ -1,21 +1,14 @@
 /** Recovers nodes whose logs must agree, after some of them were lost or replaced by old copies. */
 import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { LOGGED } from "../../../../runtime/index.ts";
 import { deploy } from "../../../../runtime/kernel/system/deployment.ts";
-import { backup, reshard, restore } from "../../../../tools/cluster/data/dataCommands.ts";
+import { backup, reshard } from "../../../../tools/cluster/data/dataCommands.ts";
 import { status } from "../../../../tools/cluster/process/processCommands.ts";
 import { replaceLogs } from "../../../../tools/cluster/data/replaceLogs.ts";
-import { gather } from "../../../../tools/cluster/data/transfer.ts";
-import { readPartitionState } from "../../../../tools/cluster/repartition/partitionState.ts";
-import { reconcile } from "../../../../tools/cluster/repartition/reconcile.ts";
 import { repartition } from "../../../../tools/cluster/repartition/repartition.ts";
 import { Editor, Register, register, rewrittenRegister } from "../../../runtime/coordination/barriers/register.ts";
 import { LocalCluster } from "../../../runtime/network/process/localCluster.ts";
-import { checkFixture, loadBoth, readFixture, removeScratchFolder } from "../../../support/fixtures.ts";
 import { overwrite } from "../repartition/library.ts";
-
-afterAll(removeScratchFolder);
 
 describe("a cluster with a replicated field", () => {
   const [FIRST, SECOND, COORDINATOR] = ["register-main-0", "register-main-1", "register-coordinator-0"] as const;
@@ -119,32 +112,4 @@ describe("a cluster with a replicated field", () => {
     await repair();
     expect(await runOnce(9)).toHaveLength(1);
   });
-});
-
-it("stops a receiver whose sender would reuse numbers, until the logs are reconciled", async () => {
-  const fixture = readFixture("durable-on-both-sides-in-partitions");
-  const program = await loadBoth(fixture, checkFixture(fixture));
-  const cluster = await LocalCluster.plan(program, { partitions: 1 });
-  try {
-    const names = cluster.file.processes.map(({ name }) => name);
-    await cluster.up();
-    await cluster.stop(...names);
-    const receiver = names.find((name) => name.includes("main")) ?? "";
-    const log = join(cluster.dataOf(receiver), "Turnstile/turnstile-1/main.0");
-    overwrite(log, { fields: new Map([[LOGGED.applied, { "scanner.0": 3 }]]), journals: [] });
-    for (const name of names) await cluster.start(name);
-    await expect(cluster.nodes.get(receiver)?.stopped).rejects.toThrow("3 forwards of scanner.0, which has sent 0");
-    await cluster.stop(...names);
-    const data = join(cluster.root, "gathered");
-    await gather(cluster.file, join(cluster.root, "data"), data, true);
-    const sender = join(data, "Turnstile/turnstile-1/scanner.0");
-    expect(readPartitionState(sender)?.fields.get(LOGGED.sent)).toBe(3);
-    overwrite(sender, { fields: new Map(), journals: [] });
-    await expect(restore(program, cluster.operator, data)).rejects.toThrow("riven cluster reconcile");
-    await expect(reconcile({ data, acceptDataLoss: false })).rejects.toThrow("--accept-data-loss");
-    expect((await reconcile({ data, acceptDataLoss: true })).repaired).toEqual(["Turnstile/turnstile-1#scanner.0"]);
-    expect((await reconcile({ data, acceptDataLoss: false })).repaired).toEqual([]);
-  } finally {
-    await cluster.close();
-  }
 });

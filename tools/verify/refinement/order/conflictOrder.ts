@@ -12,7 +12,7 @@ import { entry } from "../../../collections.ts";
 import type { Access, Cell, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph, ActivationAccess } from "./activationGraph.ts";
 import { ignoredAt } from "../visibleRun.ts";
-import { broadcastOf, isAboveRoutingKey, isPartitionedState, isRound, logsForwards } from "../../replication.ts";
+import { broadcastOf, isAboveRoutingKey, isPartitionedState, isRound } from "../../replication.ts";
 
 /**
  * Adds the conflict edges, and returns the number of activations that have one.
@@ -100,9 +100,8 @@ function touchesByCell({ activations, deployment }: SimulatedRun): Iterable<Touc
   const incarnations = new Map<number, Map<Cell, ActivationAccess[]>>();
   for (const activation of activations) {
     const isReplicated = isRound(deployment, activation);
-    const spansRestarts = logsForwards(deployment, activation.node.role);
     for (const { accesses, ...fragment } of activation.fragments) {
-      const incarnation = spansRestarts ? 0 : (isReplicated ? activation : fragment).incarnation;
+      const { incarnation } = isReplicated ? activation : fragment;
       const byCell = entry(incarnations, incarnation, () => new Map());
       for (const access of accesses) entry(byCell, access.cell, () => []).push({ activation, access });
     }

@@ -2,7 +2,6 @@
 import { triggersOf } from "../../../../runtime/index.ts";
 import type { Activation, Fragment, LogicalMessage, SimulatedRun } from "../../../simulator/index.ts";
 import type { ActivationGraph } from "./activationGraph.ts";
-import { logsForwards } from "../../replication.ts";
 
 /** Returns the activations that count as senders of a message. */
 export type SendersOf = (message: LogicalMessage) => Iterable<Activation>;
@@ -86,11 +85,11 @@ export function addStartOrder(graph: ActivationGraph, { activations }: Simulated
 }
 
 /** Orders each restart after the incarnation that it ends and before the next. */
-export function addRestartOrder(graph: ActivationGraph, { activations, restarts, deployment }: SimulatedRun): void {
+export function addRestartOrder(graph: ActivationGraph, { activations, restarts }: SimulatedRun): void {
   restarts.forEach(({ node, ended }, index) => {
     const restart = graph.numberOfRestart(index);
     for (const activation of activations) {
-      if (activation.node !== node || logsForwards(deployment, node.role)) continue;
+      if (activation.node !== node) continue;
       const number = graph.numberOf(activation);
       if (activation.incarnation === ended) graph.add(number, restart, { kind: "restart" });
       if (activation.incarnation === ended + 1) graph.add(restart, number, { kind: "restart" });

@@ -156,15 +156,13 @@ export function component<C extends object>(name: string): Forwards<C> {
 }
 
 /**
- * A forward has the type of the code that it replaces. For a wait, `runHere` has the same outcome without a forward.
+ * A forward has the type of the code that it replaces.
  *
  * @inline
  */
 type Forwards<C> = {
   readonly [K in keyof C]: C[K] extends (...parameters: infer P) => infer Result
-    ? [Result] extends [PromiseLike<unknown>]
-      ? (locals?: P[0], runHere?: (locals: P[0]) => Result) => Result
-      : (...values: Arguments<P>) => Result
+    ? (...values: Arguments<P>) => Result
     : never;
 };
 

@@ -66,10 +66,6 @@ export type TraceEvent = Moment & {
      * A change of an existing local object or variable. `isOuter` says that it was created outside the innermost call.
      */
     | { readonly kind: "mutation"; readonly isOuter: boolean }
-    /** A request has been sent, or a timer started. */
-    | { readonly kind: "continues" }
-    /** A write to an object without a known path, such as a local that a continuation holds. */
-    | { readonly kind: "write" }
     /** A recursive or stored function, whose accesses the trace does not list here. */
     | { readonly kind: "hidden" }
     /** A call of a resolver whose argument never changes, and at most becomes a reply within this activation. */

@@ -84,7 +84,7 @@ function describeComponent(component: Component): PlannedComponent {
 }
 
 function describeForward({ name, handler, from, handOff }: Forward): string {
-  return `${name} (a ${handOff?.kind ?? "fragment"} of ${handler}, forwarded from ${from})`;
+  return `${name} (a ${handOff === undefined ? "fragment" : "tail"} of ${handler}, forwarded from ${from})`;
 }
 
 /** Prints a routing key: `id`, `(tenant, user)`, `from.id`. */

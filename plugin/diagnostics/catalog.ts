@@ -556,7 +556,7 @@ const entries = {
     name: "no-hand-off",
     severity: "error",
     label: "this would move with the send",
-    help: "use the state before the requests, or after the `await` that collects their replies.",
+    help: "use the state only before the requests, or leave the send in place.",
   },
   RVN301: {
     name: "state-without-key",

@@ -67,10 +67,7 @@ export function checkEmitted(
   if (errors.length > 0) return errors;
   const classes = generatedClasses(translation);
   const misbound = check((file, path, map) => {
-    const { component, rewritten } = classes.find(({ output }) => output.path === path) ?? {};
-    const forwards = rewritten?.components.flatMap((one) =>
-      one.forwards.filter(({ handOff }) => one === component || handOff?.kind === "wait"),
-    );
+    const forwards = classes.find(({ output }) => output.path === path)?.component.forwards;
     const found = map === undefined ? [] : checkNames(file, map, forwards ?? [], program, open.root);
     return found.map(({ identifier, message }) => ({ code: undefined, message, ...rangeOf(identifier) }));
   });

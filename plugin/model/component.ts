@@ -72,11 +72,10 @@ export interface Forward {
   readonly handOff?: HandOff;
 }
 
-export type HandOff =
-  /** `replies` names the `@Ask` method whose request the tail answers. */
-  | { readonly kind: "tail"; readonly replies?: string }
-  /** `deciding` names the forwarded values that may decide whether the promise settles at once. */
-  | { readonly kind: "wait"; readonly promise: Span; readonly deciding: readonly string[] };
+export interface HandOff {
+  /** The `@Ask` method whose request the tail answers. */
+  readonly replies?: string;
+}
 
 export interface CopiedRead {
   readonly access: Access;

@@ -169,8 +169,6 @@ export interface ThrowSite {
   readonly why: string;
   /** How to avoid the exception, if computing the value in a `pure` function would not. */
   readonly fix?: string;
-  /** The exception comes from a `pure` function, so the trace does not show what is thrown. */
-  readonly isInPure?: true;
   readonly span: Span;
   /** The conditions under which the expression is evaluated. Absent if unknown. */
   readonly guard?: readonly Condition[];
@@ -243,39 +241,25 @@ export interface Region {
   readonly cuts?: readonly Cut[];
 }
 
-/** Code around a send that could move with its continuations. See rules/decoupling/handOff.ts. */
+/** The tail of a method, from a send on, which could move with its continuations. See rules/decoupling/handOff.ts. */
 export interface Cut {
-  /** The outcome of a tail is that of the handler, or is ignored. That of a wait is returned. */
-  readonly outcome: "handler" | "ignored" | "returned";
+  /** Its result or exception is that of the handler, or is ignored. */
+  readonly outcome: "handler" | "ignored";
   readonly span: Span;
   readonly method: string;
   readonly statements: readonly Span[];
-  /** The expression with which a wait ends. The rest of its statement stays. */
-  readonly promise?: Span;
   readonly effects: readonly number[];
   /** The reads and the uses of `this`, in helpers too, apart from `hoisted`. A nameless use may be of any member. */
   readonly reads: readonly Access[];
   readonly members: readonly { readonly name?: string; readonly span: Span }[];
   readonly live: readonly LocalUse[];
   readonly hoisted: readonly Operand[];
-  /** The occurrences of `live` and `hoisted` that may decide whether a wait settles in its first activation. */
-  readonly deciding: readonly Span[];
   readonly blocker: CutBlocker | undefined;
 }
 
 /** The reason why a cut cannot move. rules/decoupling/refusals/cutRefusals.ts explains each kind. */
 export interface CutBlocker {
-  readonly kind:
-    | "state"
-    | "input"
-    | "variable"
-    | "hidden"
-    | "shared"
-    | "moved"
-    | "late send"
-    | "may not suspend"
-    | "outcome"
-    | "changing outcome";
+  readonly kind: "state" | "input" | "variable" | "hidden" | "shared" | "moved";
   readonly span: Span;
 }
 
@@ -324,19 +308,11 @@ export interface ValueFacts {
   readonly isChangeable?: true;
   /** It may be too deep to encode. */
   readonly mayBeDeep?: true;
-  /**
-   * How the value, or that of a promise, differs from unchanging data and errors. With `changes`, code writes only to
-   * the outermost object.
-   */
-  readonly asOutcome?: (typeof OUTCOME_HAZARDS)[number];
   /** The state fields that own an object in it. A send or a loop over the value reads them. @defaultValue none */
   readonly state?: readonly string[];
   /** For an expression that runs once and yields an object of the state, the cell from which it has read that. */
   readonly cell?: Cell;
 }
-
-/** The worst comes first. */
-const OUTCOME_HAZARDS = ["uncopyable", "changes inside", "changes"] as const;
 
 /** The facts about a value that the trace does not describe. */
 export const UNKNOWN: ValueFacts = {
@@ -344,7 +320,6 @@ export const UNKNOWN: ValueFacts = {
   received: false,
   flat: false,
   unserializable: "a value that the analysis cannot follow",
-  asOutcome: "uncopyable",
 };
 
 /** A variable at the entry of a statement. */
@@ -465,11 +440,9 @@ export function joinValues(values: readonly ValueFacts[]): ValueFacts {
   const isNode = node !== undefined && values.every((one) => one.node !== undefined && one.node.field === node.field);
   const unserializable = values.find((one) => one.unserializable !== undefined)?.unserializable;
   const state = [...new Set(values.flatMap((one) => one.state ?? []))];
-  const asOutcome = OUTCOME_HAZARDS.find((hazard) => values.some((one) => one.asOutcome === hazard));
   return {
     ...(values.some(({ isChangeable }) => isChangeable) && { isChangeable: true }),
     ...(values.some(({ mayBeDeep }) => mayBeDeep) && { mayBeDeep: true }),
-    ...(asOutcome && { asOutcome }),
     primitive: objects.length === 0,
     received: objects.every(({ received }) => received),
     flat: objects.every(({ flat }) => flat),

@@ -18,7 +18,6 @@ export type ReasonKind =
   | "drawn"
   | "escaped-module-object"
   | "generic"
-  | "pure-throw"
   | "reply"
   | "stale-function"
   | "stored-call"

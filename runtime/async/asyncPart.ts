@@ -12,7 +12,6 @@ import { HeldState } from "./heldState.ts";
 import { HostedPromise } from "./hostedPromise.ts";
 import { ASYNC_GLOBALS } from "./hostedTimers.ts";
 import { bindPort, openPorts } from "./ports.ts";
-import { Waits } from "./waits.ts";
 
 /** The deadline of a request that waits for its reply. */
 interface Pending extends Alarm, Pick<AwaitedEvent, "destination" | "explain"> {
@@ -22,8 +21,6 @@ interface Pending extends Alarm, Pick<AwaitedEvent, "destination" | "explain"> {
 }
 
 class HostScheduler extends Continuations implements Scheduler {
-  readonly waits = new Waits(this);
-
   hold(tracker: StateTracker, log: ContainerLog | undefined): HeldState {
     return (this.held = new HeldState(tracker, log));
   }
@@ -81,9 +78,8 @@ class HostScheduler extends Continuations implements Scheduler {
     return [key, promise];
   }
 
-  receiveReply(message: string, { from, payload, ask, stamp }: Incoming): void {
+  receiveReply(message: string, { from, payload, ask }: Incoming): void {
     if (ask === undefined) return;
-    if (stamp !== undefined) return this.waits.end(ask.id, payload); // Only a sibling can stamp a message.
     const pending = this.find(ask.id) as Partial<Pending> | undefined;
     const isAsked =
       pending?.ask?.message === message && pending.asked?.role === from.role && pending.asked.id === from.id;

@@ -13,7 +13,6 @@ import type { ChannelCounts } from "./trace/run.ts";
 const DUPLICATION_RATES = [0, 5, 2] as const;
 
 export class Forwards {
-  readonly #roles: Deployment["roles"];
   readonly #scheduler: Scheduler;
   readonly #incarnations: Incarnations;
   readonly #duplication: number;
@@ -26,7 +25,6 @@ export class Forwards {
   readonly #counts = { once: 0, repeatable: 0, ordered: 0, acknowledged: 0, stalled: 0, repeated: 0 };
 
   constructor(deployment: Deployment, scheduler: Scheduler, incarnations: Incarnations) {
-    this.#roles = deployment.roles;
     this.#scheduler = scheduler;
     this.#incarnations = incarnations;
     this.#duplication = hasChannels(deployment) ? pick((n) => scheduler.choose(n, "network"), DUPLICATION_RATES) : 0;
@@ -105,8 +103,6 @@ export class Forwards {
       this.#outstanding.delete(outgoing);
       if (content.kind !== "forward") continue;
       content.activation.lostForwards++;
-      // A wait has no state, so its activation has taken effect without it.
-      if (this.#roles.get(node.role)?.handlers.get(outgoing.handler)?.wait !== undefined) continue;
       content.activation.isInterrupted = true;
       content.activation.missed.push(outgoing.destination);
     }

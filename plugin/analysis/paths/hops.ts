@@ -37,9 +37,7 @@ export function hopsOfOutput(
 ): readonly Hop[] {
   const output = send === undefined ? "reply" : `${receiver}.${send.message}`;
   const performs = ({ effects, yields, handOff }: Forward): boolean =>
-    send === undefined
-      ? yields !== undefined || (handOff?.kind === "tail" && handOff.replies !== undefined)
-      : effects.includes(send.id);
+    send === undefined ? yields !== undefined || handOff?.replies !== undefined : effects.includes(send.id);
   const forwarded = components.flatMap((component) =>
     component.forwards
       .filter((forward) => forward.handler === handler.name && performs(forward))

@@ -2,7 +2,6 @@
 import type { Cut, CutBlocker, HandlerBody, Region } from "../../model/effect.ts";
 import { memberOfField, type Handler, type Protocol, type Role } from "../../model/protocol.ts";
 import { contains, isSameSpan, type Span } from "../../model/span.ts";
-import { cellsRead, termsWithin } from "../../model/term.ts";
 import { capture } from "./captures.ts";
 import { handlersRunning } from "./executions.ts";
 import { nameOperands, visibleNames } from "./freshNames.ts";
@@ -15,17 +14,13 @@ export interface TriedCut {
   readonly blocker: CutBlocker | undefined;
 }
 
-/** Tries the cuts around a send. Tails come first, because they need no return trip. */
+/** Tries the cuts around a send. Those that take the fewest earlier sends with them come first. */
 export function tryCuts(protocol: Protocol, role: Role, { body }: Handler, send: number): readonly TriedCut[] {
   const earlierSends = ({ effects }: Cut): number => effects.filter((id) => id < send).length;
   return (body?.root.cuts ?? [])
     .filter(({ effects }) => effects.includes(send))
-    .sort((a, b) => Number(isWait(a)) - Number(isWait(b)) || earlierSends(a) - earlierSends(b))
+    .sort((a, b) => earlierSends(a) - earlierSends(b))
     .map((cut) => tryCut(protocol, role, cut));
-}
-
-export function isWait({ outcome }: Cut): boolean {
-  return outcome === "returned";
 }
 
 function tryCut(protocol: Protocol, role: Role, cut: Cut): TriedCut {
@@ -64,7 +59,7 @@ function textOf({ live, references, hoisted, handOff }: Slice): string {
 function findBlocker(role: Role, body: HandlerBody, cut: Cut): CutBlocker | undefined {
   // Logs and metrics have left the body, but not its cuts.
   const reads = cut.reads.filter((read) => body.root.reads.includes(read));
-  const input = reads.find((read) => read.input !== undefined && (read.input.source !== "random" || isWait(cut)));
+  const input = reads.find((read) => read.input !== undefined && read.input.source !== "random");
   const carried = [...cut.live, ...cut.hoisted].flatMap(({ value }) => value.state ?? []);
   const isState = (member: string | undefined): boolean =>
     member === undefined ||
@@ -79,44 +74,14 @@ function findBlocker(role: Role, body: HandlerBody, cut: Cut): CutBlocker | unde
   if (input !== undefined) return { kind: "input", span: input.span };
   const untraced = body.effects.find(({ id, span }) => contains(cut.span, span) && !cut.effects.includes(id));
   if (untraced !== undefined) return { kind: "hidden", span: untraced.span };
-  const varying = cut.deciding.find((span) => !isSteady(body, cut, span));
-  return cut.blocker ?? (varying && { kind: "may not suspend", span: varying });
-}
-
-/**
- * Tests whether a value that decides if a wait suspends is a primitive, which the runtime can compare, and is likely
- * to be the same in the next activation. Otherwise the head would run every wait itself.
- */
-function isSteady({ effects }: HandlerBody, { live, hoisted }: Cut, at: Span): boolean {
-  const use = live.find(({ occurrences }) => occurrences.some((span) => isSameSpan(span, at)));
-  const operand = hoisted.find(({ span }) => isSameSpan(span, at));
-  const cells = use?.term === undefined ? (operand?.reads.map(({ cell }) => cell) ?? []) : cellsRead(use.term);
-  const isStepped = (field: string): boolean =>
-    effects.some(
-      (one) =>
-        one.kind === "write" &&
-        one.cell.field === field &&
-        one.value !== undefined &&
-        cellsRead(one.value).some((cell) => cell.field === field),
-    );
-  const isOfMessage = use?.term !== undefined && termsWithin(use.term).some(({ kind }) => kind === "payload");
-  return (
-    (use ?? operand)?.value.primitive === true &&
-    !isOfMessage &&
-    !cells.some(({ field, keys }) => keys.some(({ kind }) => kind !== "literal") || isStepped(field))
-  );
+  return cut.blocker;
 }
 
 function sliceOf(handler: Handler, body: HandlerBody, cut: Cut, taken: ReadonlySet<string>): Slice {
-  const { span, live, promise, outcome } = cut;
+  const { span, live, outcome } = cut;
   const effects = body.effects.map(({ id }) => id).filter((id) => cut.effects.includes(id));
   const region: Region = { ...body.root, span, effects, uses: live, reads: [], throws: [], children: [], cuts: [] };
   const hoisted = nameOperands({ handler, taken }, region, cut.hoisted, live);
-  const decides = (at: Span): boolean => cut.deciding.some((one) => isSameSpan(one, at));
-  const deciding = [
-    ...live.filter(({ occurrences }) => occurrences.some(decides)),
-    ...hoisted.filter(({ operand }) => decides(operand.span)),
-  ];
   const { trigger, variant, name } = handler;
   const replies = outcome === "handler" && trigger.kind === "message" && trigger.replies === true;
   return {
@@ -126,9 +91,6 @@ function sliceOf(handler: Handler, body: HandlerBody, cut: Cut, taken: ReadonlyS
     live,
     references: capture(live).references,
     hoisted,
-    handOff:
-      promise === undefined
-        ? { kind: "tail", ...(replies && { replies: variant?.message ?? name }) }
-        : { kind: "wait", promise, deciding: deciding.map((one) => one.name) },
+    handOff: replies ? { replies: variant?.message ?? name } : {},
   };
 }

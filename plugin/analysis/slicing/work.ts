@@ -35,10 +35,8 @@ export function workOf(role: Role, { components }: RewrittenRole, component: Com
     const forwards = leaving.filter(
       (one) => one.handler === handler && (slice === undefined || contains(slice.region, one.region)),
     );
-    // The head of a wait may run it too.
-    const gone = forwards.filter(({ handOff }) => handOff?.kind !== "wait");
     const effects = body.effects.filter(
-      ({ id }) => (slice?.effects.includes(id) ?? true) && !gone.some((one) => one.effects.includes(id)),
+      ({ id }) => (slice?.effects.includes(id) ?? true) && !forwards.some((one) => one.effects.includes(id)),
     );
     const reads = without(
       slice === undefined ? body.root.reads : readsOf(body, slice),

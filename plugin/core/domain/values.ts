@@ -239,7 +239,7 @@ export type Handle =
   | { readonly kind: "peers"; readonly role: string; readonly of?: HeapObject }
   /** `of` is the `peers` object that the node is a member of. */
   | { readonly kind: "member"; readonly role: string; readonly of: HeapObject }
-  | { readonly kind: "only"; readonly role: string; readonly isComponent?: true }
+  | { readonly kind: "only"; readonly role: string }
   /** `isKept` is set for the sender of any activation, as opposed to that of the running one. */
   | { readonly kind: "sender"; readonly roles: readonly string[]; readonly isKept?: true }
   | { readonly kind: "self" | "journal" | "timers" }

@@ -349,7 +349,7 @@ export function callTrusted(
   // The term of an enclosing function hides this one, so that function learns of the loop from the count.
   run.endless = endless + (hasLoop && !areDeclared(run, declaredAt, args) ? 1 : 0);
   if (errors.length > 0 || (isAnalysed && events.some((event) => event.kind === "throw" && event.explicit)))
-    run.mayThrow({ kind: "pure-throw", what: "this function throws for some arguments" });
+    run.mayThrow("this function throws for some arguments");
   const hasFunction = (arg: Value): boolean => !isPrimitive(arg) && codeWithin(contentsOf(run, arg)) !== undefined;
   if (allArguments(args).some(hasFunction))
     return unanalysed(

@@ -129,14 +129,9 @@ function defers(events: readonly Event[]): boolean {
   );
 }
 
-function otherKindOf(event: Event): "continues" | "write" | "hidden" | "other" {
-  if (event.kind === "continues") return event.stored === undefined ? "continues" : "hidden";
-  if (event.kind === "inexact" && event.hidesAccesses === true) return "hidden";
-  const writesData =
-    event.kind === "touch" &&
-    event.writes &&
-    event.objects.some(({ kind }) => kind !== "promise" && kind !== "timeout");
-  return writesData ? "write" : "other";
+function otherKindOf(event: Event): "hidden" | "other" {
+  if (event.kind === "continues" && event.stored !== undefined) return "hidden";
+  return event.kind === "inexact" && event.hidesAccesses === true ? "hidden" : "other";
 }
 
 /** The reply is encoded after the resolving handler has ended, so it would show later changes to its objects. */

@@ -540,7 +540,7 @@ export function iterationsOf(scope: Iteration | undefined): { readonly iteration
   return scope === undefined ? {} : { iterations: [...(iterationsOf(scope.parent).iterations ?? []), scope.number] };
 }
 
-function describeThrow(reason: Reason): Pick<ThrowSite, "why" | "fix" | "isInPure"> {
-  const { kind, what, fix } = reasonParts(reason);
-  return { why: what, ...(fix !== undefined && { fix }), ...(kind === "pure-throw" && { isInPure: true }) };
+function describeThrow(reason: Reason): Pick<ThrowSite, "why" | "fix"> {
+  const { what, fix } = reasonParts(reason);
+  return { why: what, ...(fix !== undefined && { fix }) };
 }

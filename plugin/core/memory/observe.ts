@@ -11,10 +11,8 @@ import {
   isComputed,
   isNested,
   isNode,
-  isOfModule,
   isRepeated,
   isValueLike,
-  isWritten,
   reachable,
   type HeapObject,
   type Name,
@@ -498,48 +496,16 @@ function findFacts(run: Activation, value: Value): ValueFacts {
 }
 
 /** Finds what could tell a value from a copy that lives as long as a continuation. */
-function hazardsOf({
-  locals,
-  objects,
-  hasHoles,
-  inner,
-}: Contents): Pick<ValueFacts, "isChangeable" | "mayBeDeep" | "asOutcome"> {
+function hazardsOf({ locals, objects }: Contents): Pick<ValueFacts, "isChangeable" | "mayBeDeep"> {
   const siteOf = (one: Local | HeapObject): HeapObject => ("site" in one ? one.site : one);
   const all = [...locals, ...objects];
   const mayBeDeep = [...objects].some(
     (one) => one.flags.has("unchecked") || ((isRepeated(one) || isComputed(one)) && isNested(one)),
   );
-  const promises = [...objects].filter((one) => one.kind === "promise" && !inner.includes(one));
-  const data = all.filter((one) => !promises.includes(siteOf(one)));
-  const changed = data.map(siteOf).filter((one) => isWritten(one));
-  const isInside = (one: HeapObject): boolean =>
-    promises.length === 0
-      ? inner.map(siteOf).includes(one)
-      : [...objects].some((outer) =>
-          [outer.keys, ...outer.properties.values(), ...(promises.includes(outer) ? [] : [outer.elements])].some(
-            (part) => part.objects.includes(one),
-          ),
-        );
-  const isCopyable = !mayBeDeep && !hasHoles && data.every((one) => survivesReturn(one, siteOf(one)));
-  const asOutcome = isCopyable
-    ? changed.length > 0 && (changed.some(isInside) ? "changes inside" : "changes")
-    : "uncopyable";
   return {
     ...(!all.map(siteOf).every(isValueLike) && { isChangeable: true }),
     ...(mayBeDeep && { mayBeDeep }),
-    ...(asOutcome && { asOutcome }),
   };
-}
-
-/** The copy of an outcome keeps its errors and its own aliases, but is not identical to a constant, nor frozen. */
-function survivesReturn(object: Local | HeapObject, site: HeapObject): boolean {
-  const { flags, origin } = site;
-  if ((isOfModule(site) || origin === "constructor" || flags.has("frozen")) && !isValueLike(site)) return false;
-  const { prototype } = object;
-  const isError = (base: string | undefined): boolean => base?.endsWith("Error") === true;
-  if (typeof prototype === "object") return prototypesOf(object, isError) !== undefined;
-  const isOrdinary = prototype !== undefined && !flags.has("exotic") && !flags.has("hidden");
-  return isError(prototype) || (isOrdinary && unencodable(object) === undefined);
 }
 
 /** Finds the field that holds exactly this set of peers. */

@@ -26,13 +26,6 @@ import { writesOlder } from "../memory/events.ts";
 
 /** Sends a message to a node. */
 export function send(run: Activation, message: string, receiver: Value, args: Given): Value {
-  // The forward of a wait comes with a function that has the same outcome, and that the runtime may call instead.
-  const [locals, runHere] = allArguments(args);
-  const isForward = objectsOf(run, receiver).some(({ handle }) => handle?.kind === "only" && handle.isComponent);
-  if (isForward && locals !== undefined && runHere !== undefined) {
-    send(run, message, receiver, [locals]);
-    return run.world.call(run, runHere, run.undefined, [locals]);
-  }
   const [names, ...others] = objectsOf(run, receiver)
     .flatMap(({ handle }) =>
       handle === undefined ? [] : "roles" in handle ? handle.roles : "role" in handle ? [handle.role] : [],
@@ -231,11 +224,7 @@ function bind(
           ? named.term.value
           : undefined;
     if (typeof role !== "string") return run.giveUp(`${kind}() of a role that is not known`);
-    site.handle = {
-      kind: kind === "peers" ? "peers" : "only",
-      role,
-      ...(kind === "component" && { isComponent: true }),
-    };
+    site.handle = { kind: kind === "peers" ? "peers" : "only", role };
   }
   return handleValue(run, site);
 }

@@ -69,19 +69,12 @@ function replaceStatements(moved: MovedText, field: string): readonly Edit[] {
 
 /** The operands of a cut are paths that cannot throw, so they need no place in the source map. */
 function replaceCut(moved: MovedText, field: string): readonly Edit[] {
-  const { shape, file, start, end, kept } = moved;
+  const { shape, file, start, end } = moved;
   const { forward, sender } = shape;
   const paths = moved.hoisted.map(({ name, node }) => (name === node.getText() ? name : `${name}: ${node.getText()}`));
   const values = [...printCapturedValues(shape), ...paths];
   const locals = values.length > 0 ? `{ ${values.join(", ")} }` : sender && "{}";
-  const callee = `this.${field}.${forward.name}`;
-  if (kept === undefined) return [{ file, start, end, text: `return ${callee}(${locals ?? ""});` }];
-  const parameter = locals === undefined ? "" : sender?.name === "locals" ? "values" : "locals";
-  const runHere = `(${parameter}) => this.${forward.name}(${parameter}${sender === undefined ? "" : `, ${sender.name}`})`;
-  return [
-    { file, start, end: kept.start, text: "" },
-    { file, start: kept.end, end, text: `${callee}(${locals ?? "undefined"}, ${runHere})` },
-  ];
+  return [{ file, start, end, text: `return this.${field}.${forward.name}(${locals ?? ""});` }];
 }
 
 function printProbe({ shape, hoisted }: MovedText): readonly string[] {
@@ -141,10 +134,8 @@ export function printMethodHead(head: MethodHead, indentation: string): string {
   return `${comment}${indentation}${name}(\n${lines}${indentation})${result} {`;
 }
 
-function describeResult({ shape, target }: MovedText): string {
+function describeResult({ shape }: MovedText): string {
   const { handOff, yields } = shape.forward;
-  if (handOff?.kind === "wait")
-    return ` It runs in \`${target}\` once it is known to suspend, and its outcome returns.`;
   return (handOff?.replies ?? yields) === undefined ? "" : " The result goes to the asker.";
 }
 
@@ -165,8 +156,8 @@ export function printMethodPrologue({ nodes }: ForwardShape, indentation: string
 }
 
 /** Returns the edits that replace the hoisted expressions of a moved statement with their names. */
-export function hoistEdits({ hoisted, kept }: MovedText): readonly Edit[] {
-  const names = hoisted.flatMap(({ name, node }) => {
+export function hoistEdits({ hoisted }: MovedText): readonly Edit[] {
+  return hoisted.flatMap(({ name, node }) => {
     const { parent } = node;
     const range = rangeOf(node);
     // In `x of[...this.list]`, the name would join the keyword.
@@ -180,7 +171,6 @@ export function hoistEdits({ hoisted, kept }: MovedText): readonly Edit[] {
     const isShorthand = ts.isPropertyAssignment(parent) && ts.isIdentifier(parent.name) && parent.name.text === name;
     return isShorthand ? [{ ...rangeOf(parent), end: range.start, text: "" }, value] : [value];
   });
-  return kept === undefined ? names : [{ ...kept, text: "return " }, ...names];
 }
 
 function precedesComma(node: ts.Node): boolean {

@@ -6,7 +6,7 @@ import type { Role } from "../../model/protocol.ts";
 import { printForwardProperties, shapesOf, type ForwardShape } from "../forwardShape.ts";
 import type { Sources } from "../source/sources.ts";
 import { trimRange, withComments } from "../text/layout.ts";
-import { findNodes, largestNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
+import { largestNodes, rangeOf, subtract, within, type Range } from "../text/ranges.ts";
 
 /** The text that moves: statements with their comments, the contents of a block, or the operand of a `return`. */
 export interface MovedText extends Range {
@@ -17,8 +17,6 @@ export interface MovedText extends Range {
   readonly last: ts.Node;
   /** The properties of the forwarded object's type, as they would be written at `first`. */
   readonly properties: readonly string[];
-  /** For a wait, the beginning of its last statement, which stays: `const votes = await `. */
-  readonly kept?: Range;
   /** For a cut, the kind and the result type of the receiving method. */
   readonly signature?: { readonly isAsync: boolean; readonly result: string | undefined };
   /** A later expression that moves too, and the variable that replaces it. */
@@ -35,14 +33,11 @@ export function findSlices(
   sources: Sources,
 ): { readonly outgoing: readonly MovedText[]; readonly incoming: readonly MovedText[] } {
   const all = components.flatMap((target) =>
-    shapesOf(role, target).map((shape) => withCut(locate(shape, target.name, sources), sources)),
+    shapesOf(role, target).map((shape) => withSignature(locate(shape, target.name, sources))),
   );
   return {
     outgoing: distinct(all.filter(({ shape }) => shape.forward.from === name)),
-    // The runtime may leave a wait to its sender.
-    incoming: distinct(
-      all.filter(({ target, kept, shape }) => target === name || (kept && shape.forward.from === name)),
-    ),
+    incoming: distinct(all.filter(({ target }) => target === name)),
   };
 }
 
@@ -70,26 +65,17 @@ function locate(shape: ForwardShape, target: string, sources: Sources): MovedTex
   return { ...text, shape, target, first, last, properties, hoisted, answer };
 }
 
-function withCut(moved: MovedText, sources: Sources): MovedText {
-  const { shape, first, last } = moved;
-  const { handOff, region } = shape.forward;
-  const method = ts.findAncestor(first, ts.isMethodDeclaration);
-  if (handOff === undefined || method === undefined) return moved;
-  if (handOff.kind === "tail") {
-    const isAsync = (ts.getCombinedModifierFlags(method) & ts.ModifierFlags.Async) !== 0;
-    return { ...moved, signature: { isAsync, result: method.type?.getText() } };
-  }
-  const [whole, range] = [sources.rangeAt(region), sources.rangeAt(handOff.promise)];
-  const [promise = last] = findNodes([range], ts.isExpression);
-  const start = Math.max(whole.start, (ts.findAncestor(promise, ts.isStatement) ?? promise).getStart());
-  const types = typeQueries(sources.checker);
-  const signature = { isAsync: false, result: types.print(types.at(promise), first) };
-  return { ...moved, ...whole, last: promise, kept: { ...range, start, end: range.start }, signature };
+/** The method that receives a tail is declared like the one from which it was cut. */
+function withSignature(moved: MovedText): MovedText {
+  const method = ts.findAncestor(moved.first, ts.isMethodDeclaration);
+  if (moved.shape.forward.handOff === undefined || method === undefined) return moved;
+  const isAsync = (ts.getCombinedModifierFlags(method) & ts.ModifierFlags.Async) !== 0;
+  return { ...moved, signature: { isAsync, result: method.type?.getText() } };
 }
 
 /** Selects the outermost slices in a range. */
 export function slicesIn(range: Range, slices: readonly MovedText[]): readonly MovedText[] {
-  const inside = slices.filter((moved) => within(range, moved) && !(moved.kept && within(moved, range)));
+  const inside = slices.filter((moved) => within(range, moved));
   return inside.filter((moved) => !inside.some((other) => other !== moved && within(other, moved)));
 }
 
@@ -97,11 +83,8 @@ function rangesOf(moved: MovedText): readonly Range[] {
   return moved.answer === undefined ? [moved] : [moved, moved.answer];
 }
 
-function hoistedRanges({ hoisted, kept }: MovedText): readonly Range[] {
-  return [
-    ...hoisted.map(({ node }) => rangeOf(node)),
-    ...(kept === undefined || kept.start === kept.end ? [] : [kept]),
-  ];
+function hoistedRanges({ hoisted }: MovedText): readonly Range[] {
+  return hoisted.map(({ node }) => rangeOf(node));
 }
 
 /** Returns the code of a range that is still evaluated in place: all but the slices, and their hoisted expressions. */

@@ -248,12 +248,9 @@ function printHandlers(role: Role, component: Component, names: RoutingNames): r
 
 function printHandOff({ forward: { name, handOff }, handler }: ForwardShape, component: Component): readonly string[] {
   if (handOff === undefined) return [];
-  const own =
-    handOff.kind === "wait"
-      ? ['channel: "ordered"', `returns: { deciding: ${printStrings(handOff.deciding)} }`]
-      : [handOff.replies ?? []].flat().map((method) => `replies: ${JSON.stringify(method)}`);
+  const replies = handOff.replies === undefined ? [] : [`replies: ${JSON.stringify(handOff.replies)}`];
   const origin = JSON.stringify(handler.variant?.message ?? handler.name);
-  return [`cutFrom: ${origin}`, ...own, ...(rotates(component, name) ? ["rotates: true"] : [])];
+  return [`cutFrom: ${origin}`, ...replies, ...(rotates(component, name) ? ["rotates: true"] : [])];
 }
 
 function printDraw(draw: Draw | undefined, { declared }: RoutingNames): readonly string[] {

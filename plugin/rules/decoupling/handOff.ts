@@ -1,36 +1,27 @@
 /**
  * A hand-off moves requests to a component C2, together with the code that waits for their replies. It is the proxy
- * leader of Chu et al. (section 5) for code with promises. The moved code is a *cut* of one of two kinds:
- *
- * - A *tail* is the rest of a method whose outcome no code of the role uses. It takes the right to reply with it.
- * - A *wait* computes one promise. C2 returns the outcome to the instance of C1 that forwarded it, where the handler
- *   has remained suspended, and goes on with its state.
+ * leader of Chu et al. (section 5) for code with promises. The moved code, or *cut*, is the tail of a method whose
+ * outcome no code of the role uses. It takes the right to reply with it.
  *
  * Precondition:
  * - The cut has no effect but sends, none of them to a `@Fifo` handler, and reads neither state nor the clock. C1
  *   evaluates in advance the reads that certainly precede the cut's first `await`.
  * - It shares no variable with other code, except as plain data that nothing changes or compares by identity.
  * - Every handler that runs its text has the same cut, and no handler is opaque.
- * - A wait sends only in its first activation, draws nothing, and no code can tell its outcome from a copy.
- * - A wait does not settle in its first activation. Whether it does depends only on the configuration and on the
- *   *deciding* primitives. The runtime enforces this: C1 runs the wait itself until it has seen it suspend with those.
  *
  * τ(a) is the instant at which the fragment of a in C1 ran. An activation that only resumes a cut has none, and takes
- * effect when it runs in C2; but if it follows the activation r that settles a wait, then no earlier than just after
- * τ(r). For the original, the return trip is thus a delay of the reply or the timer that began r, and of later ones.
- * - Conflict order: only fragments in C1 access state, one at a time, and each activation has at most one, because a
- *   wait suspends. Those that resume one cut conflict on its locals, and keep the order in which C2 ran them. They
- *   follow the activation that forwarded the cut.
+ * effect when it runs in C2.
+ * - Conflict order: only fragments in C1 access state, one at a time, and each activation has at most one. Those that
+ *   resume one cut conflict on its locals, and keep the order in which C2 ran them. They follow the activation that
+ *   forwarded the cut.
  * - Causal and external order: no activation takes effect before it consumes its message, and none sends before it
- *   takes effect. The second is why a wait must not send once it has been resumed.
+ *   takes effect.
  * - Channel order: as in functional decoupling.
  *
- * Quiescence: losing the forward of a tail omits its sends, which are all that it can do. A wait is sent on reliable
- * channels, because the original would resume the handler at a deadline even if all messages were lost.
+ * Quiescence: losing the forward of a cut omits its sends, which are all that it can do.
  *
  * Durability: the forward passes the output gate of C1, and a cut depends on no later record. Both components have
- * continuations, so a crash of either begins a new incarnation, which has no cuts, like that of the original. A return
- * that the crash discards was unobserved: the original has lost the reply.
+ * continuations, so a crash of either begins a new incarnation, which has no cuts, like that of the original.
  */
 import { names } from "../../analysis/quote.ts";
 import { tryCuts, type TriedCut } from "../../analysis/slicing/chooseCuts.ts";
@@ -91,8 +82,6 @@ function prove({ component }: DecouplingStep, slices: readonly HandlerSlice[]): 
   const facts = slices.map(({ handler, slice }) => {
     const values = forwardedValues(slice);
     const carried = values.length === 0 ? "no values" : names(values);
-    if (slice.handOff?.kind === "wait")
-      return `\`${handler}\` hands off a wait with ${carried}, and goes on when its outcome returns. The wait sends nothing once it has suspended.`;
     const reply = slice.handOff?.replies === undefined ? "" : ` \`${component}\` replies to the asker.`;
     return `\`${handler}\` hands off its tail with ${carried}.${reply}`;
   });

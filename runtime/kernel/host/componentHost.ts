@@ -89,11 +89,7 @@ export class ComponentHost {
       const resumption = resumptionOf(incoming.handler);
       if (resumption?.kind === "reply") {
         const receive = (): void => this.#assembly.continuations?.receiveReply(resumption.handler, incoming);
-        const completed = activations.run(this.#resumption(incoming.handler), receive);
-        // The outcome of a wait is volatile, so its acknowledgement need not wait for the log.
-        if (incoming.stamp !== undefined) this.channels?.applied(incoming, this.counters.activations);
-        this.channels?.wake(incoming);
-        return completed;
+        return activations.run(this.#resumption(incoming.handler), receive);
       }
     }
     const refusal = this.coordination?.refusalOf?.(incoming);
@@ -116,7 +112,7 @@ export class ComponentHost {
       ? requestIn(handler.decode(incoming.payload), this.#assembly.options.deployment, routes.role)
       : ask && { ask, asker: NodeReference.targetOf(from), address: incoming.ask };
     if (channels === undefined) return activations.run(handler, handler.method, from, incoming.payload, request);
-    const method = this.#methodFor(handler, incoming);
+    const { method } = handler;
     const running = coordination?.begin?.(incoming, method) ?? method;
     const { failures } = this.counters;
     const result = activations.run(handler, running, from, incoming.payload, request);
@@ -129,12 +125,6 @@ export class ComponentHost {
     }
     channels.wake(incoming);
     return result === ABANDONED ? undefined : result;
-  }
-
-  #methodFor({ method, wait }: HostedHandler, { ask }: Incoming): Method {
-    const { outbox, membrane } = this.#assembly;
-    if (wait === undefined || ask === undefined) return method;
-    return (payload, from) => outbox.returnLater(wait, ask, method.call(membrane.view, payload, from));
   }
 
   /** A message that only passes through the front, to stay in order, has no method there. */

@@ -14,7 +14,7 @@ import { Activations, type Entry } from "./activations.ts";
 import { HostOutbox } from "./hostOutbox.ts";
 import type { LoanInput, LoanSteps, Participant, CoordinationContext } from "../parts/participant.ts";
 import { coordinationKind } from "../wire/reservedHandlers.ts";
-import type { DeployedAsk, DeployedComponent, DeployedWait } from "../system/deployment.ts";
+import type { DeployedAsk, DeployedComponent } from "../system/deployment.ts";
 import { printInstance, type DeployedInstance } from "../wire/address.ts";
 import { sealedReplies } from "../system/coordinationLayout.ts";
 import { initialTrimmer } from "../system/ownership.ts";
@@ -79,7 +79,6 @@ export const undecoded = (payload: Uint8Array): unknown => payload;
 /** A handler of the component, or a coordination method that replaces it. */
 export interface HostedHandler extends Entry {
   readonly ask: DeployedAsk | undefined;
-  readonly wait: DeployedWait | undefined;
   readonly yields: boolean;
   readonly method: Method;
 }
@@ -380,7 +379,6 @@ export class HostAssembly {
       return {
         name,
         message: table.roles[role.name]?.handlers[name]?.cutFrom ?? messageOf(table, role.name, name),
-        wait: route?.wait,
         ask: route?.ask,
         yields: route?.yields === true,
         method: takingPayload(method, route?.parameters),

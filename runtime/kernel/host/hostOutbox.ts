@@ -5,8 +5,8 @@ import { replyTo, withRequest, type Outcome, type Request } from "../system/repl
 import type { Participant } from "../parts/participant.ts";
 import type { InternalChannel } from "../routing/routingTable.ts";
 import { InputError, printRejection } from "../schema/inputRules.ts";
-import type { DeployedHandler, DeployedRole, DeployedWait } from "../system/deployment.ts";
-import type { Outbox, RunHere, Target } from "../system/references.ts";
+import type { DeployedHandler, DeployedRole } from "../system/deployment.ts";
+import type { Outbox, Target } from "../system/references.ts";
 import { findSizeProblem, findVariantProblem, Router } from "../system/router.ts";
 import { printLogical, type DeployedInstance, type DeployedNode } from "../wire/address.ts";
 import { decodeMessage, decodePayload } from "../wire/codec/payloadDecoder.ts";
@@ -103,12 +103,8 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes the call of a method on a reference, and returns the promise of the reply if there is one. */
-  send(target: Target, handler: DeployedHandler, payload: unknown, runHere?: RunHere): unknown {
-    const { ask, wait } = handler;
-    if (wait !== undefined && runHere !== undefined) {
-      const forward = (id: string): void => this.#send(target, handler, payload, this.#addressOf(id));
-      return this.#requireScheduler().waits.begin(wait, payload, runHere, forward);
-    }
+  send(target: Target, handler: DeployedHandler, payload: unknown): unknown {
+    const { ask } = handler;
     const sent = this.#messages?.length ?? 0;
     this.#send(target, handler, payload);
     if (handler.yields === true) {
@@ -126,22 +122,6 @@ export class HostOutbox implements Outbox {
 
   #addressOf(id: string): ReplyAddress {
     return { component: this.#component, partition: this.#instance.partition, id };
-  }
-
-  /** Arranges that the outcome of a wait returns to the sibling that has forwarded it. */
-  returnLater(wait: DeployedWait, ask: ReplyAddress, promise: unknown): void {
-    const { node: from, id } = this.#instance;
-    const destination = this.#role.instances.get(id)?.[ask.component]?.[ask.partition] as DeployedInstance;
-    this.#requireScheduler().waits.serve(wait, promise, (encode) => {
-      try {
-        const payload = encode();
-        const excess = findSizeProblem(payload, "forward");
-        if (excess !== undefined) throw new RangeError(excess);
-        this.forward({ destination, handler: wait.reply, from, payload, internal: true, ask });
-      } catch (error) {
-        this.fault ??= new RangeError(`The outcome of a wait cannot return. ${String(error)}`);
-      }
-    });
   }
 
   /** Takes the right to reply from the running handler. */
@@ -196,7 +176,7 @@ export class HostOutbox implements Outbox {
   }
 
   /** Executes a send statement. The payload is encoded immediately, so later mutations do not reach the receiver. */
-  #send(target: Target, handler: DeployedHandler, payload: unknown, returnTo?: ReplyAddress): void {
+  #send(target: Target, handler: DeployedHandler, payload: unknown): void {
     if (this.#messages === undefined) {
       throw new Error(`${target.role}.${handler.name} was sent outside a handler. Only handlers can send messages.`);
     }
@@ -234,7 +214,7 @@ export class HostOutbox implements Outbox {
     const { channels } = this.#host;
     const stamp = undefined;
     const fragment = sending?.fragment;
-    const ask = internal && handler.ask !== undefined ? this.#takeRequest().address : returnTo;
+    const ask = internal && handler.ask !== undefined ? this.#takeRequest().address : undefined;
     const message: Outgoing = { destination, handler: name, from, payload: encoded, internal, stamp, fragment, ask };
     const stamped = channels === undefined ? message : channels.stamp(message, handler, payload);
     if (stamped !== undefined) this.#messages.push(stamped);

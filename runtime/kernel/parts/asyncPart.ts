@@ -3,8 +3,8 @@ import type { HostScope } from "../scope/hostScope.ts";
 import type { InitialTimers } from "../scope/initialTimers.ts";
 import type { StateTracker } from "../state/membraneTracker.ts";
 import type { StateObserver } from "../state/stateObserver.ts";
-import type { DeployedAsk, DeployedWait, Deployment } from "../system/deployment.ts";
-import type { Outbox, RunHere } from "../system/references.ts";
+import type { DeployedAsk, Deployment } from "../system/deployment.ts";
+import type { Outbox } from "../system/references.ts";
 import type { DeployedInstance, LogicalAddress } from "../wire/address.ts";
 import type { Incoming, Outgoing } from "../wire/message.ts";
 import type { ContainerLog } from "./durablePart.ts";
@@ -37,16 +37,6 @@ export interface Thenable {
   then(onFulfilled: (value: unknown) => unknown, onRejected?: (error: unknown) => unknown): unknown;
 }
 
-/** The waits that a host hands off, and those that it runs for its siblings. */
-export interface HostWaits {
-  /** Returns the promise of a wait, which either runs here or is forwarded under a new id. */
-  begin(wait: DeployedWait, locals: unknown, runHere: RunHere, forward: (id: string) => void): unknown;
-  /** Calls `send` once the promise of a forwarded wait has settled. */
-  serve(wait: DeployedWait, promise: unknown, send: (encode: () => Uint8Array) => void): void;
-  /** Settles the promise of a forwarded wait with its returned outcome. */
-  end(id: string, payload: Uint8Array): void;
-}
-
 /** A reply or a timer. The clock knows it by `handler` and `key`. */
 export interface AwaitedEvent {
   readonly handler: string;
@@ -68,7 +58,6 @@ export interface OpenHandlers {
 
 /** Runs the continuations of one host. */
 export interface Scheduler {
-  readonly waits: HostWaits;
   /** Defined only during construction. */
   initial: InitialTimers | undefined;
   /** True if the running activation has used a promise or a timer. Otherwise it needs none of the closing steps. */

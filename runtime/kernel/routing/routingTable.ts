@@ -42,11 +42,6 @@ export interface HandlerRoute {
   /** For a forward that has continuations, the method of the original role to which they belong. */
   readonly cutFrom?: string;
   /**
-   * Marks a wait, whose outcome returns to the sending instance. That instance runs the wait itself until it has seen
-   * it suspend with the same `deciding` properties of the payload.
-   */
-  readonly returns?: { readonly deciding: readonly string[] };
-  /**
    * Marks a forward whose call returns a placeholder. If the calling activation answers any request with that, as by
    * passing it to a stored resolver, the asker receives the outcome of the forward's handler.
    */

@@ -38,7 +38,6 @@ function canonicalRole(routes: RoleRoutes): unknown {
       ...canonicalReplication(route.replicated),
       ...(route.replies === undefined ? [] : ["replies", route.replies]),
       ...(route.borrows === undefined ? [] : [route.escalates === undefined ? "borrows" : "escalates"]),
-      ...(route.returns === undefined ? [] : ["returns"]),
       ...(route.yields === true ? ["yields"] : []),
       ...canonicalReplication(route.broadcast),
       ...(route.rotates === true ? ["rotates"] : []),

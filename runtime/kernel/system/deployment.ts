@@ -78,11 +78,6 @@ export interface DeployedAsk {
   readonly shapes: MessageShapes;
 }
 
-/** See {@link HandlerRoute.returns}. */
-export interface DeployedWait extends Pick<DeployedAsk, "reply" | "errors" | "shapes"> {
-  readonly deciding: readonly string[];
-}
-
 /** A message handler, as senders see it. */
 export interface DeployedHandler {
   /** The name of the route, which messages carry. */
@@ -116,7 +111,6 @@ export interface DeployedHandler {
   readonly input?: InputRules | undefined;
   /** Defined for an `@Ask` handler, and for a forward that carries its right to reply. */
   readonly ask?: DeployedAsk | undefined;
-  readonly wait?: DeployedWait | undefined;
   /** True for `@Fifo`. Such a message never expires, because its successors rely on it. */
   readonly isOrdered?: boolean;
   /** The properties of the payload that senders pass, and the method takes, as separate arguments. */
@@ -251,7 +245,7 @@ export function receives({ handlers }: DeployedRole, message: string): boolean {
 }
 
 function namesOnTheWire({ handlers, components }: DeployedRole): readonly string[] {
-  const names = [...handlers.values()].flatMap(({ name, ask, wait }) => [name, (ask ?? wait)?.reply ?? name]);
+  const names = [...handlers.values()].flatMap(({ name, ask }) => [name, ask?.reply ?? name]);
   return components.some(({ coordinator }) => coordinator !== undefined) ? [...names, FENCE, FENCE_PASSED] : names;
 }
 
@@ -506,7 +500,6 @@ function deployHandlers(
       name,
       message,
       ask,
-      wait: route.returns && { ...route.returns, reply: replyHandler(name), errors, shapes: new MessageShapes([]) },
       isOrdered: trigger?.kind === "message" && trigger.fifo,
       parameters: trigger?.kind === "message" ? trigger.parameters : undefined,
       variant,

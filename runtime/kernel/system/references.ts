@@ -12,11 +12,8 @@ import { followPath } from "../routing/fieldPaths.ts";
 /** Collects the messages of the running activation. */
 export interface Outbox {
   /** @returns the promise of the reply, if the handler has one. */
-  send(target: Target, handler: DeployedHandler, payload: unknown, runHere?: RunHere): unknown;
+  send(target: Target, handler: DeployedHandler, payload: unknown): unknown;
 }
-
-/** Runs a wait in the instance that would otherwise forward it. */
-export type RunHere = (payload: unknown) => unknown;
 
 /** The node that a reference names. `node` is undefined when the deployment has no node with that id. */
 export interface Target {
@@ -112,8 +109,7 @@ export class References {
     const sender = { [BOUND]: true };
     for (const handler of role.handlers.values()) {
       if (handler.internal && handler.component === index) {
-        const send = (payload: unknown, runHere?: RunHere): unknown =>
-          this.#outbox.send(target, handler, payload, runHere);
+        const send = (payload: unknown): unknown => this.#outbox.send(target, handler, payload);
         Object.defineProperty(sender, handler.name, { value: send });
       }
     }

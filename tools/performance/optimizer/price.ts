@@ -265,7 +265,6 @@ function priceFragments(
     const size = Math.max(handler.bytes / handler.activations, messages === 0 ? 0 : bytes / messages);
     const once =
       inHost(activations, activations * size, calibration) + inTransport(activations, activations * size, calibration);
-    if (fragment.forward.handOff?.kind === "wait") return 2 * once * STATEFUL;
     return fragment.forward.channel === undefined ? once : once * STATEFUL;
   };
   return counted.map((one) => {
@@ -292,7 +291,7 @@ function priceFragments(
 function shareOfSend([entry, ...moved]: readonly Fragment[], fragment: Fragment, message: string): number {
   const shareOf = ({ sends, forward }: Fragment): number => {
     if (forward?.yields !== undefined && resumptionOf(message)?.kind === "reply") return 1;
-    const answered = forward?.handOff?.kind === "tail" ? forward.handOff.replies : undefined;
+    const answered = forward?.handOff?.replies;
     return sends[message] ?? Number(answered !== undefined && message.endsWith(`.${replyHandler(answered)}`));
   };
   const ofMoved = total(moved, shareOf);

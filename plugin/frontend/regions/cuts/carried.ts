@@ -2,7 +2,7 @@
 import { ts } from "ts-morph";
 import { joinValues, type LocalUse, type Operand } from "../../../model/effect.ts";
 import type { Span } from "../../../model/span.ts";
-import { callOf, isAssigned } from "../../syntax/references.ts";
+import { callOf, isAssigned, isWrapper } from "../../syntax/references.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { isScalar } from "../../types/typeKinds.ts";
 import { encloses, variablesIn, type Local } from "../locals.ts";
@@ -11,8 +11,7 @@ import { formOf, propertyOf } from "../operands.ts";
 import { thisBinder } from "../statements.ts";
 import { usesOf } from "../describeRegions.ts";
 import type { Executions } from "./executions.ts";
-import { codeOf, type Place } from "./places.ts";
-import { literalAround } from "./waits.ts";
+import { statementsOf, type Place } from "./places.ts";
 
 export interface Carried {
   readonly live: readonly { readonly use: LocalUse; readonly nodes: readonly ts.Node[] }[];
@@ -22,7 +21,7 @@ export interface Carried {
 }
 
 export function findCarried(place: Place, span: Span, executions: Executions): Carried {
-  const code = codeOf(place);
+  const code = statementsOf(place);
   const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));
   const hoist = (root: ts.Node): Carried["hoisted"] => hoistedPath(root as ts.Expression, place, span, executions);
   const locals = new Set(
@@ -56,16 +55,13 @@ function describeVariable(
   executions: Executions,
 ): { readonly use: LocalUse; readonly isCopyable: boolean } | undefined {
   const { seen } = executions;
-  const { method, promise } = place;
-  const code = codeOf(place);
-  // The method does not go on beside a tail, nor beside a wait that it awaits at once.
-  const isHalted = promise === undefined || ts.isAwaitExpression(promise.parent);
+  const { method } = place;
+  const code = statementsOf(place);
+  // The method does not go on beside its tail.
   const isElsewhere = (target: ts.Node): boolean =>
-    isHalted && ts.findAncestor(target, ts.isFunctionLike) === method && !code.some((node) => encloses(node, target));
+    ts.findAncestor(target, ts.isFunctionLike) === method && !code.some((node) => encloses(node, target));
   if (declaration.pos >= place.first.pos || !assignments.every(isElsewhere)) return undefined;
-  const entries = code.flatMap((node) =>
-    executions.of(node === promise ? place.last : node).map(({ variables }) => ({ node, variables })),
-  );
+  const entries = code.flatMap((node) => executions.of(node).map(({ variables }) => ({ node, variables })));
   const uses = entries
     .flatMap(({ node, variables }) => usesOf(node, variables, true, seen))
     .filter(({ name }) => name === symbol.name);
@@ -75,7 +71,7 @@ function describeVariable(
   const isChanged = entries.some(({ variables }) => variables.get(seen.context.slotOf(symbol))?.changed === true);
   const isData =
     value.unserializable === undefined && value.isChangeable !== true && value.mayBeDeep !== true && !isChanged;
-  const isNode = uses.every(({ binding }) => binding === "sender") || (value.node?.field !== undefined && !promise);
+  const isNode = uses.every(({ binding }) => binding === "sender") || value.node?.field !== undefined;
   const isKnown = assignments.length === 0 || isScalar(seen.types.at(declaration));
   const term = uses.every((use) => use.term === first.term) ? first.term : undefined;
   return { use: { ...first, term, columns: undefined, columnFacts: [] }, isCopyable: isKnown && (isData || isNode) };
@@ -108,4 +104,17 @@ function hoistedPath(node: ts.Expression, place: Place, span: Span, executions: 
   const symbol = checker.getSymbolAtLocation(node);
   const isPresent = symbol !== undefined && (checker.getTypeOfSymbol(symbol).flags & ts.TypeFlags.Object) !== 0;
   return isPresent && ts.isPropertyAccessExpression(parent) ? hoistedPath(parent, place, span, executions) : [];
+}
+
+/** Returns the outermost literal that only holds a value, or the value itself. */
+function literalAround(node: ts.Node): ts.Node {
+  const { parent } = node;
+  const holds =
+    isWrapper(parent) ||
+    ts.isObjectLiteralExpression(parent) ||
+    ts.isArrayLiteralExpression(parent) ||
+    ts.isPropertyAssignment(parent) ||
+    ts.isShorthandPropertyAssignment(parent) ||
+    ts.isSpreadAssignment(parent);
+  return holds ? literalAround(parent) : node;
 }

@@ -5,7 +5,6 @@
 import { ts } from "ts-morph";
 import type { Trace } from "../../../core/trace.ts";
 import type { Cut, CutBlocker, Effect } from "../../../model/effect.ts";
-import type { Span } from "../../../model/span.ts";
 import { nodesIn } from "../../syntax/walk.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses, scopeOf } from "../locals.ts";
@@ -13,8 +12,7 @@ import { effectsIn, Observations, readsIn, type RegionContext } from "../observa
 import { thisBinder } from "../statements.ts";
 import { findCarried, type Carried } from "./carried.ts";
 import { Executions } from "./executions.ts";
-import { codeOf, isWellFormed, placesAround, statementsOf, type Place } from "./places.ts";
-import { findOutcomeBlocker, isOnlySent } from "./waits.ts";
+import { isWellFormed, placesAround, statementsOf, type Place } from "./places.ts";
 
 /** Lists the cuts by their first send. For each send, those in a caller precede those in its callee. */
 export function describeCuts(trace: Trace, effects: readonly Effect[], context: RegionContext): readonly Cut[] {
@@ -24,46 +22,40 @@ export function describeCuts(trace: Trace, effects: readonly Effect[], context: 
   const sites = new Set(sends.flatMap(({ stack }) => stack).flatMap((site) => context.nodeOf(site) ?? []));
   const places = [...sites].flatMap((site) => placesAround(site, executions));
   return places
-    .filter(
-      (place) => place === places.find(({ first, promise }) => first === place.first && promise === place.promise),
-    )
+    .filter((place) => place === places.find(({ first }) => first === place.first))
     .map((place) => describeCut(place, executions));
 }
 
 function describeCut(place: Place, executions: Executions): Cut {
   const { seen } = executions;
-  const { method, block, first, last, promise, outcome } = place;
-  const span = seen.span(first === last ? (promise ?? first) : first, (promise ?? last).end);
+  const { method, block, first, last, outcome } = place;
+  const span = seen.span(first, last.end);
   const carried = findCarried(place, span, executions);
   // A variable that cannot be sent, such as a list of promises, may be created after the hand-off instead.
   const earlier = block.statements.find(
     (one) => one.pos < first.pos && carried.missing.some(({ local }) => encloses(one, local.declaration)),
   );
   const longer = earlier && { ...place, first: earlier };
-  if (longer !== undefined && isWellFormed(longer, executions)) return describeCut(longer, executions);
+  if (longer !== undefined && isWellFormed(longer)) return describeCut(longer, executions);
 
-  const code = codeOf(place);
+  const code = statementsOf(place);
   const events = code.flatMap((node) => executions.eventsIn(node));
   const isMoved = (node: ts.Node): boolean => carried.hoisted.every((one) => one.node !== node);
   const nodes = [...code, ...code.flatMap((node) => executions.functionsIn(node))].flatMap((one) =>
     nodesIn(one, isMoved),
   );
-  const decides = (node: ts.Node): boolean => promise !== undefined && !isOnlySent(node, code, executions);
-  const inputs = [...carried.live.flatMap((one) => one.nodes), ...carried.hoisted.map(({ node }) => node)];
   const hoisted = carried.hoisted.map(({ operand }) => operand);
   return {
     outcome,
     span,
     method: method.name.getText(),
-    statements: statementsOf(place).map((one) => seen.span(one)),
-    ...(promise && { promise: seen.span(promise) }),
+    statements: code.map((one) => seen.span(one)),
     effects: effectsIn(events),
     reads: readsIn(events).filter((read) => !hoisted.some(({ reads }) => reads.includes(read))),
     members: nodes.flatMap((node) => memberAt(node, seen)),
     live: carried.live.map(({ use, nodes: all }) => ({ ...use, occurrences: all.map((one) => seen.span(one)) })),
     hoisted,
-    deciding: inputs.filter(decides).map((node) => seen.span(node)),
-    blocker: findBlocker(place, carried, executions) ?? findWaitBlocker(place, span, nodes, executions),
+    blocker: findBlocker(place, carried, executions),
   };
 }
 
@@ -80,13 +72,9 @@ function memberAt(node: ts.Node, seen: Observations): Cut["members"] {
 
 function findBlocker(place: Place, { missing }: Carried, executions: Executions): CutBlocker | undefined {
   const { seen } = executions;
-  const code = codeOf(place);
+  const code = statementsOf(place);
   const isInside = (node: ts.Node): boolean => code.some((piece) => encloses(piece, node));
-  const traced = new Set(
-    statementsOf(place)
-      .flatMap((one) => executions.of(one))
-      .flatMap(({ events }) => events),
-  );
+  const traced = new Set(code.flatMap((one) => executions.of(one)).flatMap(({ events }) => events));
   const hidden = code
     .flatMap((node) => executions.eventsIn(node))
     .find((one) => one.kind === "hidden" || !traced.has(one));
@@ -99,22 +87,4 @@ function findBlocker(place: Place, { missing }: Carried, executions: Executions)
     ...code.flatMap((node) => nodesIn(node)).filter((node) => ts.isIdentifier(node) && node.text === "arguments"),
   ];
   return shared && { kind: "variable", span: seen.span(shared) };
-}
-
-function findWaitBlocker(
-  place: Place,
-  span: Span,
-  nodes: readonly ts.Node[],
-  executions: Executions,
-): CutBlocker | undefined {
-  if (place.promise === undefined) return undefined;
-  const events = codeOf(place).flatMap((node) => executions.eventsIn(node));
-  const late = events.find((one) => one.kind === "effect" && !executions.isImmediate(one, place.first, span));
-  if (late !== undefined) return { kind: "late send", span: late.stack.at(-1) ?? span };
-  return findOutcomeBlocker(
-    place.promise,
-    nodes,
-    events.some(({ kind }) => kind === "write"),
-    executions,
-  );
 }

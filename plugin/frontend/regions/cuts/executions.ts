@@ -2,7 +2,6 @@
 import { ts } from "ts-morph";
 import type { Trace, TraceEvent } from "../../../core/trace.ts";
 import { contains, isSameSpan, type Span } from "../../../model/span.ts";
-import { nodesIn } from "../../syntax/walk.ts";
 import type { Observations } from "../observations.ts";
 import { hasAwait } from "../statements.ts";
 
@@ -39,20 +38,9 @@ export class Executions {
   /** Lists the functions that run on behalf of a node, at any depth. */
   functionsIn(node: ts.Node): readonly ts.Node[] {
     const span = this.seen.span(node);
-    const calls = this.#all.filter(({ callSite }) => callSite !== undefined && contains(span, callSite));
-    return this.#functionsOf(calls.flatMap(flatten));
-  }
-
-  /** Lists the functions that receive the arguments of a call. */
-  calleesOf(call: ts.Node): readonly ts.Node[] {
-    const span = this.seen.span(call);
-    const calls = this.#all.filter(({ callSite }) => callSite !== undefined && isSameSpan(span, callSite));
-    return calls.some(({ viaLibrary }) => viaLibrary === true) ? [] : this.#functionsOf(calls);
-  }
-
-  #functionsOf(traces: readonly Trace[]): readonly ts.Node[] {
-    const calls = traces.filter(({ kind }) => kind === "call");
-    return [...new Set(calls.flatMap(({ span }) => this.seen.context.nodeOf(span) ?? []))];
+    const direct = this.#all.filter(({ callSite }) => callSite !== undefined && contains(span, callSite));
+    const calls = direct.flatMap(flatten).filter(({ kind }) => kind === "call");
+    return [...new Set(calls.flatMap((call) => this.seen.context.nodeOf(call.span) ?? []))];
   }
 
   /**
@@ -75,13 +63,4 @@ export class Executions {
 
 function flatten(trace: Trace): readonly Trace[] {
   return [trace, ...trace.children.flatMap(flatten)];
-}
-
-/** Lists a node and its descendants outside types and nested functions. */
-export function ownNodesIn(root: ts.Node): readonly ts.Node[] {
-  return nodesIn(root, (node) => !ts.isFunctionLike(node));
-}
-
-export function isAwait({ kind }: ts.Node): boolean {
-  return kind === ts.SyntaxKind.AwaitExpression || kind === ts.SyntaxKind.AwaitKeyword;
 }

@@ -1,20 +1,20 @@
-/** Finds the code around a send that has the form of a tail or of a wait. */
+/** Finds the code around a send that has the form of a tail. */
 import { ts } from "ts-morph";
 import type { Cut } from "../../../model/effect.ts";
 import { hasModifier } from "../../desugar/nodes.ts";
 import { isWrapper } from "../../syntax/references.ts";
+import { nodesIn } from "../../syntax/walk.ts";
 import { isNodeMember } from "../helpers.ts";
 import { encloses } from "../locals.ts";
-import { exitsOf, expressionsOf, isTail, hasAwait } from "../statements.ts";
-import { ownNodesIn, type Executions } from "./executions.ts";
+import { exitsOf, isTail, hasAwait } from "../statements.ts";
+import type { Executions } from "./executions.ts";
 
-/** Consecutive statements of a method. Of the last statement of a wait, only `promise` belongs to it. */
+/** The statements from `first` to the end of a block of a method. */
 export interface Place {
   readonly method: ts.MethodDeclaration;
   readonly block: ts.Block;
   readonly first: ts.Statement;
   readonly last: ts.Statement;
-  readonly promise?: ts.Expression;
   readonly outcome: Cut["outcome"];
 }
 
@@ -22,28 +22,18 @@ export function statementsOf({ block, first, last }: Place): readonly ts.Stateme
   return block.statements.filter(({ pos }) => first.pos <= pos && pos <= last.pos);
 }
 
-export function codeOf(place: Place): readonly ts.Node[] {
-  return [...statementsOf(place).slice(0, -1), place.promise ?? place.last];
-}
-
 /** @param site A send, or a call that leads to one. */
 export function placesAround(site: ts.Node, executions: Executions): readonly Place[] {
   const method = ts.findAncestor(site, ts.isMethodDeclaration);
   if (method?.body === undefined || !runsOnNode(method, executions)) return [];
+  const outcome = outcomeOf(method, executions);
+  if (outcome === undefined) return [];
   const blocks = ownNodesIn(method.body).filter(ts.isBlock).toReversed();
   return blocks.flatMap((block) => {
     const first = block.statements.find((statement) => encloses(statement, site));
     if (first === undefined) return [];
-    const outcome = outcomeOf(method, executions);
-    const tail = outcome && { method, block, first, last: block.statements.at(-1) ?? first, outcome };
-    const waits = block.statements.slice(block.statements.indexOf(first)).flatMap((last) =>
-      expressionsOf(last)
-        .flatMap(ownNodesIn)
-        .filter((node) => ts.isCallExpression(node) || ts.isNewExpression(node))
-        .filter((call) => last !== first || encloses(call, site))
-        .map((promise): Place => ({ method, block, first, last, promise, outcome: "returned" })),
-    );
-    return [...(tail ? [tail] : []), ...waits].filter((place) => isWellFormed(place, executions));
+    const place = { method, block, first, last: block.statements.at(-1) ?? first, outcome };
+    return isWellFormed(place) ? [place] : [];
   });
 }
 
@@ -58,33 +48,15 @@ function runsOnNode(method: ts.MethodDeclaration, executions: Executions): boole
   );
 }
 
-export function isWellFormed(place: Place, { seen }: Executions): boolean {
-  const { first, last, promise } = place;
-  const exits = codeOf(place).flatMap(exitsOf);
-  if (promise === undefined) {
-    const endsMethod = isTail(last) || ts.isReturnStatement(last) || ts.isThrowStatement(last);
-    return endsMethod && !isInTry(first) && !exits.some(ts.isBreakOrContinueStatement);
-  }
-  if (exits.length > 0 || codeOf(place).some(hasAwait) || (first !== last && !isEvaluatedFirst(promise))) return false;
-  const type = seen.types.at(promise);
-  return !type.isUnion() && seen.context.checker.getAwaitedType(type) !== type && !ts.isOptionalChain(promise);
+export function isWellFormed(place: Place): boolean {
+  const { first, last } = place;
+  const exits = statementsOf(place).flatMap(exitsOf);
+  const endsMethod = isTail(last) || ts.isReturnStatement(last) || ts.isThrowStatement(last);
+  return endsMethod && !isInTry(first) && !exits.some(ts.isBreakOrContinueStatement);
 }
 
 function isInTry(node: ts.Node): boolean {
   return ts.findAncestor(node, (one) => (ts.isFunctionLike(one) ? "quit" : ts.isTryStatement(one))) !== undefined;
-}
-
-/** Tests whether a statement begins by evaluating this expression, once. */
-function isEvaluatedFirst(node: ts.Node): boolean {
-  const { parent } = node;
-  if (ts.isStatement(parent)) return !ts.isIterationStatement(parent, false) || ts.isForOfStatement(parent);
-  const isAssignedToVariable =
-    ts.isBinaryExpression(parent) &&
-    parent.operatorToken.kind === ts.SyntaxKind.EqualsToken &&
-    ts.isIdentifier(parent.left);
-  const isFirst =
-    parent.forEachChild((child) => child) === node || ts.isVariableDeclaration(parent) || isAssignedToVariable;
-  return isFirst && isEvaluatedFirst(parent);
 }
 
 /** Finds what becomes of a method's result or exception. Returns undefined if code of the role may use it. */
@@ -111,6 +83,11 @@ function outcomeOf(
 }
 
 /** Returns the node that uses the value of an expression, awaited or not. */
-export function userOf({ parent }: ts.Node): ts.Node {
+function userOf({ parent }: ts.Node): ts.Node {
   return isWrapper(parent) || ts.isAwaitExpression(parent) ? userOf(parent) : parent;
+}
+
+/** Lists a node and its descendants outside types and nested functions. */
+function ownNodesIn(root: ts.Node): readonly ts.Node[] {
+  return nodesIn(root, (node) => !ts.isFunctionLike(node));
 }

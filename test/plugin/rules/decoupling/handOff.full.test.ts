@@ -3,7 +3,7 @@ import { verifySystem } from "../../../../tools/verify/index.ts";
 import { printVerification, removeScratchFolder } from "../../../support/fixtures.ts";
 import { loadGenerated } from "../../../support/generatedClients.ts";
 import { openInMemory } from "../../../support/openInMemory.ts";
-import { filesOf, REFUSED, TAILS, WAITS, type Proposer } from "./proposers.ts";
+import { filesOf, REFUSED, TAILS, type Proposer } from "./proposers.ts";
 
 afterAll(removeScratchFolder);
 
@@ -22,16 +22,13 @@ function compile(name: string, proposer: Proposer, force = false) {
   const messages = errors.map(
     ({ message, span }) => `${message}: ${files[span.file]?.slice(span.start, span.end) ?? ""}`,
   );
-  return { messages, kind: forward?.handOff?.kind, verify };
+  return { messages, isHandedOff: forward?.handOff !== undefined, verify };
 }
 
-describe.each([
-  ["tail", TAILS],
-  ["wait", WAITS],
-])("a proposer hands off a %s if it", (expected, proposers) => {
-  it.each(Object.entries(proposers))("%s", async (name, proposer) => {
-    const { messages, kind, verify } = compile(name, proposer);
-    expect({ messages, kind }).toEqual({ messages: [], kind: expected });
+describe("a proposer hands off its tail if it", () => {
+  it.each(Object.entries(TAILS))("%s", async (name, proposer) => {
+    const { messages, isHandedOff, verify } = compile(name, proposer);
+    expect({ messages, isHandedOff }).toEqual({ messages: [], isHandedOff: true });
     const verification = await verify(24);
     expect(printVerification(verification)).toMatch(/^refines/);
     expect(verification.coverage.forwards).toBeGreaterThan(0);

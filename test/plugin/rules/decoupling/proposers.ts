@@ -67,11 +67,6 @@ const REPLICATE = `private async replicate(slot: number, m: { value: string }): 
 }`;
 const TIMEOUT = "new Promise<boolean[]>((_, reject) => setTimeout(() => reject(new Error(`slot ${slot}`)), 50))";
 
-/** Awaits `each` for every acceptor `a`, and tests the error `e`. */
-const catching = (each: string, test: string): string =>
-  `try { await Promise.all([...this.acceptors].map(${each})); } catch (e) { if (${test}) return -this.ballot; } ${RECORD}`;
-const ACCEPT = "a.accept({ slot, ballot: 1, value: m.value })";
-
 type Table<T = Proposer> = { readonly [name: string]: T };
 
 export const TAILS: Table = {
@@ -122,90 +117,9 @@ export const TAILS: Table = {
     members: "private term = { n: 1 }; @On() lead(m: { n: number }): void { this.term = { n: m.n }; }",
     body: `const term = this.term; await quorum(1, ${asking("{ slot, ballot: this.term.n, value: m.value }")}); return term.n;`,
   },
-};
-
-export const WAITS: Table = {
-  "rejects with a new error": {
-    body: catching(
-      `(a) => ${ACCEPT}.then((ok) => ok || Promise.reject(new TypeError("no")))`,
-      "e instanceof TypeError",
-    ),
-  },
-  "logs an error and throws it again": {
-    body: catching(
-      `async (a) => { try { return await ${ACCEPT}; } catch (e) { if (e instanceof TypeError) console.error("failed", e); throw e; } }`,
-      "e instanceof RangeError",
-    ),
-  },
-  "is itself partitioned": {
-    body: "return slot;",
-    members: `private readonly keys = new Map<string, number>(); @Ask() async put({ value }: { value: string }): Promise<number> { const slot = this.keys.get(value) ?? 0; await quorum(1, ${asking("{ slot: slot + 1, ballot: 1, value }")}); this.keys.set(value, slot + 1); return slot; }`,
-    plan: '{ store: { moves: ["put"], by: "value", into: 2 }, proxy: { moves: ["put -> Acceptor.accept"], into: 2 } }',
-  },
-  "passes callbacks to a helper that throws": {
-    top: `export class NoQuorum extends Error {} async function gather<T>(to: Peers<Acceptor>, ask: (a: Ref<Acceptor>) => Promise<T>, isYes: (reply: T) => boolean): Promise<T[]> { const all = await Promise.allSettled([...to].map(ask)); const yes = all.flatMap((one) => (one.status === "fulfilled" && isYes(one.value) ? [one.value] : [])); if (2 * yes.length <= to.size) throw new NoQuorum(); return yes; }`,
-    body: `try { await gather(this.acceptors, (a) => a.accept(${VOTE}), (yes) => yes); } catch (error) { return error instanceof NoQuorum ? -1 : -2; } ${RECORD}`,
-  },
-  "lists its parameters, and cleans up": {
-    head: '@Ask({ parameters: ["value"] }) async propose(value: string): Promise<number>',
-    body: `const { ballot } = this; try { return (await Promise.all(Array.from(this.acceptors, (a) => a.accept({ slot, ballot, value })))).length; } finally { this.log.set(slot, value); }`,
-  },
-  "records the decision": {
-    body: `const votes = await quorum(${MAJORITY}, ${ASK}); if (!votes.every(Boolean)) return -1; ${COMMIT} ${RECORD}`,
-    plan: BY_SLOT,
-  },
-  "records it durably": {
-    isDurable: true,
-    body: `const needed = ${MAJORITY}; await quorum(needed, ${ASK}); ${RECORD}`,
-  },
-  "inspects the rejections": {
-    body: `const all = await Promise.allSettled(${ASK}); this.log.set(slot, m.value); return all.filter((one) => one.status === "rejected" && one.reason instanceof RangeError).length;`,
-  },
-  "steps down in a catch": {
-    body: `try { await quorum(this.acceptors.size, ${ASK}); } catch (error) { this.ballot++; if (error instanceof AggregateError) return -error.errors.length; throw error; } ${RECORD}`,
-  },
-  "collects its requests first": {
-    body: `const requests: Promise<boolean>[] = [];\nfor (const a of this.acceptors) requests.push(a.accept(${VOTE}));\nconst votes: boolean[] = await Promise.all(requests); if (votes.includes(false)) return -1; ${RECORD}`,
-  },
-  "awaits a private method": {
-    body: `if ((await this.replicate(slot, m)) < 0) return -1; ${RECORD}`,
-    members: REPLICATE,
-    plan: BY_SLOT,
-  },
-  "shares a method with a timeout": {
-    body: `await this.race(slot, m); ${RECORD}`,
-    members: `private async race(slot: number, m: { value: string }): Promise<void> { await Promise.race([Promise.all(${ASK}), ${TIMEOUT}]); } @On() async fill(m: { value: string }): Promise<void> { await this.race(this.next++, m); this.ballot++; }`,
-  },
-  "reads the list of its own quorum function": {
-    top: FIRST,
-    body: `const votes = await first(1, ${ASK}); this.log.set(slot, m.value); return votes.filter((yes) => yes).length;`,
-  },
-  "broadcasts in a function of the module": {
-    top: "async function tally(to: Peers<Acceptor>, vote: Vote): Promise<number> { return (await Promise.all([...to].map((a) => a.accept(vote)))).filter(Boolean).length; }",
-    body: `if ((await tally(this.acceptors, ${VOTE})) === 0) return -1; ${RECORD}`,
-  },
-  "sends an entry that it changes later": {
-    members: "private readonly open = new Map<number, Vote>();",
-    body: `const vote = ${VOTE}; this.open.set(slot, vote); await quorum(1, ${asking("vote")}); vote.ballot = 0; return this.open.get(0)?.ballot ?? -1;`,
-  },
-  "counts in an executor": {
-    head: ON,
-    body: `const ok = await new Promise<boolean>((resolve) => { let yes = 0; for (const a of this.acceptors) a.accept(${VOTE}).then((v) => { if (v && ++yes === 1) resolve(true); }, () => resolve(false)); }); if (ok) this.log.set(slot, m.value); from.told({ slot });`,
-  },
-  "records in a callback": {
-    head: "@Ask() propose(m: { value: string }): Promise<number>",
-    body: `return quorum(1, ${ASK}).then(() => { ${RECORD} });`,
-  },
-  "retries with a higher ballot": {
-    body: `for (let i = 0; i < 2; i++) { const votes = await quorum(1, ${ASK}); if (votes[0]) break; this.ballot++; } ${RECORD}`,
-  },
-  "sometimes needs no reply": {
-    members: "private needed = 1; @On() resize(m: { isAlone: boolean }): void { this.needed = m.isAlone ? 0 : 1; }",
-    body: `await quorum(this.needed, ${ASK}); ${RECORD}`,
-  },
-  "then hands off its commit": {
+  "commits after it has recorded the decision": {
     body: `await quorum(1, ${ASK}); this.log.set(slot, m.value); ${COMMIT} return slot;`,
-    plan: '{ proxy: { moves: ["propose -> Acceptor.accept", "propose -> Acceptor.commit"], into: 2 } }',
+    plan: '{ proxy: { moves: ["propose -> Acceptor.commit"], into: 2 } }',
   },
 };
 
@@ -224,57 +138,28 @@ export const REFUSED: Table<Proposer & { readonly reason: string; readonly isCau
     reason: "would use state",
     body: `for (const a of this.acceptors) await a.accept(${VOTE}); return slot;`,
   },
-  "commits before it returns": {
-    reason: "could overtake",
-    isCaught: true,
-    top: "async function both(to: Peers<Acceptor>, vote: Vote): Promise<void> { await quorum(1, [...to].map((a) => a.accept(vote))); for (const a of to) a.commit({ slot: vote.slot }); }",
-    body: `await both(this.acceptors, ${VOTE}); ${RECORD}`,
+  "records the decision": {
+    reason: "would use state",
+    body: `const votes = await quorum(${MAJORITY}, ${ASK}); if (!votes.every(Boolean)) return -1; ${COMMIT} ${RECORD}`,
   },
-  "lets the message choose the quorum": {
-    reason: "may not have to wait",
-    body: `await quorum(m.value.length, ${ASK}); ${RECORD}`,
+  "steps down in a catch": {
+    reason: "not in the tail",
+    body: `try { await quorum(1, ${ASK}); } catch { this.ballot++; } return slot;`,
   },
-  "counts late replies": {
-    reason: "late replies",
-    isCaught: true,
-    top: FIRST,
-    body: `const votes = await first(1, [...${ASK}, ...${ASK}]); await new Promise((go) => setTimeout(go, 1)); this.log.set(slot, m.value); return votes.length;`,
+  "records the result of a private method": {
+    reason: "would use state",
+    body: `if ((await this.replicate(slot, m)) < 0) return -1; ${RECORD}`,
+    members: REPLICATE,
   },
-  "shares a list with the requests": {
+  "records in a callback": {
+    reason: "would use state",
+    head: "@Ask() propose(m: { value: string }): Promise<number>",
+    body: `return quorum(1, ${ASK}).then(() => { ${RECORD} });`,
+  },
+  "passes a callback to its private method": {
     reason: "need a variable",
-    body: `const got: boolean[] = []; await Promise.all([...this.acceptors].map(async (a) => { got.push(await a.accept(${VOTE})); })); this.log.set(slot, m.value); return got.length;`,
-  },
-  "compares the outcome with a constant": {
-    reason: "cannot return",
-    isCaught: true,
-    top: "export const NONE = { n: 0 }; function ask(to: Peers<Acceptor>, vote: Vote): Promise<{ n: number }> { return Promise.all([...to].map((a) => a.accept(vote))).then(() => NONE); }",
-    body: `if ((await ask(this.acceptors, ${VOTE})) === NONE) return -1; ${RECORD}`,
-  },
-  "rejects with a constant": {
-    reason: "cannot return",
-    isCaught: true,
-    top: 'export const NO = new Error("no");',
-    body: catching(`(a) => ${ACCEPT}.then((ok) => ok || Promise.reject(NO))`, "e === NO"),
-  },
-  "rejects an inner promise with an instance": {
-    reason: "cannot return",
-    top: "export class Nack { n = 1; }",
-    body: catching(
-      `(a) => new Promise((yes, no) => { ${ACCEPT}.then(yes, () => no(new Nack())); })`,
-      "e instanceof Nack",
-    ),
-  },
-  "throws a constant in a pure function": {
-    reason: "cannot return",
-    top: 'import { pure } from "riven"; const NO = { n: 1 }; export const check = pure((ok: boolean) => { if (!ok) throw NO; return ok; });',
-    body: catching(`async (a) => check(await ${ACCEPT})`, "e === NO"),
-  },
-  "adds a node to an error": {
-    reason: "cannot return",
-    body: catching(
-      `async (a) => { try { return await ${ACCEPT}; } catch (e) { (e as { peer?: unknown }).peer = a; throw e; } }`,
-      "e",
-    ),
+    body: `void this.poll(slot, m, () => undefined); ${RECORD}`,
+    members: `private async poll(slot: number, m: { value: string }, done: () => void): Promise<void> { await quorum(1, ${FIXED}); done(); }`,
   },
   "reads its ballot through a getter": {
     reason: "would use state",

@@ -19,6 +19,7 @@ const PROTOCOL = `import { Ask, Durable, Fifo, On, peer, peers, pure, Role } fro
   @Role() export class Gateway {
     private readonly shop = peer(() => Shop);
     @Ask({ deadline: 600000 }) async buy(m: M): Promise<boolean> { return await this.shop.buy(m); }
+    @Ask({ deadline: 600000 }) async donate(m: M): Promise<boolean> { return await this.shop.donate(m); }
     @Ask() order(m: M): void { this.shop.order(m); }
     @Ask() async mark(m: M): Promise<void> { await this.shop.mark(m); }
     @Ask({ deadline: 600000 }) async read(m: M): Promise<string> { return await this.shop.read(m); }
@@ -38,7 +39,7 @@ const PROTOCOL = `import { Ask, Durable, Fifo, On, peer, peers, pure, Role } fro
       await new Promise((resolve) => setTimeout(resolve, 200));
       this.orders.set(m.id, "paid");
     }
-    @Ask({ deadline: 600000 }) async donate(m: M): Promise<boolean> {
+    @Ask({ external: true, deadline: 600000 }) async donate(m: M): Promise<boolean> {
       this.orders.set(m.id, "paid");
       return await this.clients.at("web").charge({ id: m.id });
     }
@@ -55,7 +56,7 @@ const PROTOCOL = `import { Ask, Durable, Fifo, On, peer, peers, pure, Role } fro
   }`;
 const PLANS = {
   partitions: `{ main: { by: "id", into: 2 } }`,
-  handOff: `{ proxy: { moves: ["buy -> Client.charge", "donate -> Client.charge"] } }`,
+  handOff: `{ proxy: { moves: ["donate -> Client.charge"] } }`,
   front: `{ front: { ahead: ["shout"] } }`,
 };
 
@@ -91,7 +92,7 @@ async function up(name: keyof typeof PLANS): Promise<void> {
   client = await cluster.connect(roles.Client, { id: "web" });
   charges = undefined;
   client.answer("charge", () => charges === undefined || new Promise((pay) => charges?.push(() => pay(true))));
-  await at("Gateway").buy({ id: "first" }); // a wait is handed off once it has been seen to suspend
+  await at("Gateway").buy({ id: "first" });
 }
 
 afterEach(async () => {
@@ -122,8 +123,7 @@ describe("a clean stop", () => {
     ["partitions", "shop-main-0", "Gateway", "buy"],
     ["partitions", "shop-main-0", "Gateway", "order"],
     ["handOff", "shop-main-0", "Shop", "donate"],
-    ["handOff", "shop-main-0", "Shop", "buy"],
-    ["handOff", "shop-proxy-0", "Shop", "buy"],
+    ["handOff", "shop-proxy-0", "Shop", "donate"],
     ["front", "shop-front-0", "Shop", "buy"],
   ] as const)(
     "with %s, of %s, finishes %s.%s and keeps later calls for the restart",
@@ -211,7 +211,7 @@ it.each(["Shop", "Gateway"] as const)(
     client.onReset((...reset) => resets.push(reset));
     charges = [];
     const call = at(role)
-      .buy({ id: "a" })
+      .donate({ id: "a" })
       .catch((error: unknown) => error);
     await until(() => charges?.length);
     const isProxy = ({ neighbours }: TcpTransport): boolean =>

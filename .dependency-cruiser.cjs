@@ -219,7 +219,7 @@ module.exports = {
     // `riven/runtime` imports the load generator of tools/cluster on demand. test/runtime/loading checks what it loads.
     doNotFollow: { path: ["node_modules", "^runtime/entry/"] },
     exclude: {
-      path: "^(test/fixtures|test/mutation/stryker|test/package/toolchains|bench/latency/[^/]+|plugin/editor/vscode)/",
+      path: "^(test/fixtures|test/mutation/stryker|test/package/toolchains|bench/latency/exchange|plugin/editor/vscode)/",
     },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.json" },

@@ -2,16 +2,17 @@
 import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { writeManyRoles } from "./manyRoles.ts";
 
-const PROTOCOLS = {
+const COPIED = {
   voting: "samples/voting",
   paxos: "samples/paxos",
   pbft: "samples/pbft",
   exchange: "bench/latency/exchange",
-  "many-roles": "bench/latency/many-roles",
 };
+const GENERATED = "many-roles";
 
-export type ProtocolName = keyof typeof PROTOCOLS;
+export type ProtocolName = keyof typeof COPIED | typeof GENERATED;
 
 const COMPILER_OPTIONS = {
   target: "es2022",
@@ -37,8 +38,9 @@ export function createProject(): string {
   symlinkSync(resolve("node_modules"), join(installed, "node_modules"));
   symlinkSync(resolve("node_modules/@types"), join(project, "node_modules/@types"));
   writeFileSync(join(project, "package.json"), JSON.stringify({ type: "module" }));
-  for (const [name, source] of Object.entries(PROTOCOLS)) {
-    cpSync(source, join(project, name), { recursive: true });
+  for (const [name, source] of Object.entries(COPIED)) cpSync(source, join(project, name), { recursive: true });
+  writeManyRoles(join(project, GENERATED), NOT_ANALYSED);
+  for (const name of [...Object.keys(COPIED), GENERATED]) {
     const config = { compilerOptions: COMPILER_OPTIONS, exclude: NOT_ANALYSED };
     writeFileSync(join(project, name, "tsconfig.json"), JSON.stringify(config));
   }

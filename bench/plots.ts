@@ -37,7 +37,7 @@ export function renderSpeedups(): Promise<string> {
         tickMinStep: 1,
         gridColor: "#eee",
       },
-      legend: { orient: "bottom-right", labelFontSize: 13, labelLimit: 0 },
+      legend: { orient: "top", labelFontSize: 13, labelLimit: 0 },
     },
     encoding: {
       y: { field: "title", type: "nominal", sort: null, title: null },

@@ -6,7 +6,9 @@ import { Terms } from "../../../plugin/core/domain/terms.ts";
 import { NULL, NULLISH, pointerTo } from "../../../plugin/core/domain/types.ts";
 import type { Value } from "../../../plugin/core/domain/values.ts";
 import type { Term } from "../../../plugin/model/term.ts";
+import { compileProject } from "../../../plugin/pipeline.ts";
 import { checkFixture } from "../../support/fixtures.ts";
+import { openInMemory } from "../../support/openInMemory.ts";
 import { codesOf, serverFixture } from "../../support/serverFixture.ts";
 import { isStopped } from "../../support/startedProtocol.ts";
 
@@ -134,4 +136,18 @@ it("stops following a long recursion that is opaque, and reports only its cause"
   const members =
     "private seen = new Map<string, number>(); @On() put(m: { key: string }): void { this.seen.set(m.key, walk(0)); }";
   expect(codesOf(members, BY_KEY, top)).toEqual(["RVN315"]);
+});
+
+// No store may multiply the alternatives for the object's place by the number of its conditions.
+it("follows an object that many nested conditions store", () => {
+  const stores = Array.from(
+    { length: 14 },
+    (_, i) =>
+      `if (m.a > ${String(i)}) if (m.b > ${String(i)}) if (m.c > ${String(i)}) this.rows.set("${String(i)}", row);`,
+  );
+  const members = `private readonly rows = new Map<string, { n: number }>();
+    @Ask() put(m: { a: number; b: number; c: number }): number { const row = { n: 0 }; ${stores.join(" ")} return ++row.n; }`;
+  const { "protocol.ts": source = "" } = serverFixture(members, "{}").files;
+  const { protocol } = compileProject(openInMemory({ "protocol.ts": source }), { emit: false, precise: true });
+  expect(protocol.roles.find(({ external }) => !external)?.handlers[0]?.body?.opaque).toEqual([]);
 });

@@ -16,13 +16,14 @@ export interface LatencyOptions {
 
 /** One command at a time would take minutes to make V8 compile the code of every process. */
 const WARM_UP_IN_FLIGHT = 512;
-/** As multiples of the length of a window. */
-const WINDOWS = { warmUp: 10, drain: 1 };
+const WARM_UP_WINDOWS = 10;
+/** The first windows still contain commands of the warm-up. */
+const MAX_WINDOWS = 20;
 /** A client abandons a command after this time, because a leader change can lose commands. */
 const GIVE_UP_SECONDS = 5;
 
 /**
- * @returns undefined if no command completed, or if the latency would include that of errors.
+ * @returns undefined if the system did not become idle and complete a command, or if the latency would include that of errors.
  * @throws Error if a process fails or a signal arrives, after stopping all processes.
  */
 export async function measureIdleLatency(
@@ -31,16 +32,20 @@ export async function measureIdleLatency(
 ): Promise<IdleLatency | undefined> {
   const directory = mkdtempSync(join(options.data ?? tmpdir(), "riven-bench-"));
   try {
-    const { commands, processes, latency } = await runIdle(contender, directory, options);
-    const hasErrors = processes.some(({ failures, rejected = 0 }) => failures > 0 || rejected > 0);
-    if (commands === 0 || hasErrors) return undefined;
-    return { contender: contender.name, ...latency };
+    const result = await runIdle(contender, directory, options);
+    if (result === undefined) return undefined;
+    const hasErrors = result.processes.some(({ failures, rejected = 0 }) => failures > 0 || rejected > 0);
+    return hasErrors ? undefined : { contender: contender.name, ...result.latency };
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-async function runIdle({ system, launch }: Contender, data: string, options: LatencyOptions): Promise<RunResult> {
+async function runIdle(
+  { system, launch }: Contender,
+  data: string,
+  options: LatencyOptions,
+): Promise<RunResult | undefined> {
   const { clients, plainTcp, seconds } = options.settings;
   const running = await RunningSystem.start(system, {
     ...launch,
@@ -52,13 +57,23 @@ async function runIdle({ system, launch }: Contender, data: string, options: Lat
     log: options.log,
   });
   try {
-    await running.elapse(WINDOWS.warmUp * seconds);
-    running.load({ kind: "closed", inflight: 1 });
-    await running.elapse(WINDOWS.drain * seconds);
-    running.beginWindow();
-    await running.elapse(seconds);
-    return await running.endWindow();
+    await running.elapse(WARM_UP_WINDOWS * seconds);
+    return await firstIdleWindow(running, seconds);
   } finally {
     await running.stop();
   }
+}
+
+/** Lowers the load to one command, and returns the first window whose commands were all issued afterwards. */
+async function firstIdleWindow(running: RunningSystem, seconds: number): Promise<RunResult | undefined> {
+  running.load({ kind: "closed", inflight: 1 });
+  const lowered = performance.now();
+  for (let attempt = 0; attempt < MAX_WINDOWS; attempt++) {
+    const microsecondsSinceLowered = 1000 * (performance.now() - lowered);
+    running.beginWindow();
+    await running.elapse(seconds);
+    const result = await running.endWindow();
+    if (result.commands > 0 && result.latency.maxMicroseconds < microsecondsSinceLowered) return result;
+  }
+  return undefined;
 }

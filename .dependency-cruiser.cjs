@@ -11,7 +11,6 @@ const entries = {
     "plugin/diagnostics/index.ts",
     "plugin/model/index.ts",
     "plugin/editor/index.ts",
-    "plugin/transformer/index.ts",
     // `riven lsp` loads this file alone, because the server keeps the compiler in another thread.
     "plugin/editor/lsp/serveStandardStreams.ts",
   ],
@@ -172,9 +171,9 @@ module.exports = {
     ...Object.entries(entries).map(([product, files]) =>
       forbid(
         "entry-files-only",
-        `Tools import ${product} through its entry files.`,
+        `Tools import ${product} through its entry files. The loader and the transformer are open to them.`,
         { path: "^tools/" },
-        { path: `^${product}/`, pathNot: [...exactly(files), "^plugin/loader/[^/]+$"] },
+        { path: `^${product}/`, pathNot: [...exactly(files), "^plugin/(loader|transformer)/[^/]+$"] },
       ),
     ),
     forbid(

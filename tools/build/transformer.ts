@@ -5,13 +5,9 @@
  */
 import { createRequire } from "node:module";
 import { join } from "node:path";
-import {
-  createJestTransformer,
-  patchProgram,
-  type Program,
-  type RivenOptions,
-  type TypeScript,
-} from "../../plugin/transformer/index.ts";
+import type { RivenOptions } from "../../plugin/transformer/adaptModule.ts";
+import { createJestTransformer } from "../../plugin/transformer/jest.ts";
+import { patchProgram, type Program, type TypeScript } from "../../plugin/transformer/patchProgram.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
 /**

@@ -4,7 +4,8 @@
  * @module riven/unplugin
  */
 import { createUnplugin, type UnpluginInstance } from "unplugin";
-import { createBundlerPlugins, type RivenOptions } from "../../plugin/transformer/index.ts";
+import type { RivenOptions } from "../../plugin/transformer/adaptModule.ts";
+import { createBundlerPlugins } from "../../plugin/transformer/bundlers.ts";
 import { verifiedProtocols } from "./verifiedProtocols.ts";
 
 export type { RivenOptions };

@@ -276,25 +276,19 @@ function findAmbiguity(texts: readonly string[], types: readonly Spelling[], ind
   const free = types.flatMap((type, i) => (alphabetOf(type) === undefined ? [i] : []));
   if (types[index] === "unknown" || types[index] === "day") return "type";
   if (free.length > 1) return "two-strings";
-  return pivotsOf(texts, types).length === 0 ? "no-separator" : undefined;
+  return findPivot(texts, types) === undefined ? "no-separator" : undefined;
 }
 
 /**
- * Returns the pivots: the segments such that all segments to their left can be removed from the left, and all others
+ * Returns the first pivot: a segment such that all segments to its left can be removed from the left, and all others
  * from the right. A string segment is the only possible pivot. Without one, every segment of a well-delimited template
  * is a pivot.
  */
-function pivotsOf(texts: readonly string[], types: readonly Spelling[]): readonly number[] {
+function findPivot(texts: readonly string[], types: readonly Spelling[]): number | undefined {
   const endsBefore = (i: number): boolean => isDelimited(types[i], texts[i + 1]?.at(0));
   const beginsAfter = (i: number): boolean => isDelimited(types[i], texts[i]?.at(-1));
-  return types.flatMap((_, i) =>
-    types.every((_type, other) => other === i || (other < i ? endsBefore(other) : beginsAfter(other))) ? [i] : [],
-  );
-}
-
-/** Tests whether a segment ends at the first occurrence of the separator that follows it. */
-export function endsBeforeSeparator({ segments, texts }: Compound, index: number): boolean {
-  return isDelimited(segments[index]?.type, texts[index + 1]?.at(0));
+  const positions = [...types.keys()];
+  return positions.find((i) => positions.slice(0, i).every(endsBefore) && positions.slice(i + 1).every(beginsAfter));
 }
 
 function isDelimited(type: Spelling | undefined, neighbour: string | undefined): boolean {
@@ -307,19 +301,15 @@ function isDelimited(type: Spelling | undefined, neighbour: string | undefined):
  * template.
  */
 export function readSegment(compound: Compound, index: number, whole: Term): Term | undefined {
+  if (compound.texts.length === 0) return undefined;
   const { before, after, inner } = tagsOf(compound.texts);
+  const pivot = findPivot(inner, compound.segments.map(spellingOf));
+  if (pivot === undefined) return undefined;
   const keep = (text: Term, { separator }: Tag, ...range: readonly number[]): Term =>
     pure(".join", pure(".slice", pure(".split", text, literal(separator)), ...range.map(literal)), literal(separator));
   const rest = before === undefined ? whole : keep(whole, before, before.count);
   const untagged = after === undefined ? rest : keep(rest, after, 0, -after.count);
-  const [text] = segmentReaders({ ...compound, texts: inner }, index, untagged);
-  return text === undefined ? undefined : parseAs(text, compound.segments[index]?.type);
-}
-
-/** Returns one term per pivot that extracts the text of a segment from the key `whole`. */
-export function segmentReaders({ segments, texts }: Compound, index: number, whole: Term): readonly Term[] {
-  if (texts.length === 0) return [];
-  return pivotsOf(texts, segments.map(spellingOf)).map((pivot) => readUpTo(texts, pivot, index, whole));
+  return parseAs(readUpTo(inner, pivot, index, untagged), compound.segments[index]?.type);
 }
 
 /** Removes segments from the left and from the right, towards `pivot`, until the segment at `index` is exposed. */

@@ -12,7 +12,6 @@ import { type Equation, formsOf, KEY, leavesOf, replaceTerm } from "./equations.
 import { primitiveIfPresent } from "./primitives.ts";
 import { withArgumentTypes } from "./routeFunctions.ts";
 import { ignoresSignOfZero } from "./signOfZero.ts";
-import { decompose } from "./decomposeKey.ts";
 
 export interface Ownership {
   /** The path to a segment, through nested compound keys. */
@@ -156,7 +155,7 @@ export function applyOwnership(
     const owner = parts.reduce((one, { of, is }) => replaceTerm(one, is, of), applied);
     return formsOf(owner, equations);
   });
-  return distinct([...owners, ...owners.map((owner) => decompose(handler, owner))], sameTerm);
+  return distinct(owners, sameTerm);
 }
 
 /**

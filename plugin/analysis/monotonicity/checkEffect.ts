@@ -5,7 +5,7 @@ import { printCell } from "../../model/printTerm.ts";
 import { cellsTouched, type ComponentView } from "./component.ts";
 import { absentCell, termsIn } from "./terms/formula.ts";
 import { isInside, locationOf } from "./terms/locations.ts";
-import { isFixed, isSamePlace, readsState, simplify } from "./terms/normaliseTerms.ts";
+import { isFixed, isSamePlace, simplify } from "./terms/normaliseTerms.ts";
 import { findNotOfKey } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { cellsOfRule, findUntestedWrite, findUndetermined, type Rule } from "./rules.ts";
@@ -20,13 +20,13 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
   return (
     (update?.kind === "blocker" && update.blocker.kind === "not-a-join" ? update.blocker : undefined) ??
     // Sorted entries have no order of arrival, but they are still only those that have arrived so far.
-    (isSorted(component, effect) ? checkStateInOutput(component, rule) : undefined) ??
+    (isSorted(effect) ? checkStateInOutput(rule) : undefined) ??
     checkIterationOrder(component, rule) ??
     (effect.kind === "timer"
       ? { kind: "timer", handler: nameOf(rule), span: effect.span, other: undefined }
       : undefined) ??
     (update?.kind === "blocker" ? update.blocker : undefined) ??
-    checkStateInOutput(component, rule) ??
+    checkStateInOutput(rule) ??
     (update?.kind === "delete" ? checkDeletion(component, rule) : undefined) ??
     rule.control.blocker ??
     checkRepetition(component, rule) ??
@@ -38,8 +38,8 @@ export function checkEffect(component: ComponentView, rule: Rule, rules: readonl
   );
 }
 
-function isSorted(component: ComponentView, effect: Effect): boolean {
-  return operandsOf(component, effect).some(({ term }) => termsWithin(term).some((one) => sortOf(one) !== undefined));
+function isSorted(effect: Effect): boolean {
+  return operandsOf(effect).some(({ term }) => termsWithin(term).some((one) => sortOf(one) !== undefined));
 }
 
 function nameOf({ handler }: Rule): string {
@@ -63,13 +63,10 @@ interface Operand {
  * Lists the operands of an effect, excluding its guards. A written value is already known to be a function of its keys,
  * so it is omitted. The candidate for a maximum is not, so it is included.
  */
-function operandsOf(component: ComponentView, effect: Effect): readonly Operand[] {
+function operandsOf(effect: Effect): readonly Operand[] {
   switch (effect.kind) {
     case "write": {
-      const update = component.writes.find((write) => write.effect === effect)?.update;
-      const written = update?.kind === "max" && effect.value !== undefined ? [effect.value] : [];
-      // A lattice receives only the candidate, whereas an assignment also reads the maximum so far.
-      const candidates = effect.operation === "max" ? written : written.flatMap(withoutReads);
+      const candidates = effect.operation === "max" && effect.value !== undefined ? [effect.value] : [];
       return [
         ...effect.cell.keys.map((term): Operand => ({ in: "key", term })),
         ...candidates.map((term): Operand => ({ in: "value", term: simplify(term) })),
@@ -91,14 +88,8 @@ function operandsOf(component: ComponentView, effect: Effect): readonly Operand[
   }
 }
 
-/** Returns the state-free operands of a value that combines message data with state. */
-function withoutReads(term: Term): readonly Term[] {
-  if (!readsState(term)) return [term];
-  return term.kind === "pure" ? term.args.flatMap(withoutReads) : [];
-}
-
-function checkStateInOutput(component: ComponentView, rule: Rule): OrderBlocker | undefined {
-  for (const operand of operandsOf(component, rule.effect)) {
+function checkStateInOutput(rule: Rule): OrderBlocker | undefined {
+  for (const operand of operandsOf(rule.effect)) {
     const [cell] = cellsRead(operand.term);
     if (cell === undefined) continue;
     const access =
@@ -158,7 +149,7 @@ function checkOperandsOfKey(component: ComponentView, rule: Rule): OrderBlocker 
   const cells = cellsOfRule(component, rule);
   const decided = once === undefined ? cells.map(({ keys }) => keys) : [once.keys];
   for (const key of decided) {
-    for (const operand of operandsOf(component, rule.effect)) {
+    for (const operand of operandsOf(rule.effect)) {
       const term = findNotOfKey(rule.handler.handler, operand.term, key, once?.mark.effect.iterations);
       if (term === undefined) continue;
       const other = once?.mark.effect.span ?? placeOf(rule.guards, rule.effect.span);

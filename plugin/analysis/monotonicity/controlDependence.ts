@@ -166,8 +166,7 @@ function isDefinitelyPresent(component: ComponentView, item: EffectView, cell: C
         write.update.kind !== "delete" &&
         isSamePlace({ field, keys: keys.slice(0, place.keys.length) }, place) &&
         handler.after(cell) > write.effect.id &&
-        // A write of a maximum may have rejected its candidate, so its own test counts as a guard here.
-        impliedBy(write.update.kind === "max" ? [...writtenGuards(write), ...write.guards] : write.guards, guards)
+        impliedBy(write.guards, guards)
       );
     });
   const entry = locationOf(component.role, cell).lastIndexOf("*");

@@ -23,7 +23,6 @@ import { findConflictingMarks, type Rule } from "./rules.ts";
 import { controlDependenceOf } from "./controlDependence.ts";
 import { exposeLoops } from "./substitution/exposeLoops.ts";
 import { substituteReads } from "./substitution/substituteReads.ts";
-import { normaliseDuplicateTests } from "./substitution/duplicateTests.ts";
 
 /**
  * Finds the blockers that make a component sensitive to order or repetition, parking messages where that helps.
@@ -41,7 +40,7 @@ export function inferOrderSensitivity(role: Role, input: { readonly forwarded: r
   if ("why" in written) return { blockers: [{ kind: "opaque", ...written, other: undefined }], parks: {}, facts: [] };
   const ambiguous = findAmbiguousPresence(written);
   if (ambiguous.length > 0) return { blockers: ambiguous, parks: {}, facts: [] };
-  const exact = substituteReads(viewComponent(exposeLoops(normaliseDuplicateTests(written)), input.forwarded, {}));
+  const exact = substituteReads(viewComponent(exposeLoops(written), input.forwarded, {}));
   const plain = analyse(exact, input.forwarded, {});
   if (plain.blockers.length === 0) return plain;
   const blocked = new Set(plain.blockers.map(({ handler }) => handler));

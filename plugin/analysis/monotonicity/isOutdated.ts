@@ -8,17 +8,15 @@ import { comprehensionOf } from "../../model/comprehension.ts";
  * Tests whether a read may be stale at `write`, because the same activation may have written the cell or an enclosing
  * object in between. An example is `const old = this.high` followed by two writes that compare with `old`, or by one
  * such write in a loop.
- *
- * @param read The read that gave the information about `seen`, if it is that of an enclosing entry.
  */
-export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: WriteEffect, read = seen): boolean {
-  const iterations = handler.body?.reads.find(({ cell }) => cell === read)?.iterations ?? [];
+export function isOutdated({ handler, after }: HandlerView, seen: Cell, write: WriteEffect): boolean {
+  const iterations = handler.body?.reads.find(({ cell }) => cell === seen)?.iterations ?? [];
   if (write.iterations?.some((iteration) => !iterations.includes(iteration)) === true) return true;
   return (handler.body?.effects ?? []).some(
     (effect) =>
       effect.kind === "write" &&
       effect.id < write.id &&
-      effect.id >= after(read) &&
+      effect.id >= after(seen) &&
       effect.cell.keys.length <= seen.keys.length &&
       mayOverlap(effect.cell, seen) &&
       !addsEmptyContainer(effect, seen) &&

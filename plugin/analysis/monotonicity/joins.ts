@@ -8,12 +8,11 @@ import { conjuncts, isAbsenceOf, type CellMeaning, type Formula } from "./terms/
 import { isOutdated } from "./isOutdated.ts";
 import { inheritsEntries } from "./terms/initialValues.ts";
 import { initiallyPresent, isInside, locationOf, sameLocation, shapeAt, valuesAt } from "./terms/locations.ts";
-import { defaultsIn, isStoredValue } from "./maximum.ts";
+import { defaultsIn, isStoredValue } from "./terms/storedValue.ts";
 import { isSamePlace, isUndefined, nameTerm, simplify } from "./terms/normaliseTerms.ts";
 import { isOfKey, nameAssumptions, nameBy } from "./keyDetermined.ts";
 import type { OrderBlocker } from "./orderBlocker.ts";
 import { guardOf, impliedBy, isWrite, type Guard, type WriteView } from "./views.ts";
-import { typeAt, writtenMaximum } from "./writtenMaximum.ts";
 
 export type Update =
   /** Adds an element to a set. */
@@ -24,11 +23,8 @@ export type Update =
    * Stores the same function of the key every time. `replacesInitial` is set if the cell may start with another value.
    */
   | { readonly kind: "value"; readonly value: Term; readonly replacesInitial: boolean }
-  /**
-   * Keeps a maximum. `of` is equal for writes that compute the same maximum. `rises` is set if `>=` sees the cell only
-   * rise.
-   */
-  | { readonly kind: "max"; readonly of: string; readonly rises: boolean }
+  /** Merges a candidate into a `MaxReg` or a `Counter`. `rises` is set if `>=` sees the cell only rise. */
+  | { readonly kind: "max"; readonly rises: boolean }
   /** Increments a counter. `from` names the default that it starts from, if the write gives one. */
   | { readonly kind: "count"; readonly by: number; readonly from: string }
   /** Stores the current value again. */
@@ -61,9 +57,11 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
   switch (operation) {
     case "add":
       return is({ kind: "element" });
-    case "max":
+    case "max": {
       // A register ranks tuples, and values of different types, in another way than `>=` does.
-      return is({ kind: "max", of: "", rises: typeAt(role, cell) !== undefined });
+      const shape = shapeAt(role, cell);
+      return is({ kind: "max", rises: shape?.kind === "scalar" && shape.gives !== undefined });
+    }
     case "append":
       return noJoin("appends");
     case "delete":
@@ -105,14 +103,7 @@ export function classifyWrite(role: Exact<Role>, view: WriteView, meaning: CellM
     const amount = addedTo(value, cell);
     // `n = ok ? n + 1 : n` is equivalent to `if (ok) n = n + 1`.
     const chosen = tests.map((formula) => guardOf(handler.handler, formula, span));
-    if (amount !== undefined && !isWriteBack)
-      return count(amount, defaultsIn(value, [{ stored: cell }]), [...own, ...chosen]);
-    const maximum = isIfAbsent || isWriteBack ? undefined : writtenMaximum(role, view, value, chosen);
-    if (maximum !== undefined)
-      return is(
-        { kind: "max", of: maximum.of, rises: maximum.rises },
-        [...own, ...chosen].filter((guard) => !maximum.comparisons.includes(guard)),
-      );
+    if (amount !== undefined && !isWriteBack) return count(amount, defaultsIn(value, cell), [...own, ...chosen]);
     const foreign = cellsRead(value)[0];
     const copied = cellsRead(value).some((one) => isSamePlace(one, cell)) ? comprehensionOf(value) : undefined;
     if (copied !== undefined) return noJoin(copied.kind === "array" ? "appends" : "copies");
@@ -233,7 +224,7 @@ function addedTo(value: Term, cell: Cell): Term | undefined {
   if (value.kind !== "pure" || (value.name !== "+" && value.name !== "-")) return undefined;
   const [first, second] = value.args;
   if (first === undefined || second === undefined) return undefined;
-  const isOwn = (term: Term): boolean => isStoredValue(term, { stored: cell });
+  const isOwn = (term: Term): boolean => isStoredValue(term, cell);
   if (value.name === "-") return isOwn(first) ? { kind: "literal", value: -1 } : undefined;
   return isOwn(first) ? second : isOwn(second) ? first : undefined;
 }
@@ -263,7 +254,7 @@ function otherWrite(role: Role, effect: WriteEffect): OrderBlocker["other"] {
 }
 
 /**
- * Finds writes to one location that are joins individually but do not commute, such as two constants, or a maximum and
+ * Finds writes to one location that are joins individually but do not commute, such as two constants, or a counter and
  * a constant.
  */
 export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): readonly OrderBlocker[] {
@@ -274,7 +265,7 @@ export function findConflicts(role: Role, writes: readonly ClassifiedWrite[]): r
     const other = writes.slice(0, i).find((one) => {
       const there = locationOf(role, one.effect.cell);
       if (sameLocation(there, here)) return (nameUpdate(one) ?? name) !== name;
-      // All properties of a maximum must come from the same message.
+      // A write inside the value of a register would change which candidates the register accepts.
       const [whole] = isInside(there, here) ? [write] : isInside(here, there) ? [one] : [];
       return whole?.update.kind === "max" && nameUpdate(one) !== undefined;
     });
@@ -291,11 +282,10 @@ function nameUpdate({ update, effect, handler }: ClassifiedWrite): string | unde
     case "create":
     case "value":
       return `value ${nameBy(handler.handler, update.value, keys)}${nameAssumptions(handler.handler, [update.value], keys)}`;
-    case "max":
-      return `maximum of ${update.of}`;
     case "count":
       return `count from ${update.from}`;
     case "element":
+    case "max":
       return update.kind;
     case "nothing":
     case "delete":

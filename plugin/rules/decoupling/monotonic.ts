@@ -63,10 +63,9 @@
  *   condition again, or has already fired with the same key and content. In τ order the effect belongs to the last
  *   contributor. It is the same message, and it is sent no earlier than that contributor took effect. A threshold on a
  *   sum requires a sum that depends only on the contributions. Floating-point addition is not associative, so
- *   `Counter.value` adds in ascending order, and no other sum over state counts as monotone. A threshold on a maximum
- *   requires values of one primitive type, and may test only the most significant part of a lexicographic one.
- *   Arithmetic on state is monotone only if it cannot yield NaN as a value rises, and a string is compared only with a
- *   string.
+ *   `Counter.value` adds in ascending order, and no other sum over state counts as monotone. A threshold on a `MaxReg`
+ *   requires values of one primitive type. Arithmetic on state is monotone only if it cannot yield NaN as a value
+ *   rises, and a string is compared only with a string.
  * - Causal order: a fragment sends only after its activation, and every contributor to the condition, took effect. The
  *   consumer runs later.
  * - External order: likewise, no output leaves before the activations that caused it took effect.

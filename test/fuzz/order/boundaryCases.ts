@@ -79,13 +79,6 @@ export const BOUNDARY_CASES: readonly BoundaryCase[] = [
   },
   {
     bodies: [
-      "if (this.opt === undefined || m.n > this.opt) this.opt = m.n; if (this.opt !== undefined && m.n > this.opt) this.opt = m.n;",
-    ],
-    forwarded: [true],
-    expected: ["not-a-join in h0: this.opt = m.n / this.opt = m.n"],
-  },
-  {
-    bodies: [
       "this.flags.set(m.id, true); if (this.off) { if (this.flags.get(m.id) !== true) { this.off = false; this.only.take({ id: 'x' }); } }",
     ],
     forwarded: [false],
@@ -276,13 +269,13 @@ export const BOUNDARY_CASES: readonly BoundaryCase[] = [
   },
   {
     bodies: [
-      "if (this.entries.get(m.id)?.open) { if (this.ballot.n >= 2 && this.ballot.n >= 2) { { const z = this.entries.get(m.id); if (z) z.open = false; } this.only.take({ id: 'x' }); } }",
-      "if (m.n > this.ballot.n) this.ballot.n = m.n;",
+      "if (this.entries.get(m.id)?.open) { if (this.peak.value >= 2 && this.peak.value >= 2) { { const z = this.entries.get(m.id); if (z) z.open = false; } this.only.take({ id: 'x' }); } }",
+      "this.peak.merge(m.n);",
     ],
     forwarded: [false, false],
     expected: [
-      "not-of-key in h0: z.open = false / this.ballot.n >= 2 && this.ballot.n >= 2",
-      "not-of-key in h0: this.only.take({ id: 'x' }) / this.ballot.n >= 2 && this.ballot.n >= 2",
+      "not-of-key in h0: z.open = false / this.peak.value >= 2 && this.peak.value >= 2",
+      "not-of-key in h0: this.only.take({ id: 'x' }) / this.peak.value >= 2 && this.peak.value >= 2",
     ],
   },
   {

@@ -43,25 +43,11 @@ function simplifyCall(term: PureTerm): Term {
         if (sameTerm(second, third)) return second;
       }
       return term;
-    case "Math.max":
-      return { ...term, args: term.args.flatMap(spreadOut) };
     case ".length":
       return (first === undefined ? undefined : sizeOf(first)) ?? term;
     default:
       return term;
   }
-}
-
-/** Rewrites the argument `...[a, ...list]` as `a, ...list`. */
-function spreadOut(argument: Term): readonly Term[] {
-  const [list] = argumentsOf(argument, "...");
-  const items = (list && comprehensionOf(list)?.items) ?? [];
-  const args = items.flatMap(({ element, loops: [loop, inner], conditions }) => {
-    if (conditions.length > 0 || inner !== undefined || argument.kind !== "pure") return [];
-    return loop === undefined ? [element] : sameTerm(loop, element) ? [{ ...argument, args: [loop.of] }] : [];
-  });
-  const isArray = list?.kind === "pure" && list.name === "array";
-  return isArray && args.length > 0 && args.length === items.length ? args : [argument];
 }
 
 export function isUndefined(term: Term | undefined): boolean {

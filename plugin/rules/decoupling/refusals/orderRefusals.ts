@@ -330,7 +330,7 @@ function describeWrite(
         summary: "the last write wins",
         label: `this overwrites \`${field}\``,
         note: `if two writes reach \`${component}\` in reverse order, \`${field}\` keeps the older value.`,
-        help: "use an update that commutes, such as adding to a set or taking a maximum",
+        help: "use an update that commutes, such as adding to a set or merging into a `MaxReg`",
       };
     case "first-wins":
       return {

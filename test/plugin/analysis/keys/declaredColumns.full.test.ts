@@ -97,20 +97,6 @@ describe("a column claims only what the runtime validates", () => {
     const body = `switch (m.t) { case "a": { ${counted("m.k")} break; } case "b": from.got({ text: "b" }); }`;
     expect(partitioned(type, body)).toEqual(["RVN321"]);
   });
-
-  it.each([
-    ["{ rows: [{ n: number }] }", "m.rows[0].n", []],
-    ["{ rows: [{ n: number | void }] }", "m.rows[0].n", ["RVN215"]],
-    ["{ n: number } | Record<string, number>", "m.n", ["RVN215"]],
-    ["{ r: { [n: number]: number; [k: `x${string}`]: string } }", "(m.r.xa ?? 0) as unknown", ["RVN215"]],
-  ])("as a candidate for a maximum in %s", (type, value, codes) => {
-    const raise = `this.best = Math.max(this.best, ${value} as number);
-      if (this.best >= 2 && !this.told) { this.told = true; for (const c of this.all) c.got({ text: "high" }); }`;
-    const members = `private best = 0; private told = false; private readonly all = peers(() => Client);
-      @On() go(m: ${type}, from: Ref<Client>): void { from.got({ text: "seen" }); ${raise} }
-      @On() direct(m: ${type}): void { ${raise} }`;
-    expect(codesOf(members, '{ out: { moves: ["best", "told", "direct"] } }')).toEqual(codes);
-  });
 });
 
 describe("a sorted column is a number only if its enclosing objects are present", () => {

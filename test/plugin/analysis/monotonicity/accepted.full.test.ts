@@ -96,32 +96,15 @@ const ACCEPTED: { readonly [name: string]: Case } = {
   "a getter for the quorum": {
     body: `${VOTES} private get quorum(): number { return Math.floor(this.others.size / 2) + 1; } @On() h(${M}) { const v = this.votes.get(m.id) ?? new Set<string>(); this.votes.set(m.id, v.add(from.id)); if (v.size >= this.quorum && !this.done.has(m.id)) { ${DECIDE} } }`,
   },
-  "a maximum": { body: `private b = 0; @On() h(m: { b: number }) { if (m.b > this.b) this.b = m.b; }` },
-  "a maximum through Math.max": {
-    body: `private b = 0; @On() h(m: { b: number }) { this.b = Math.max(m.b, this.b); }`,
-  },
-  "a maximum by ?:": { body: `private b = 0; @On() h(m: { b: number }) { this.b = m.b > this.b ? m.b : this.b; }` },
-  "a maximum after an early return": {
-    body: `private b = 0; @On() h(m: { b: number }) { if (m.b <= this.b) return; this.b = m.b; }`,
-  },
+  "a maximum": { body: `private readonly b = new MaxReg(0); @On() h(m: { b: number }) { this.b.merge(m.b); }` },
   "a maximum for each key": {
-    body: `private readonly b = new Map<string, number>(); @On() h(m: { id: string; b: number }) { if (m.b > (this.b.get(m.id) ?? -1)) this.b.set(m.id, m.b); }`,
-  },
-  "an optional maximum": {
-    body: `private readonly b = new Map<string, number>(); @On() h(m: { id: string; b: number }) { const old = this.b.get(m.id); if (old === undefined || old < m.b) this.b.set(m.id, m.b); }`,
-  },
-  "the largest ballot as an object": {
-    body: `private ballot: Ballot = { n: 0, id: "" }; @On() h(m: { ballot: Ballot }) { if (lt(this.ballot, m.ballot)) this.ballot = m.ballot; }`,
-    top: `export interface Ballot { n: number; id: string } function lt(a: Ballot, b: Ballot): boolean { return a.n < b.n || (a.n === b.n && a.id < b.id); }`,
-  },
-  "the largest ballot as an object, property by property": {
-    body: `private ballot = { n: 0, id: "" }; @On() h(m: { n: number; id: string }) { if (m.n < this.ballot.n) return; if (m.n === this.ballot.n && m.id <= this.ballot.id) return; this.ballot.n = m.n; this.ballot.id = m.id; }`,
+    body: `private readonly b = new GrowMap<string, MaxReg<number>>(() => new MaxReg(-1)); @On() h(m: { id: string; b: number }) { this.b.at(m.id).merge(m.b); }`,
   },
   "the largest ballot as a tuple": {
-    body: `private ballot: [number, string] = [0, ""]; @On() h(m: { ballot: [number, string] }) { if (m.ballot[0] > this.ballot[0] || (m.ballot[0] === this.ballot[0] && m.ballot[1] > this.ballot[1])) this.ballot = m.ballot; }`,
+    body: `private readonly ballot = new MaxReg<[number, string]>([0, ""]); @On() h(m: { n: number; id: string }) { this.ballot.merge([m.n, m.id]); }`,
   },
   "a bound on a maximum": {
-    body: `private b = 0; private told = false; @On() h(m: { b: number }) { if (m.b > this.b) this.b = m.b; if (this.b >= 10 && !this.told) { this.told = true; this.only.take({ id: "ten" }); } }`,
+    body: `private readonly b = new MaxReg(0); private told = false; @On() h(m: { b: number }) { this.b.merge(m.b); if (this.b.value >= 10 && !this.told) { this.told = true; this.only.take({ id: "ten" }); } }`,
   },
   "a value that is a function of its key": {
     body: `private readonly names = new Map<string, string>(); @On() h(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, m.id.toUpperCase()); }`,

@@ -8,9 +8,9 @@ const ONCE = `this.done.add(m.id); this.only.take({ id: m.id });`;
 describe("operands and repetition of effects", () => {
   testEach({
     "a maximum guarded by state": {
-      body: `private readonly ready = new Set<string>(); private high = 0; @On() h(${M}) { this.ready.add(m.id); this.raise(m.id, m.n); } @On() g(${M}) { this.raise(m.id, m.n); } private raise(id: string, n: number) { if (this.ready.has(id)) this.high = Math.max(this.high, n); }`,
+      body: `private readonly ready = new Set<string>(); private readonly high = new MaxReg(0); @On() h(${M}) { this.ready.add(m.id); this.raise(m.id, m.n); } @On() g(${M}) { this.raise(m.id, m.n); } private raise(id: string, n: number) { if (this.ready.has(id)) this.high.merge(n); }`,
       direct: ["h", "g"],
-      expected: ["not-of-key in h: this.high = Math.max(this.high, n) / this.ready.has(id)"],
+      expected: ["not-of-key in h: this.high.merge(n) / this.ready.has(id)"],
     },
     "a count guarded by state": {
       body: `private readonly ready = new Set<string>(); private n = 0; @On() h(${M}) { this.ready.add(m.id); this.count(m.id); } @On() g(${M}) { this.count(m.id); } private count(id: string) { if (this.ready.has(id)) this.n += 1; }`,
@@ -22,9 +22,9 @@ describe("operands and repetition of effects", () => {
       expected: ["not-of-key in h: this.log.append(m.client) / this.done.add(m.id)"],
     },
     "a string built from state in a loop": {
-      body: `private high = 0; @On() h(m: { n: number; ids: readonly string[] }, from: Ref<Other>) { if (m.n > this.high) this.high = m.n; let text = ""; for (const id of m.ids) text = text + id + String(this.high); from.take({ id: text }); }`,
+      body: `private readonly high = new MaxReg(0); @On() h(m: { n: number; ids: readonly string[] }, from: Ref<Other>) { this.high.merge(m.n); let text = ""; for (const id of m.ids) text = text + id + String(this.high.value); from.take({ id: text }); }`,
       direct: ["h"],
-      expected: ["state-in-output in h: from.take({ id: text }) / this.high"],
+      expected: ["state-in-output in h: from.take({ id: text }) / this.high.value"],
     },
     "a presence test in a reply": {
       body: `private readonly s = new Set<string>(); @On() h(${M}) { from.take({ id: String(this.s.has(m.id)) }); this.s.add(m.client); }`,
@@ -37,19 +37,20 @@ describe("operands and repetition of effects", () => {
       expected: ['state-in-output in h: from.take({ id: this.names.get(m.id) ?? "none" }) / this.names.get(m.id)'],
     },
     "an entry with a monotone property": {
-      body: `private readonly names = new Map<string, { name: string; n: number }>(); @On() learn(${M}) { let e = this.names.get(m.id); if (!e) { e = { name: m.id + "!", n: 0 }; this.names.set(m.id, e); } if (m.n > e.n) e.n = m.n; } @On() ask(${M}) { const e = this.names.get(m.id); if (e !== undefined) this.clients.at(m.id).done({ id: e.name, value: e }); }`,
-      direct: ["ask"],
+      body: `private readonly names = new Map<string, { name: string; n: number }>(); @On() learn(${M}) { let e = this.names.get(m.id); if (!e) { e = { name: m.id + "!", n: 0 }; this.names.set(m.id, e); } e.n++; } @On() ask(${M}) { const e = this.names.get(m.id); if (e !== undefined) this.clients.at(m.id).done({ id: e.name, value: e }); }`,
+      direct: ["learn", "ask"],
       expected: ["state-in-output in ask: this.clients.at(m.id).done({ id: e.name, value: e }) / e"],
     },
     "a whole entry after a presence test": {
-      body: `private readonly names = new Map<string, { n: number }>(); @On() learn(${M}) { const e = this.names.get(m.id) ?? { n: 0 }; this.names.set(m.id, e); if (m.n > e.n) e.n = m.n; } @On() ask(${M}) { if (this.names.has(m.id)) this.clients.at(m.id).done({ id: m.id, value: this.names.get(m.id) }); }`,
-      direct: ["ask"],
+      body: `private readonly names = new Map<string, { n: number }>(); @On() learn(${M}) { const e = this.names.get(m.id) ?? { n: 0 }; this.names.set(m.id, e); e.n++; } @On() ask(${M}) { if (this.names.has(m.id)) this.clients.at(m.id).done({ id: m.id, value: this.names.get(m.id) }); }`,
+      direct: ["learn", "ask"],
       expected: [
         "state-in-output in ask: this.clients.at(m.id).done({ id: m.id, value: this.names.get(m.id) }) / this.names.get(m.id)",
       ],
     },
     "a stored value guarded by another cell": {
-      body: `private readonly a = new Set<string>(); private readonly highs = new Map<string, number>(); private high = 0; @On() g(${M}) { this.a.add(m.id); if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n); } @On() h(${M}) { if (this.a.has(m.id)) this.high = this.highs.get(m.id)!; }`,
+      body: `private readonly a = new Set<string>(); private readonly highs = new Map<string, number>(); private high = 0; @On() g(${M}) { this.a.add(m.id); this.highs.set(m.id, (this.highs.get(m.id) ?? 0) + 1); } @On() h(${M}) { if (this.a.has(m.id)) this.high = this.highs.get(m.id)!; }`,
+      direct: ["g"],
       expected: ["state-in-output in h: this.high = this.highs.get(m.id)! / this.highs.get(m.id)"],
     },
     "a timer that does not fire in this component": {
@@ -75,9 +76,9 @@ describe("operands and repetition of effects", () => {
       ],
     },
     "a property selected by state": {
-      body: `private which = ""; private readonly names = new Map<string, Record<string, string>>(); @On() learn(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, { a: m.id + "!", b: m.id + "?" }); if (m.id > this.which) this.which = m.id; } @On() h(${M}) { const e = this.names.get(m.id); if (e !== undefined) from.take({ id: e[this.which]! }); }`,
+      body: `private readonly which = new MaxReg(""); private readonly names = new Map<string, Record<string, string>>(); @On() learn(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, { a: m.id + "!", b: m.id + "?" }); this.which.merge(m.id); } @On() h(${M}) { const e = this.names.get(m.id); if (e !== undefined) from.take({ id: e[this.which.value]! }); }`,
       direct: ["h"],
-      expected: ["state-in-output in h: from.take({ id: e[this.which]! }) / e[this.which]"],
+      expected: ["state-in-output in h: from.take({ id: e[this.which.value]! }) / e[this.which.value]"],
     },
     "a value whose sibling is known to be present": {
       body: `private readonly a = new Set<string>(); private readonly names = new Map<string, string>(); @On() learn(${M}) { if (!this.names.has(m.id)) this.names.set(m.id, m.id + "!"); } @On() h(${M}) { this.a.add(m.id); if (this.a.has(m.id)) from.take({ id: this.names.get(m.id) ?? "none" }); }`,
@@ -136,8 +137,8 @@ describe("exceptions", () => {
       expected: ["opaque in h: this.votes.get(m.id)!.add"],
     },
     "a read of state that may throw": {
-      body: `private text = "0"; private readonly s = new Set<string>(); @On() h(${M}) { if (m.id > this.text) this.text = m.id; if (this.s.has(m.id)) return; BigInt(this.text); }`,
-      expected: ["opaque in h: BigInt(this.text)"],
+      body: `private readonly text = new MaxReg("0"); private readonly s = new Set<string>(); @On() h(${M}) { this.text.merge(m.id); if (this.s.has(m.id)) return; BigInt(this.text.value); }`,
+      expected: ["opaque in h: BigInt(this.text.value)"],
     },
     "an entry that another handler must create": {
       body: `private readonly votes = new Map<string, Set<string>>(); private readonly s = new Set<string>(); @On() open(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set()); } @On() h(${M}) { this.s.add(m.id); this.votes.get(m.id)!.add(from.id); }`,

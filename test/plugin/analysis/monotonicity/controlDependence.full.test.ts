@@ -91,9 +91,6 @@ describe("computed values that are stored", () => {
         "edge-triggered in h: next >= 2 && !this.done.has(m.id) / this.counts.set(m.id, next)",
       ],
     },
-    "stored if larger than the old value": {
-      body: `private high = 0; @On() h(${M}) { const next = m.n + 1; if (next > this.high) this.high = next; }`,
-    },
   });
 });
 

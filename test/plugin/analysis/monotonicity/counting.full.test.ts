@@ -13,14 +13,6 @@ const NUMBERS: { readonly [name: string]: Case } = {
       "not-a-join in g: this.acks.set(m.id, (this.acks.get(m.id) ?? 5) + 1) / this.acks.set(m.id, (this.acks.get(m.id) ?? 0) + 1)",
     ],
   },
-  "maxima that begin at different numbers": {
-    body: `private readonly high = new Map<string, number>(); @On() h(${M}) { if (m.n > (this.high.get(m.id) ?? 0)) this.high.set(m.id, m.n); } @On() g(${M}) { if (m.n > (this.high.get(m.id) ?? 5)) this.high.set(m.id, m.n); }`,
-    expected: ["not-a-join in g: this.high.set(m.id, m.n) / this.high.set(m.id, m.n)"],
-  },
-  "maxima that disagree on accepting the first value": {
-    body: `private readonly high: Record<string, number> = {}; @On() h(${M}) { if (m.n <= this.high[m.id]) return; this.high[m.id] = m.n; } @On() g(${M}) { if (m.n > this.high[m.id]) this.high[m.id] = m.n; }`,
-    expected: ["not-a-join in g: this.high[m.id] = m.n / this.high[m.id] = m.n"],
-  },
   "a counter that starts below its default": {
     body: `private readonly acks = new Map<string, number>(); private readonly done = new Set<string>(); @On() h(${M}) { this.acks.set(m.id, (this.acks.get(m.id) ?? -2) + 1); this.ask(m.id); } @On() g(${M}) { this.ask(m.id); } private ask(id: string) { if ((this.acks.get(id) ?? 0) >= 0 && !this.done.has(id)) { this.done.add(id); this.only.take({ id }); } }`,
     direct: ["h", "g"],
@@ -42,10 +34,11 @@ const NUMBERS: { readonly [name: string]: Case } = {
     ],
   },
   "a negated bound that holds for a missing value": {
-    body: `private readonly high: Record<string, number> = {}; private readonly done = new Set<string>(); @On() h(${M}) { if (m.n > (this.high[m.id] ?? 0)) this.high[m.id] = m.n; if (this.high[m.id] < 2 || this.done.has(m.id)) return; ${ONCE} }`,
+    body: `private readonly acks: Record<string, number> = {}; private readonly done = new Set<string>(); @On() h(${M}) { if (m.n > 0) this.acks[m.id] = (this.acks[m.id] ?? 0) + 1; if (this.acks[m.id] < 2 || this.done.has(m.id)) return; ${ONCE} }`,
+    direct: ["h"],
     expected: [
-      "not-monotone in h: this.high[m.id] < 2 || this.done.has(m.id) / this.done.add(m.id)",
-      "not-monotone in h: this.high[m.id] < 2 || this.done.has(m.id) / this.only.take({ id: m.id })",
+      "not-monotone in h: this.acks[m.id] < 2 || this.done.has(m.id) / this.done.add(m.id)",
+      "not-monotone in h: this.acks[m.id] < 2 || this.done.has(m.id) / this.only.take({ id: m.id })",
     ],
   },
   "a negated size bound that holds for a missing set": {
@@ -57,17 +50,19 @@ const NUMBERS: { readonly [name: string]: Case } = {
     ],
   },
   "null, which is not below zero": {
-    body: `private high: number | null = null; private told = false; @On() h(${M}) { if (m.n > (this.high ?? 0)) this.high = m.n; if (this.high! >= 0 && !this.told) { this.told = true; this.only.take({ id: "zero" }); } }`,
+    body: `private acks: number | null = null; private told = false; @On() h(${M}) { if (m.n > 0) this.acks = (this.acks ?? -2) + 1; if (this.acks! >= 0 && !this.told) { this.told = true; this.only.take({ id: "zero" }); } }`,
+    direct: ["h"],
     expected: [
-      "not-monotone in h: this.high! >= 0 && !this.told / this.told = true",
-      'not-monotone in h: this.high! >= 0 && !this.told / this.only.take({ id: "zero" })',
+      "not-monotone in h: this.acks! >= 0 && !this.told / this.told = true",
+      'not-monotone in h: this.acks! >= 0 && !this.told / this.only.take({ id: "zero" })',
     ],
   },
   "an optional property": {
-    body: `private high: { n?: number } = {}; private told = false; @On() h(${M}) { if (m.n > (this.high.n ?? 0)) this.high.n = m.n; if (!(this.high.n! < 2) && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
+    body: `private acks: { n?: number } = {}; private told = false; @On() h(${M}) { if (m.n > 0) this.acks.n = (this.acks.n ?? 0) + 1; if (!(this.acks.n! < 2) && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
+    direct: ["h"],
     expected: [
-      "not-monotone in h: !(this.high.n! < 2) && !this.told / this.told = true",
-      'not-monotone in h: !(this.high.n! < 2) && !this.told / this.only.take({ id: "two" })',
+      "not-monotone in h: !(this.acks.n! < 2) && !this.told / this.told = true",
+      'not-monotone in h: !(this.acks.n! < 2) && !this.told / this.only.take({ id: "two" })',
     ],
   },
   "a comparison with the stored value for only some messages": {
@@ -87,11 +82,9 @@ const NUMBERS: { readonly [name: string]: Case } = {
     direct: ["h"],
     expected: ["state-in-output in h: this.high = ((m.ok ? this.high : undefined) ?? 0) + 1 / this.high"],
   },
-  "two forms of a maximum that accepts any first value": {
-    body: `private readonly high: Record<string, number> = {}; @On() h(m: { id: string; n: number }) { if (m.n <= this.high[m.id]) return; this.high[m.id] = m.n; } @On() g(m: { id: string; n: number }) { const old = this.high[m.id]; if (old === undefined || old < m.n) this.high[m.id] = m.n; }`,
-  },
   "a negated bound on a present value": {
-    body: `private readonly high = new Map<string, number>(); private readonly done = new Set<string>(); @On() h(m: { id: string; n: number }) { const old = this.high.get(m.id); if (old === undefined || old < m.n) this.high.set(m.id, m.n); const high = this.high.get(m.id); if (high === undefined || high < 2 || this.done.has(m.id)) return; ${ONCE} }`,
+    body: `private readonly acks = new Map<string, number>(); private readonly done = new Set<string>(); @On() h(m: { id: string; n: number }) { this.acks.set(m.id, (this.acks.get(m.id) ?? 0) + 1); const acks = this.acks.get(m.id); if (acks === undefined || acks < 2 || this.done.has(m.id)) return; ${ONCE} }`,
+    direct: ["h"],
   },
   "the number in an optional entry": {
     body: `private readonly entries = new Map<string, { acks: number }>(); private readonly done = new Set<string>(); @On() h(m: { id: string }) { const e = this.entries.get(m.id) ?? { acks: 0 }; this.entries.set(m.id, e); e.acks += 1; if ((this.entries.get(m.id)?.acks ?? 0) >= 2 && !this.done.has(m.id)) { ${ONCE} } }`,
@@ -107,7 +100,8 @@ const NUMBERS: { readonly [name: string]: Case } = {
     ],
   },
   "a negated bound in a newly created entry": {
-    body: `private readonly entries = new Map<string, { votes: Set<string>; n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { let e = this.entries.get(m.id); if (!e) { e = { votes: new Set(), n: 0 }; this.entries.set(m.id, e); } e.votes.add(from.id); if (m.n > e.n) e.n = m.n; if (e.votes.size < 2 || e.n < 3 || this.done.has(m.id)) return; ${ONCE} }`,
+    body: `private readonly entries = new Map<string, { votes: Set<string>; n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { let e = this.entries.get(m.id); if (!e) { e = { votes: new Set(), n: 0 }; this.entries.set(m.id, e); } e.votes.add(from.id); if (m.n > 0) e.n++; if (e.votes.size < 2 || e.n < 3 || this.done.has(m.id)) return; ${ONCE} }`,
+    direct: ["h"],
   },
   "a negated bound on an optional property": {
     body: `private readonly entries = new Map<string, { votes?: Set<string> }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); if (this.done.has(m.id) || e.votes?.size! < 2) return; ${ONCE} } @On() g(${M}) { const e = this.entries.get(m.id) ?? {}; this.entries.set(m.id, e); (e.votes ??= new Set()).add(from.id); }`,
@@ -117,8 +111,8 @@ const NUMBERS: { readonly [name: string]: Case } = {
     ],
   },
   "a negated bound in a parked handler": {
-    body: `private readonly entries = new Map<string, { n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { n: 0 }; this.entries.set(m.id, e); if (m.n > e.n) e.n = m.n; if (e.n >= 2 && !this.done.has(m.id)) { ${ONCE} } } @On() g(${M}) { const e = this.entries.get(m.id); if (!e || e.n < 2) return; from.take({ id: m.id }); }`,
-    direct: ["g"],
+    body: `private readonly entries = new Map<string, { n: number }>(); private readonly done = new Set<string>(); @On() h(${M}) { const e = this.entries.get(m.id) ?? { n: 0 }; this.entries.set(m.id, e); e.n++; if (e.n >= 2 && !this.done.has(m.id)) { ${ONCE} } } @On() g(${M}) { const e = this.entries.get(m.id); if (!e || e.n < 2) return; from.take({ id: m.id }); }`,
+    direct: ["h", "g"],
     expected: ["not-once in g: from.take({ id: m.id }) / !e || e.n < 2"],
   },
 
@@ -139,11 +133,11 @@ const NUMBERS: { readonly [name: string]: Case } = {
   "an exact size after a loop that adds one element repeatedly": {
     body: `private readonly s = new Set<string>(); private told = false; @On() h(m: { id: string; ids: readonly string[] }) { for (const _ of m.ids) this.s.add(m.id + "!"); if (this.s.size === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
   },
-  "an exact number of maxima": {
-    body: `private readonly highs = new Map<string, number>(); private told = false; @On() h(${M}) { if (m.n > (this.highs.get(m.id) ?? 0)) this.highs.set(m.id, m.n); if (this.highs.size === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
+  "an exact sum of maxima": {
+    body: `private readonly highs = new Counter(); private told = false; @On() h(${M}) { this.highs.add(m.id, m.n); if (this.highs.value === 2 && !this.told) { this.told = true; this.only.take({ id: "two" }); } }`,
     expected: [
-      "not-monotone in h: this.highs.size === 2 && !this.told / this.told = true",
-      'not-monotone in h: this.highs.size === 2 && !this.told / this.only.take({ id: "two" })',
+      "not-monotone in h: this.highs.value === 2 && !this.told / this.told = true",
+      'not-monotone in h: this.highs.value === 2 && !this.told / this.only.take({ id: "two" })',
     ],
   },
   "a count that another handler also tests once": {

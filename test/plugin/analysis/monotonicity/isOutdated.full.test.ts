@@ -2,28 +2,29 @@
 import { testEach } from "./support/component.ts";
 
 const M = `m: { id: string; client: string; n: number; k: number; ok: boolean }, from: Ref<Other>`;
-const HIGH = "private high = 0;";
-const HIGHS = "private readonly highs = new Map<string, number>();";
+const COUNT = "private count = 0;";
+const COUNTS = "private readonly counts = new Map<string, number>();";
 const VOTES = "private readonly votes = new Map<string, Set<string>>();";
 const DONE = "private readonly done = new Set<string>();";
 const ONCE = "this.done.add(m.id); this.only.take({ id: m.id });";
 
 describe("reads that are still current", () => {
   testEach({
-    "a maximum of two numbers, each compared with the current value": {
-      body: `${HIGH} @On() h(${M}) { if (m.n > this.high) this.high = m.n; if (m.k > this.high) this.high = m.k; }`,
+    "two increments, each of the current count": {
+      body: `${COUNT} @On() h(${M}) { this.count++; this.count++; }`,
+      direct: ["h"],
     },
-    "a maximum of one number or another": {
-      body: `${HIGH} @On() h(${M}) { const old = this.high; if (m.ok) { if (m.n > old) this.high = m.n; } else if (m.k > old) this.high = m.k; }`,
+    "one increment or another": {
+      body: `${COUNT} @On() h(${M}) { const old = this.count; if (m.ok) this.count = old + 1; else this.count = old + 2; }`,
+      direct: ["h"],
     },
-    "a maximum of each number of a list": {
-      body: `${HIGH} @On() h(m: { ns: readonly number[] }) { for (const n of m.ns) { const old = this.high; if (n > old) this.high = n; } }`,
+    "an increment for each number of a list": {
+      body: `${COUNT} @On() h(m: { ns: readonly number[] }) { for (const _ of m.ns) { const old = this.count; this.count = old + 1; } }`,
+      direct: ["h"],
     },
-    "a maximum of one number, and then of each of a list": {
-      body: `${HIGH} @On() h(m: { n: number; ns: readonly number[] }) { if (m.n > this.high) this.high = m.n; for (const n of m.ns) if (n > this.high) this.high = n; }`,
-    },
-    "a maximum under one of two literal keys": {
-      body: `${HIGHS} @On() h(${M}) { const x = this.highs.get("x") ?? 0; if (m.n > (this.highs.get("y") ?? 0)) this.highs.set("y", m.n); if (m.k > x) this.highs.set("x", m.k); }`,
+    "an increment under one of two literal keys": {
+      body: `${COUNTS} @On() h(${M}) { const x = this.counts.get("x") ?? 0; this.counts.set("y", (this.counts.get("y") ?? 0) + 1); this.counts.set("x", x + 1); }`,
+      direct: ["h"],
     },
     "a flag that is already set": {
       body: `private readonly flags = new Map<string, boolean>(); @On() h(${M}) { const isNew = !this.flags.has(m.id); this.flags.set(m.id, true); if (isNew) this.flags.set(m.id, true); }`,
@@ -36,39 +37,32 @@ describe("reads that are still current", () => {
 
 describe("stale reads", () => {
   testEach({
-    "a maximum of two numbers compared with one earlier read": {
-      body: `${HIGH} @On() h(${M}) { const old = this.high; if (m.n > old) this.high = m.n; if (m.k > old) this.high = m.k; }`,
-      expected: ["not-a-join in h: this.high = m.k / this.high = m.n"],
+    "increments in a loop of one earlier read": {
+      body: `${COUNT} @On() h(m: { ns: readonly number[] }) { const old = this.count; for (const _ of m.ns) this.count = old + 1; }`,
+      direct: ["h"],
+      expected: ["not-a-join in h: this.count = old + 1"],
     },
-    "a maximum of a list compared with one earlier read": {
-      body: `${HIGH} @On() h(m: { ns: readonly number[] }) { const old = this.high; for (const n of m.ns) if (n > old) this.high = n; }`,
-      expected: ["not-a-join in h: this.high = n"],
-    },
-    "a maximum under one of two keys that may alias": {
-      body: `${HIGHS} @On() h(${M}) { const old = this.highs.get(m.id) ?? 0; if (m.n > (this.highs.get(m.client) ?? 0)) this.highs.set(m.client, m.n); if (m.k > old) this.highs.set(m.id, m.k); }`,
-      expected: ["not-a-join in h: this.highs.set(m.id, m.k) / this.highs.set(m.client, m.n)"],
-    },
-    "a maximum of several lists with one read per list": {
-      body: `${HIGH} @On() h(m: { lists: readonly (readonly number[])[] }) { for (const ns of m.lists) { const old = this.high; for (const n of ns) if (n > old) this.high = n; } }`,
-      expected: ["not-a-join in h: this.high = n"],
+    "increments for several lists with one read per list": {
+      body: `${COUNT} @On() h(m: { lists: readonly (readonly number[])[] }) { for (const ns of m.lists) { const old = this.count; for (const _ of ns) this.count = old + 1; } }`,
+      direct: ["h"],
+      expected: ["not-a-join in h: this.count = old + 1"],
     },
     ...Object.fromEntries(
       [
+        ["a key after a write to a key that may alias it", "m.id", "m.client"],
         ["a literal key after a write to a key that may alias it", '"x"', "m.id"],
         ["a key after a write to a literal key that may alias it", "m.id", '"x"'],
         ["a literal key after a write to the same key", '"x"', '"x"'],
-      ].map(([name = "", key = "", before = ""]) => [
-        `a maximum at ${name}`,
-        {
-          body: `${HIGHS} @On() h(${M}) { const old = this.highs.get(${key}) ?? 0; if (m.n > (this.highs.get(${before}) ?? 0)) this.highs.set(${before}, m.n); if (m.k > old) this.highs.set(${key}, m.k); }`,
-          expected: [`not-a-join in h: this.highs.set(${key}, m.k) / this.highs.set(${before}, m.n)`],
-        },
-      ]),
+      ].map(([name = "", key = "", before = ""]) => {
+        const first = `this.counts.set(${before}, (this.counts.get(${before}) ?? 0) + 1)`;
+        const second = `this.counts.set(${key}, old + 1)`;
+        const body = `${COUNTS} @On() h(${M}) { const old = this.counts.get(${key}) ?? 0; ${first}; ${second}; }`;
+        return [
+          `an increment at ${name}`,
+          { body, direct: ["h"], expected: [`not-a-join in h: ${second} / ${first}`] },
+        ];
+      }),
     ),
-    "a pair compared with the previous pair's elements": {
-      body: `private pair = { n: 0, id: "" }; @On() h(${M}) { const { n, id } = this.pair; if (m.n > n || (m.n === n && m.id > id)) this.pair = { n: m.n, id: m.id }; if (m.k > n || (m.k === n && m.id > id)) this.pair = { n: m.k, id: m.id }; }`,
-      expected: ["not-a-join in h: this.pair = { n: m.k, id: m.id } / this.pair = { n: m.n, id: m.id }"],
-    },
     "an increment of a stale count": {
       body: `private count = 0; @On() h(${M}) { const old = this.count; this.count = old + 1; this.count = old + 2; }`,
       expected: ["counts in h: this.count = old + 1", "counts in h: this.count = old + 2"],

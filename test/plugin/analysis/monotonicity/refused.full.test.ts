@@ -22,9 +22,9 @@ const REFUSED: { readonly [name: string]: Case } = {
     body: `private readonly votes = new Map<string, Set<string>>(); @On() h(${M}) { if (!this.votes.has(m.id)) this.votes.set(m.id, new Set([from.id])); }`,
     expected: ["not-a-join in h: this.votes.set(m.id, new Set([from.id]))"],
   },
-  "a value stored alongside the maximum": {
+  "a maximum outside a register, and a value beside it": {
     body: `private b = 0; private value = ""; @On() h(${M}) { if (m.n > this.b) { this.b = m.n; this.value = m.id; } }`,
-    expected: ["not-a-join in h: this.value = m.id"],
+    expected: ["not-a-join in h: this.b = m.n", "not-a-join in h: this.value = m.id"],
   },
   "a maximum that compares only one property": {
     body: `private b = { n: 0, id: "" }; @On() h(${M}) { if (m.n > this.b.n) this.b = { n: m.n, id: m.id }; }`,
@@ -86,16 +86,16 @@ const REFUSED: { readonly [name: string]: Case } = {
     ],
   },
   "a key from the state": {
-    body: `private b = 0; private readonly s = new Set<number>(); @On() h(${M}) { this.s.add(this.b); } @On() g(m: { b: number }) { if (m.b > this.b) this.b = m.b; }`,
-    expected: ["state-in-output in h: this.s.add(this.b) / this.b"],
+    body: `private readonly b = new MaxReg(0); private readonly s = new Set<number>(); @On() h(${M}) { this.s.add(this.b.value); } @On() g(m: { b: number }) { this.b.merge(m.b); }`,
+    expected: ["state-in-output in h: this.s.add(this.b.value) / this.b.value"],
   },
   "a value from the state": {
-    body: `private b = 0; private readonly s = new Map<string, number>(); @On() h(${M}) { this.s.set(m.id, this.b); } @On() g(m: { b: number }) { if (m.b > this.b) this.b = m.b; }`,
-    expected: ["state-in-output in h: this.s.set(m.id, this.b) / this.b"],
+    body: `private readonly b = new MaxReg(0); private readonly s = new Map<string, number>(); @On() h(${M}) { this.s.set(m.id, this.b.value); } @On() g(m: { b: number }) { this.b.merge(m.b); }`,
+    expected: ["state-in-output in h: this.s.set(m.id, this.b.value) / this.b.value"],
   },
   "a value from the state, at a key from the state": {
-    body: `private b = 0; private c = 0; private readonly s = new Map<number, number>(); @On() h(${M}) { this.s.set(this.c, this.b); } @On() g(m: { b: number }) { if (m.b > this.b) this.b = m.b; if (m.b > this.c) this.c = m.b; }`,
-    expected: ["state-in-output in h: this.s.set(this.c, this.b) / this.b"],
+    body: `private readonly b = new MaxReg(0); private readonly c = new MaxReg(0); private readonly s = new Map<number, number>(); @On() h(${M}) { this.s.set(this.c.value, this.b.value); } @On() g(m: { b: number }) { this.b.merge(m.b); this.c.merge(m.b); }`,
+    expected: ["state-in-output in h: this.s.set(this.c.value, this.b.value) / this.b.value"],
   },
   // not-monotone
   "a negation": {
@@ -129,9 +129,9 @@ const REFUSED: { readonly [name: string]: Case } = {
     expected: ["not-monotone in h: !this.done.has(id) / this.only.take({ id })"],
   },
   "a stale ballot": {
-    body: `private b = 0; @On() h(${M}) { if (m.n >= this.b) from.take({ id: m.id }); } @On() g(m: { b: number }) { if (m.b > this.b) this.b = m.b; }`,
+    body: `private readonly b = new MaxReg(0); @On() h(${M}) { if (m.n >= this.b.value) from.take({ id: m.id }); } @On() g(m: { b: number }) { this.b.merge(m.b); }`,
     direct: ["h"],
-    expected: ["not-monotone in h: m.n >= this.b / from.take({ id: m.id })"],
+    expected: ["not-monotone in h: m.n >= this.b.value / from.take({ id: m.id })"],
   },
   "an effect suppressed once an entry exists": {
     body: `private readonly closed = new Set<string>(); private readonly s = new Set<string>(); @On() close(${M}) { this.closed.add(m.id); } @On() h(${M}) { if (this.closed.has(m.id)) return; this.s.add(m.id); } @On() ask(${M}) { if (this.s.has(m.id)) from.take({ id: m.id }); }`,

@@ -49,7 +49,13 @@ it.each([
     "this.claimed.add(",
     "for every entry",
   ],
-  [VOTES, "voters.add(voter)", "new Set([...voters, voter])", "this.votes.set(", "replaces a collection"],
+  [
+    VOTES,
+    "voters.add(voter)",
+    "this.votes.set(block, new Set([...voters, voter]))",
+    "this.votes.set(block, new",
+    "replaces a collection",
+  ],
 ])("refuses %s with %s changed to %s", (name, before, after, at, label) => {
   const checked = checkFixture({ files: twinOf(name, before, after) });
   expect(findMismatches(checked, [{ code: "RVN219", at }])).toEqual([]);

@@ -189,7 +189,7 @@ describe("dependencies", () => {
     expect(codes(body)).not.toContain("accepted");
   });
 
-  it("routes by the shard in an id if the extraction is unambiguous", () => {
+  it("refuses to route by a shard that the plan extracts from an id", () => {
     const body = `@On() make(m: { shard: string }): void {
     const n = Number(this.counts.get(m.shard) ?? 0) + 1;
     this.counts.set(m.shard, n);
@@ -197,20 +197,9 @@ describe("dependencies", () => {
   }
   @On() drop(m: { id: string }): void { this.values.delete(m.id); }`;
     const by = (read: string): string => `{ make: "shard", drop: (m) => ${read} }`;
-    expect(codes(body, by('m.id.slice(0, m.id.lastIndexOf(":"))'))).toEqual(["accepted"]);
-    expect(codes(body, by('m.id.substring(0, m.id.lastIndexOf(":"))'))).toEqual(["accepted"]);
+    expect(codes(body, by('m.id.slice(0, m.id.lastIndexOf(":"))'))).toEqual(["RVN304"]);
     expect(codes(body, by('m.id.slice(0, m.id.indexOf(":"))'))).not.toEqual(["accepted"]);
     expect(codes(body, by('m.id.split(":")[0]'))).not.toEqual(["accepted"]);
-  });
-
-  it("co-locates entries keyed by an id's shard and by a column", () => {
-    const body = `@On() put(m: { region: string }): void { this.values.set(m.region, "x"); }
-  @On() make(m: { shard: string; n: number }): void {
-    const id = \`\${m.shard}:\${m.n}\`;
-    this.values.set(id.slice(0, id.lastIndexOf(":")), "x");
-  }`;
-    for (const by of [undefined, '{ put: "region" }'])
-      expect(routes(body, by)).toEqual({ put: "region", make: "shard" });
   });
 
   it("refuses a constant routing key", () => {

@@ -140,7 +140,7 @@ export {
   ownersWithin,
   removeEntry,
 } from "./kernel/system/ownership.ts";
-export { allInvariants, historyInvariants, snapshotInvariants, type Snapshot } from "./kernel/system/invariants.ts";
+export { allInvariants } from "./kernel/system/invariants.ts";
 export {
   type Choose,
   type ClientStyle,
@@ -178,7 +178,7 @@ export { nextTurn } from "./kernel/host/mailbox.ts";
 export { decodePayload } from "./kernel/wire/codec/payloadDecoder.ts";
 export { resetEncoder } from "./kernel/wire/codec/payloadEncoder.ts";
 export { findNaN } from "./kernel/wire/codec/payloadError.ts";
-export { classOf, isInstance, kindOf } from "./kernel/wire/codec/plainData.ts";
+export { classOf, kindOf } from "./kernel/wire/codec/plainData.ts";
 export { printInOrder, printPayload } from "./kernel/wire/codec/printPayload.ts";
 export type { Incoming, Outgoing, ReplyAddress } from "./kernel/wire/message.ts";
 export {
@@ -194,9 +194,8 @@ export { messageOf } from "./kernel/routing/variants.ts";
 export { isDate } from "./kernel/wire/codec/dates.ts";
 export { locateField, memberOf, partOf } from "./kernel/routing/fieldPaths.ts";
 export { NodeReference, sendPayload } from "./kernel/system/references.ts";
-export { shareContainers, walkReferences } from "./kernel/state/walkReferences.ts";
+export { shareContainers } from "./kernel/state/walkReferences.ts";
 export { GATHERED, holdsOneProcess, PREPARED_FILE, requireWholeSystem } from "./durable/storage/processFile.ts";
-export { stateKeys } from "./kernel/state/hiddenProperties.ts";
 export { callPort, isPort } from "./async/ports.ts";
 export { copyPayload } from "./kernel/wire/codec/messageShapes.ts";
 export { describeResult, describeValues } from "./coordination/ahead/describeValues.ts";

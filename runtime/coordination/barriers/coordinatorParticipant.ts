@@ -4,7 +4,7 @@ import type { Method } from "../../kernel/system/componentObject.ts";
 import type { Incoming, Outgoing, ReplyAddress } from "../../kernel/wire/message.ts";
 import type { RuntimeState } from "../../kernel/state/runtimeState.ts";
 import { NodeReference } from "../../kernel/system/references.ts";
-import { printInstance, printLogical, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
+import { printInstance, type DeployedInstance, type DeployedNode } from "../../kernel/wire/address.ts";
 import type { BorrowingHost, CoordinationContext, Participant } from "../../kernel/parts/participant.ts";
 import { decodePayload } from "../../kernel/wire/codec/payloadDecoder.ts";
 import { Borrower } from "../loans/borrower.ts";

@@ -5,23 +5,18 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { verifySystem } from "../../../tools/verify/index.ts";
-import { planRuns } from "../../../tools/verify/campaign/plannedRun.ts";
 import { deploy } from "../../../runtime/kernel/system/deployment.ts";
-import { simulate } from "../../../tools/simulator/index.ts";
 import { paxos } from "../../../samples/paxos/run.ts";
 import { attack } from "./adversary.ts";
-import { findDisagreements } from "./logInvariants.ts";
 
 /** The rarest bug appears once in a few hundred runs. */
 const SEEDS = 2000;
 const SEEDS_WITHOUT_BUG = 40;
 const SIZE = { proposers: 2, acceptors: 3, replicas: 1, retained: 1 } as const;
 
-/** The budget, starting from the first seed. The hardest bug takes 288 runs. */
+/** The budget, starting from the first seed. */
 const RUNS = 1000;
 const RUNS_WITHOUT_BUG = 40;
-/** About one run in three hundred chooses twice. */
-const RUNS_UNTIL_CHOSEN_TWICE = 1000;
 
 type Patch = readonly [was: string, is: string];
 
@@ -83,13 +78,8 @@ const IGNORES_SETTLED: readonly Patch[] = [
 ];
 
 it("chooses two values for a slot if `settled` is ignored, which neither clients nor invariants detect", async () => {
-  const system = (await seedBug("ignores settled", IGNORES_SETTLED))(SIZE);
-  const plan = planRuns({ system, faults: true, clients: 1, operations: 4 });
-  const seeds = Array.from({ length: RUNS_UNTIL_CHOSEN_TWICE }, (_, i) => i + 1);
-  const wrong = seeds.find((seed) =>
-    findDisagreements(simulate(plan.planRun(seed))).some((what) => what.startsWith("chosen, slot")),
-  );
-  expect(wrong).toBeDefined();
+  const wrong = attackWith(await seedBug("ignores settled", IGNORES_SETTLED), SEEDS);
+  expect(wrong).toContainEqual(expect.stringContaining("chosen, slot"));
 });
 
 it.each(BUGS)("the adversary finds a violation when %s", async (bug, patches) => {

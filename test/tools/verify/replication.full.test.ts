@@ -101,7 +101,8 @@ describe("catches a bug in replication, coordination or merging", () => {
       title: "a partition that loses its applied commits",
       ...onDisk,
       interceptor: mutants.losesLog(({ component, partition }) => component === "slots" && partition === 1),
-      kinds: ["cycle", "durability", "replay mismatch", "lost wake-up"],
+      // The partition may notice the loss itself, and refuse to serve.
+      kinds: ["cycle", "durability", "replay mismatch", "lost wake-up", "crash"],
       within: 50,
       names: ["keeper"],
     },

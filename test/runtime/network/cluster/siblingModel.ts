@@ -59,6 +59,9 @@ export interface SearchResult {
   readonly violation?: { readonly invariant: string; readonly run: readonly string[] };
 }
 
+/** Processes that restart each other forever have no end of states. */
+const MAX_STATES = 200_000;
+
 /** Visits every reachable state breadth first, up to the first one that violates an invariant. */
 export function search(model: Model, invariants: Invariants): SearchResult {
   const initial = initialWorld(model);
@@ -68,6 +71,7 @@ export function search(model: Model, invariants: Invariants): SearchResult {
     for (const [invariant, holds] of Object.entries(invariants)) {
       if (!holds(world.siblings)) return { states: visited.size, violation: { invariant, run } };
     }
+    if (visited.size > MAX_STATES) throw new Error(`The search does not end. One of its runs is: ${run.join("; ")}`);
     for (const { name, perform } of movesOf(model, world)) {
       const next = { ...world, siblings: world.siblings.map((sibling) => ({ ...sibling })) };
       perform(next);
